@@ -37,7 +37,7 @@ export function encodeHistory(history: History): string {
   return lines.join('');
 }
 
-/** The first event of a file, which also says the version of the format. Fingerprints are made without that. */
+/** Adds the format version to an encoded event, for the first line of a file. Fingerprints do not include the version. */
 export function withVersion(event: string, field = ',"formatVersion":'): string {
   return `${event.slice(0, -1)}${field}${STORED_VERSIONS.history}}`;
 }
@@ -71,7 +71,7 @@ function encodeValue(value: unknown): string {
   return JSON.stringify(value) ?? 'null';
 }
 
-/** Short plain strings, which most are, need no escapes. */
+/** Strings that need no escaping. Most are short and match, which saves a call of `JSON.stringify`. */
 const PLAIN = /^[\w /.:;+*=<>()[\]{}#@!?-]*$/;
 
 function quoted(text: string): string {

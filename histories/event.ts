@@ -2,7 +2,7 @@ import type { Key, OpType, Process } from './op.ts';
 import { jsonOf } from './plain-value.ts';
 import { whyTooNew } from './stored-version.ts';
 
-/** The JSON fields of an event. A missing index or time is filled in from the line's place in the file. */
+/** The JSON fields of an event. A missing index or time is filled in from the event's position in the file. */
 export interface EventLine {
   readonly index?: number | undefined;
   readonly time?: number | undefined;
@@ -13,18 +13,18 @@ export interface EventLine {
   readonly key?: Key | null | undefined;
   readonly node?: string | null | undefined;
   readonly error?: unknown;
-  /** Whether a read is one of the last, as Maelstrom and Momus write it. */
+  /** Whether a read is a final read, as Maelstrom (`final?`) and Momus (`final`) write it. */
   readonly 'final?'?: unknown;
   readonly final?: unknown;
   readonly position?: unknown;
   readonly link?: unknown;
-  /** In the first event of a file that Momus wrote. */
+  /** Present in the first event of a file that Momus wrote. */
   readonly formatVersion?: unknown;
 }
 
 const MAX_INT32 = 0x7fff_ffff;
 
-/** Whether this is an event; by hand, as a schema validator would cost twice what `JSON.parse` does. */
+/** Whether a value is a valid event. Written by hand, since a schema validator would cost twice as much as `JSON.parse`. */
 export function isEvent(value: unknown): value is EventLine {
   if (typeof value !== 'object' || value === null) return false;
   const { index, time, process, type, f, key, node, formatVersion } = value as Record<string, unknown>;
@@ -41,8 +41,8 @@ export function isEvent(value: unknown): value is EventLine {
 }
 
 /**
- * The event that a file's fields stand for, however its writer spelled them: times as text, since they are too large for a
- * number, or as dates, names as keywords, null for what is missing. What is wrong beyond that stays, for `whyNoEvent`.
+ * Normalizes the variant spellings of other tools: times as strings or dates, names as keywords, and null for missing
+ * fields. Any other mistake is left for `whyNoEvent` to report.
  */
 export function spelledOut(fields: unknown): unknown {
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields) || isEvent(fields))
@@ -50,25 +50,25 @@ export function spelledOut(fields: unknown): unknown {
   const { index, time, process, type, f } = fields as Record<string, unknown>;
   return {
     ...fields,
-    index: wholeOf(index) ?? undefined,
+    index: integerOf(index) ?? undefined,
     time: nanosecondsOf(time),
-    process: nameOf(wholeOf(process)),
+    process: nameOf(integerOf(process)),
     type: typeof type === 'string' ? nameOf(type.toLowerCase()) : type,
     f: typeof f === 'object' && f !== null ? JSON.stringify(f) : nameOf(f),
   };
 }
 
-/** A number that a spreadsheet or a script has written as text. */
-function wholeOf(number: unknown): unknown {
+/** Parses an integer that a spreadsheet or a script has written as a string. */
+function integerOf(number: unknown): unknown {
   return typeof number === 'string' && /^\d{1,9}$/.test(number) ? Number(number) : number;
 }
 
-/** `:ok`, as a keyword becomes when its file is made into JSON, is `ok`. */
+/** Strips the colon from a keyword that was converted to JSON: `:ok` becomes `ok`. */
 function nameOf(name: unknown): unknown {
   return typeof name === 'string' ? name.replace(/^:(?=.)/, '') : (name ?? undefined);
 }
 
-/** A time may lose its last digits: events are ordered by their places, not by it. */
+/** Converts a time to ns. Losing its last digits is harmless, since events are ordered by position. */
 function nanosecondsOf(time: unknown): unknown {
   if (typeof time !== 'string') return time ?? undefined;
   if (/^\d+(\.\d+)?$/.test(time)) return Number(time);
@@ -81,7 +81,7 @@ function nanosecondsOf(time: unknown): unknown {
 /** A date with its time of day in ISO 8601, `2026-03-01T10:00:00.123456Z`. */
 const DATE = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:?\d\d|)$/;
 
-/** The reason why a value is no event, for error messages. */
+/** Explains why a value is not a valid event, for error messages. */
 export function whyNoEvent(value: unknown): string {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return `an event must be an object like {"process":0,"type":"invoke","f":"read","value":null}, not ${shown(value)}`;

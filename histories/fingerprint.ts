@@ -5,12 +5,15 @@ import { NEMESIS, type Op } from './op.ts';
 
 const BATCH = 1 << 16;
 
-/** The parts of events that must be equal in two runs, where not all must. What a program prints, and where its code stands, are for people: both change with each line that somebody adds to look closer. */
+/**
+ * Overrides that strip incidental details from some nemesis events before runs are compared. Program output and source
+ * locations are left out, since they change with every line that is added for debugging.
+ */
 const COMPARED: Readonly<Record<string, (event: Op) => Partial<Op>>> = {
   'process/crash': () => ({ value: null }),
   'client/crash': () => ({ value: null }),
   'test/failed': () => ({ value: null }),
-  // Its error is what it has printed last.
+  // The error is the process's last output.
   'process/exit': ({ value }) => ({ value: fieldsOf(value).code ?? null, error: undefined }),
   promise({ value }) {
     const { at, heldBefore, ...promise } = fieldsOf(value);
@@ -30,7 +33,7 @@ export function fingerprint(history: History): string {
   return hashOf(history, comparableEvent);
 }
 
-/** Whether a stored fingerprint is that of this history. The first releases hashed all fields of every event but crashes. */
+/** Whether a stored fingerprint matches this history. The first releases hashed all fields of every event except crashes. */
 export function hasFingerprint(history: History, stored: string): boolean {
   const asFirstReleases = (all: History, i: number) =>
     all.fName(i).endsWith('/crash') ? comparableEvent(all, i) : encodeEvent(all, i);
@@ -50,7 +53,7 @@ function hashOf(history: History, encode: (history: History, i: number) => strin
   return hash.update(batch).digest('hex').slice(0, 16);
 }
 
-/** The part of an event that must be equal in two runs for them to be the same. */
+/** Encodes the part of an event that must be equal in two runs for them to count as identical. */
 export function comparableEvent(history: History, i: number): string {
   const f = history.fName(i);
   if (history.process[i] !== NEMESIS || !Object.hasOwn(COMPARED, f)) return encodeEvent(history, i);

@@ -28,14 +28,14 @@ export const HISTORY_FORMATS = [
 /** The name of one of the `HISTORY_FORMATS`. */
 export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
 
-/** The format for a file name, `.gz` aside; undefined where the name is of no known format. */
+/** Returns the format for a file's extension, ignoring `.gz`, or undefined if the extension is unknown. */
 export function formatByName(path: string): HistoryFormat | undefined {
   const name = path.replace(/\.gz$/, '');
   if (/\.(jsonl|ndjson)$/.test(name)) return 'jsonl';
   return name.endsWith('.edn') ? 'edn' : undefined;
 }
 
-/** Beginnings of files by format, leading blanks aside; the first that matches decides. */
+/** Patterns for the start of a file in each format, after leading whitespace. The first match wins. */
 const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
   [/^\{\s*"(params|info|data)"\s*:/, 'dbcop'],
   [/^\[?\s*\{\s*"(client_?id|input|call|output|return|kind)"\s*:/i, 'porcupine'],
@@ -52,18 +52,18 @@ const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
   [/\b(jepsen|maelstrom)\.[a-z]/, 'etcd-log'],
 ];
 
-/** The format that the beginning of a file looks like, or undefined. */
+/** Guesses the format from the start of a file. Returns undefined if no pattern matches. */
 export function formatByContent(beginning: string): HistoryFormat | undefined {
   const text = withoutColours(beginning).trimStart();
-  return BEGINNINGS.find(([looks]) => looks.test(text))?.[1];
+  return BEGINNINGS.find(([pattern]) => pattern.test(text))?.[1];
 }
 
-/** JSON, in which a colon follows the name of a field at once; in EDN it would begin a keyword. */
+/** Matches JSON, where a colon directly follows a field name. In EDN, that colon would begin a keyword. */
 const JSON_FIELD = /^[[\s]*\{\s*"[^"]*":/;
 
 /**
- * The format of a file by its beginning and its name, which may be wrong: a list of JSON events is often saved as `.jsonl`, and EDN as
- * `.json`. Undefined where neither says it.
+ * Detects a file's format from its content and its name. The content takes priority, since a JSON list is often saved as
+ * `.jsonl`, and EDN as `.json`. Returns undefined if neither is recognized.
  */
 export function formatOf(path: string, beginning: string): HistoryFormat | undefined {
   const byName = formatByName(path);

@@ -1,10 +1,10 @@
 import { getHeapStatistics } from 'node:v8';
 
-/** The part of the heap that a history may take: checking it needs more than that again. */
-const MOST = 0.4;
+/** The fraction of the heap that a history may use. Checking it needs at least as much again. */
+const MAX_HEAP_FRACTION = 0.4;
 
-/** Whether values read so far take as much of this process's memory as they may. */
+/** Whether the heap has reached the limit for reading a history. */
 export function heapIsFull(): boolean {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  return used > MOST * limit;
+  return used > MAX_HEAP_FRACTION * limit;
 }

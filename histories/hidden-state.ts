@@ -5,17 +5,17 @@ import { hasToJson } from './plain-text.ts';
 export interface HiddenState {
   /** The name of its class. */
   readonly className: string;
-  /** `all`: nothing of the value is recorded. `part`: nothing of one of its parts. `fields`: only private fields are left out. */
+  /** The extent of the loss. `all`: the whole value. `part`: one nested object. `fields`: only private fields. */
   readonly extent: 'all' | 'part' | 'fields';
 }
 
-/** Objects of one value that are searched. The elements of a larger value are most likely alike. */
+/** Maximum number of objects searched in one value. The elements of a larger value are most likely alike. */
 const MAX_OBJECTS = 1_000;
 
 /** Matches the declaration of a private field in the source of a class. */
 const PRIVATE_FIELD = /[{};\n]\s*#[\w$]+\s*[=;}\n]/;
 
-/** Finds the part of a value that `nearestValue` cannot record. The value may be of another realm. Calls no getters and no methods of the user's. */
+/** Finds a part of a value that `nearestValue` cannot record. The value may come from another realm. Calls none of the user's getters or methods. */
 export function hiddenStateOf(value: unknown): HiddenState | undefined {
   if (typeof value === 'function') return { className: 'Function', extent: 'all' };
   if (typeof value !== 'object' || value === null) return undefined;
@@ -50,7 +50,7 @@ function inspected(object: object): { readonly parts: Iterable<unknown>; readonl
   const prototypes = prototypesOf(object);
   if (prototypes.length === 0) return { parts };
   if (parts.length > 0) return prototypes.some(hasPrivateFields) ? { parts, hides: 'fields' } : { parts };
-  // An object without fields is recorded as its text. A class without members is a mere tag, which its name describes.
+  // An object without fields is recorded by its `toString`. A class without members is only a tag, which its name describes fully.
   const hasText = prototypes.some((prototype) => Object.hasOwn(prototype, 'toString'));
   const isTag = prototypes.every(
     (prototype) => Reflect.ownKeys(prototype).length === 1 && !hasPrivateFields(prototype),
@@ -58,7 +58,7 @@ function inspected(object: object): { readonly parts: Iterable<unknown>; readonl
   return hasText || (isTag && Reflect.ownKeys(object).length === 0) ? { parts } : { parts, hides: 'all' };
 }
 
-/** The prototypes of an object, without the last one, which is that of all objects. */
+/** Returns an object's prototype chain, without the final `Object.prototype`. */
 function prototypesOf(object: object): object[] {
   const chain: object[] = [];
   for (let one = Object.getPrototypeOf(object); one !== null; one = Object.getPrototypeOf(one))

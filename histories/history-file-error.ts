@@ -42,14 +42,14 @@ const HINTS: Readonly<Record<string, string>> = {
   EIO: 'the disk reports an error',
 };
 
-/** An error for a failed read or write of a history file, with the operating system's code and what to do. */
+/** Wraps an I/O error on a history file, adding the error code and advice. */
 export function fileError(path: string, doing: 'read' | 'write', cause: unknown): HistoryFileError {
   const code = (cause as NodeJS.ErrnoException).code ?? '';
-  const said = HINTS[code] ?? (cause instanceof Error ? cause.message : String(cause));
+  const hint = HINTS[code] ?? (cause instanceof Error ? cause.message : String(cause));
   return new HistoryFileError(
     path,
     undefined,
-    `can't ${doing} it: ${said}${code === '' ? '' : ` (${code})`}`,
+    `can't ${doing} it: ${hint}${code === '' ? '' : ` (${code})`}`,
     {
       cause,
     },

@@ -23,9 +23,9 @@ export interface Columns {
   readonly fNames: readonly string[];
   readonly keyNames: readonly Key[];
   readonly nodeNames: readonly string[];
-  /** In a part of a history, the position that each event has in the whole; absent when this is the whole. */
+  /** For a sub-history: each event's position in the whole history. Absent in a whole history. */
   readonly origin?: Int32Array | undefined;
-  /** The numbers that a file gives its events, where they are not their positions in it. */
+  /** The events' indices in the source file, if they differ from their positions. */
   readonly numbers?: Int32Array | undefined;
 }
 
@@ -93,8 +93,8 @@ export class History {
   }
 
   /**
-   * The position of event `i` in the whole history, of which this may be a part (`select`, `pick`): anomalies name
-   * events by it. In a whole history it is `i` itself.
+   * The position of event `i` in the whole history, if this is a sub-history (`select`, `pick`), or else `i`.
+   * Anomalies refer to events by this position.
    */
   origin(i: number): number {
     return this.columns.origin === undefined ? i : this.columns.origin[i]!;
@@ -191,7 +191,7 @@ export class History {
   }
 }
 
-/** Where `event` stands among the first `below` of the ascending `events`, or -1. */
+/** Binary-searches the first `below` of the ascending `events`. Returns the position of `event`, or -1. */
 function positionOf(event: number, events: Int32Array, below: number): number {
   let low = 0;
   let high = below - 1;

@@ -10,8 +10,11 @@ import { withoutColours } from './text/printable.ts';
 import { LineEnds, TORN } from './text/torn-end.ts';
 
 /**
- * `INFO  jepsen.util - 3	:invoke	:cas	[1 4]`, the later `[jepsen worker 3] jepsen.util: 3	:invoke ...`, on a console
- * `jepsen worker 3 - jepsen.util 3	:invoke ...`, and in `history.txt` only what follows that name.
+ * Matches an operation in any of Jepsen's log formats:
+ * - `INFO  jepsen.util - 3	:invoke	:cas	[1 4]`
+ * - `[jepsen worker 3] jepsen.util: 3	:invoke ...` (later versions)
+ * - `jepsen worker 3 - jepsen.util 3	:invoke ...` (console)
+ * - `3	:invoke ...` (`history.txt`)
  */
 const OPERATION =
   /^(?:.*\bjepsen\.util(?: -|:)?\s+|\s*)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)$/;
@@ -29,20 +32,20 @@ function operationIn(line: string): RegExpExecArray | null {
 }
 
 /**
- * Reads the operations in a Jepsen log, or in its `history.txt`; other lines are skipped. In place of a value, a completion may give
- * the reason why its outcome is unknown (`:timed-out`): that becomes its error, and its invocation's value its value.
+ * Parses the operations in a Jepsen log or `history.txt`, skipping other lines. A completion may have a reason such as
+ * `:timed-out` instead of a value. The reason then becomes its error, and it inherits the invocation's value.
  */
 export class JepsenLogDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly lines: Lines;
   private readonly nemesis = new NemesisPairs();
   private readonly names = new Map<string, string>();
-  /** The last value that each process invoked an operation with. */
+  /** The value of each process's latest invocation. */
   private readonly invoked = new Map<Process, unknown>();
   private readonly ends = new LineEnds();
   private found = 0;
 
-  /** `path` is for messages; `calls` refuses what no process can do. */
+  /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.collector = new Collector(path, calls);
     this.lines = new Lines((line) => {
@@ -65,7 +68,7 @@ export class JepsenLogDecoder implements Decoder {
     return this.collector.finish();
   }
 
-  /** Takes the end of the file, which is a line without its end where the writer was killed or the text was copied by half. */
+  /** Handles an unterminated last line, which may be truncated if the writer was killed or the text was copied only in part. */
   private tail(text: string, line: number, isCut: boolean): void {
     const match = operationIn(text);
     if (match === null) return;
@@ -83,7 +86,7 @@ export class JepsenLogDecoder implements Decoder {
     }
   }
 
-  /** Takes a line. Returns whether it holds an operation. */
+  /** Parses a line, and returns whether it holds an operation. */
   private line(text: string, line: number): boolean {
     const match = operationIn(text);
     if (match === null) return false;
@@ -104,7 +107,7 @@ export class JepsenLogDecoder implements Decoder {
     return true;
   }
 
-  /** The value and the error at the end of a line, each of which may be missing. */
+  /** Parses the value and the error at the end of a line. Either may be missing. */
   private forms(text: string, line: number): [value: unknown, error: unknown] {
     const reader = new EdnReader(`${text}\n`, this.names);
     try {

@@ -3,18 +3,16 @@ import type { Key } from './op.ts';
 import { hasToJson, NotPlain, PART_OF_ITSELF, PlainText } from './plain-text.ts';
 import { isPlain } from './plain-value.ts';
 
-/** Parts of a value that are kept at all: the text of many more would outgrow a JavaScript string. */
+/** Maximum number of elements in a value. Many more would exceed the maximum length of a JavaScript string. */
 const MAX_PARTS = 10_000_000;
 
-/**
- * The most parts that are kept of a value with cycles, as clients and their connections have: the rest is only named.
- */
+/** Maximum number of elements kept of a cyclic value, such as a client with its connections. Further objects become placeholders. */
 const MAX_WITH_CYCLE = 10_000;
 
 /**
- * A copy of any value at all as the plain data that comes nearest to it: what `plainValue` makes of it, where that refuses nothing. Methods
- * are left out; a Map becomes an object or a list of pairs, a Set a list; what has no data to show is named in a text, as in `[Response]`.
- * The value may be of another realm. Never throws.
+ * Copies any value as the closest plain data. It works like `plainValue`, but never throws: methods are omitted, a Map becomes
+ * an object or a list of pairs, a Set becomes a list, and an object without data becomes a placeholder such as `[Response]`.
+ * The value may come from another realm.
  */
 export function nearestValue(value: unknown): unknown {
   if (value === undefined) return value;
@@ -30,7 +28,7 @@ export function nearestValue(value: unknown): unknown {
   }
 }
 
-/** A key, of whatever type, as a history holds it: equal ones stay equal, as those of ids that are objects. */
+/** Converts a key of any type to a history `Key`. Objects, such as IDs, become JSON, so that equal keys stay equal. */
 export function nearestKey(key: unknown): Key | undefined {
   const plain = nearestValue(key) ?? undefined;
   return typeof plain === 'string' || typeof plain === 'number' || plain === undefined
@@ -54,7 +52,7 @@ class NearestText extends PlainText {
     this.count(isObject && 'length' in data ? Number(data.length) : 1);
     if (!isObject || isData(data)) return data;
     const isCut = this.hasCycle && this.parts > MAX_WITH_CYCLE;
-    return isCut || showsNothing(data) ? titleOf(data) : data;
+    return isCut || hasNoData(data) ? placeholderOf(data) : data;
   }
 
   protected override refuse(why: string): unknown {
@@ -69,14 +67,14 @@ class NearestText extends PlainText {
   }
 }
 
-/** The contents of an object whose properties don't show them, as a `Map` or a `Date`. */
-function contentOf(held: object): unknown {
-  if (types.isNativeError(held)) return String(held);
-  if (types.isTypedArray(held)) return held;
-  if (types.isAnyArrayBuffer(held)) return new Uint8Array(held);
-  if (types.isDataView(held)) return new Uint8Array(held.buffer, held.byteOffset, held.byteLength);
-  if (types.isBoxedPrimitive(held)) return held.valueOf();
-  const data = hasToJson(held) ? held.toJSON() : held;
+/** Extracts the contents of an object that does not expose them as properties, such as a `Map` or a `Date`. */
+function contentOf(object: object): unknown {
+  if (types.isNativeError(object)) return String(object);
+  if (types.isTypedArray(object)) return object;
+  if (types.isAnyArrayBuffer(object)) return new Uint8Array(object);
+  if (types.isDataView(object)) return new Uint8Array(object.buffer, object.byteOffset, object.byteLength);
+  if (types.isBoxedPrimitive(object)) return object.valueOf();
+  const data = hasToJson(object) ? object.toJSON() : object;
   if (types.isMap(data)) return ofMap([...data]);
   return types.isSet(data) ? [...data] : data;
 }
@@ -87,26 +85,23 @@ function ofMap(pairs: readonly (readonly [unknown, unknown])[]): unknown {
   return isNamed ? Object.fromEntries(pairs) : pairs;
 }
 
-/** Whether it is a list, bytes or a plain object. */
-function isData(held: object): boolean {
-  return Array.isArray(held) || ArrayBuffer.isView(held) || isClassless(held);
+/** Whether an object is an array, bytes or a plain object. */
+function isData(object: object): boolean {
+  return Array.isArray(object) || ArrayBuffer.isView(object) || isClassless(object);
 }
 
-/** Whether it is a plain object, of whatever realm. */
-function isClassless(held: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(held);
+/** Whether an object is a plain object, from any realm. */
+function isClassless(object: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(object);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/**
- * Whether its properties are no data: it has none, or is an event emitter with listeners, as sockets, requests and
- * clients are.
- */
-function showsNothing(held: object): boolean {
-  return Number(Reflect.get(held, '_eventsCount')) > 0 || Object.keys(held).length === 0;
+/** Whether an object has no useful properties: it has none, or it is an event emitter with listeners, such as a socket or a client. */
+function hasNoData(object: object): boolean {
+  return Number(Reflect.get(object, '_eventsCount')) > 0 || Object.keys(object).length === 0;
 }
 
-function titleOf(held: object): string {
-  const text = String(held);
-  return text.startsWith('[object ') ? `[${held.constructor.name}]` : text;
+function placeholderOf(object: object): string {
+  const text = String(object);
+  return text.startsWith('[object ') ? `[${object.constructor.name}]` : text;
 }

@@ -1,6 +1,6 @@
 import { INVOKE } from './op.ts';
 
-/** An event as far as its number matters. `process` and `type` are the codes of the columns. */
+/** The fields of an event that matter for its numbering. `process` and `type` are column codes. */
 export interface Numbered {
   readonly process: number;
   readonly type: number;
@@ -8,8 +8,8 @@ export interface Numbered {
 }
 
 /**
- * Ways in which tools number events, other than one after another: each process counts its own, or a call and its
- * completion have one number. Then only the place in the file says which event came first.
+ * Recognizes two numbering schemes of other tools: each process counts its own events, or a call and its completion share
+ * one number. With either scheme, only the position in the file orders the events.
  */
 export class OtherNumbering {
   private byProcess = true;
@@ -20,7 +20,7 @@ export class OtherNumbering {
   private readonly open = new Map<number, number>();
   private calls = -1;
 
-  /** Takes the next event. Returns whether the numbers so far may be such. */
+  /** Adds the next event. Returns whether all events so far fit one of the schemes. */
   take({ process, type, index }: Numbered): boolean {
     const last = this.last.get(process);
     if (last === undefined ? index > 1 : index !== last + 1) this.byProcess = false;

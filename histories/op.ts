@@ -32,11 +32,11 @@ export interface Op {
   readonly marks?: Marks | undefined;
 }
 
-/** Fields of other tools' events that their checkers look at. */
+/** Additional fields that other tools record and their checkers use. */
 export interface Marks {
-  /** Whether a read is one of the last, when all is quiet (Maelstrom's `:final?`). */
+  /** Whether a read is a final read, made after the system has settled (Maelstrom's `:final?`). */
   readonly final?: true | undefined;
-  /** Position of an operation in its session, and that of the one before, `init` for the first (Jepsen's `causal`). */
+  /** The operation's position in its session. `link` is the previous operation's position, or `init` (Jepsen's `causal`). */
   readonly position?: unknown;
   readonly link?: unknown;
 }

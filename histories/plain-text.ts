@@ -1,41 +1,41 @@
 import { types } from 'node:util';
 
 /**
- * Levels of nested lists and maps that a history holds as they are. Code that reads values may recurse once for
- * each level: `JSON.stringify` and the copy from thread to thread do, and the main thread's stack ends at some 3,000. EDN
- * files, which have a level or two around each value, are read to 500.
+ * Maximum nesting depth that a history stores as structured data. `JSON.stringify` and structured cloning recurse once per
+ * level, and overflow the main thread's stack at about 3,000. The EDN reader allows 500, since EDN files wrap each value in a
+ * level or two.
  */
 export const DEEPEST = 400;
 
-/** Levels that are kept at all: to write more, again and again, takes so long that a run seems to hang. */
+/** Maximum depth of any value. Serializing deeper values repeatedly is so slow that a run seems to hang. */
 const MAX_LEVELS = 10_000;
 
-/** A value that no JSON stands for. The message names its place and what it is: `value.rows[3] is a Map`. */
+/** Thrown for a value that JSON cannot represent. The message gives its path and type: `value.rows[3] is a Map`. */
 export class NotPlain extends Error {
   override readonly name = 'NotPlain';
 }
 
 /** A list or a map that is being written. */
 interface Level {
-  readonly held: object;
-  /** Of a map; a list has its length. */
+  readonly object: object;
+  /** The keys of a map; undefined for a list. */
   readonly names: readonly string[] | undefined;
   readonly size: number;
   next: number;
-  /** Whether a part is written already. */
+  /** Whether an element has been written, so that the next needs a comma. */
   begun: boolean;
-  /** The text written so far, where this value is to be kept as text. */
+  /** The output before this value, if the value is too deep and is therefore stored as a string. */
   readonly before: string | undefined;
 }
 
 /**
- * Writes a value of any depth as JSON, from which `JSON.parse` makes the plain one. Throws a `NotPlain` for a part that JSON has not;
- * subclasses may have something stand in its place.
+ * Serializes a value of any depth as JSON, without recursion. Throws `NotPlain` for a part that JSON cannot represent;
+ * subclasses may substitute a placeholder instead.
  */
 export class PlainText {
   private readonly longest: number;
   private readonly levels: Level[] = [];
-  /** Objects that are being written: one that comes again is a part of itself. */
+  /** The objects currently being written, for detecting cycles. */
   private readonly open = new Set<object>();
   private text = '';
 
@@ -53,15 +53,15 @@ export class PlainText {
   }
 
   private writePart(level: Level): void {
-    const { names, held } = level;
+    const { names, object } = level;
     const i = level.next++;
     const name = names === undefined ? i : names[i]!;
-    const part = this.attempt(() => (held as Readonly<Record<string | number, unknown>>)[name]);
+    const part = this.attempt(() => (object as Readonly<Record<string | number, unknown>>)[name]);
     if (names !== undefined && this.isLeftOut(part)) return;
     if (level.begun) this.text += ',';
     level.begun = true;
     if (names !== undefined) this.text += `${JSON.stringify(name)}:`;
-    const isHole = names === undefined && part === undefined && !(i in held);
+    const isHole = names === undefined && part === undefined && !(i in object);
     this.write(isHole ? this.refuse('is a hole in a list') : part);
   }
 
@@ -74,12 +74,12 @@ export class PlainText {
     else this.begin(data);
   }
 
-  /** Whether a map is written without this part. */
+  /** Whether a property with this value is omitted. */
   protected isLeftOut(part: unknown): boolean {
     return part === undefined;
   }
 
-  /** The data as which a value is written: a leaf, or an object whose properties are written in turn. */
+  /** Returns the data to write for a value: a primitive, or an object whose properties are written in turn. */
   protected dataOf(value: unknown): unknown {
     const data = hasToJson(value) ? value.toJSON() : value;
     if (typeof data === 'object' && data !== null && isOpaque(data))
@@ -109,25 +109,32 @@ export class PlainText {
     }
   }
 
-  private begin(held: object): void {
-    const isList = Array.isArray(held);
-    const names = isList ? undefined : Object.keys(held);
+  private begin(object: object): void {
+    const isList = Array.isArray(object);
+    const names = isList ? undefined : Object.keys(object);
     const isTooDeep = this.levels.length === DEEPEST;
-    const size = isList ? held.length : names!.length;
-    this.levels.push({ held, names, size, next: 0, begun: false, before: isTooDeep ? this.text : undefined });
-    this.open.add(held);
+    const size = isList ? object.length : names!.length;
+    this.levels.push({
+      object,
+      names,
+      size,
+      next: 0,
+      begun: false,
+      before: isTooDeep ? this.text : undefined,
+    });
+    this.open.add(object);
     if (isTooDeep) this.text = '';
     this.text += isList ? '[' : '{';
   }
 
-  private end({ held, names, before }: Level): void {
+  private end({ object, names, before }: Level): void {
     this.text += names === undefined ? ']' : '}';
     if (before !== undefined) this.text = before + JSON.stringify(this.text);
     this.levels.pop();
-    this.open.delete(held);
+    this.open.delete(object);
   }
 
-  /** Code of the value's own may throw anything. */
+  /** Guards a getter or `toJSON` of the user's value, which may throw anything. */
   private attempt(read: () => unknown): unknown {
     try {
       return read();
@@ -141,9 +148,9 @@ export class PlainText {
     }
   }
 
-  /** Throws, or gives what stands in place of the part at hand. */
+  /** Throws for the current part. Subclasses may return a placeholder instead. */
   protected refuse(why: string): unknown {
-    const place = this.levels.slice(0, LONGEST_PLACE).map(({ names, next }) => {
+    const path = this.levels.slice(0, MAX_PATH_LENGTH).map(({ names, next }) => {
       const name = names?.[next - 1];
       return name === undefined
         ? `[${next - 1}]`
@@ -151,26 +158,29 @@ export class PlainText {
           ? `.${name}`
           : `[${JSON.stringify(name)}]`;
     });
-    const rest = this.levels.length > LONGEST_PLACE ? '...' : '';
-    throw new NotPlain(`value${place.join('')}${rest} ${why}`);
+    const rest = this.levels.length > MAX_PATH_LENGTH ? '...' : '';
+    throw new NotPlain(`value${path.join('')}${rest} ${why}`);
   }
 }
 
-/** Why a cycle is refused. */
+/** The reason given for a cycle. */
 export const PART_OF_ITSELF = 'is a part of itself';
 
-/** Steps from the whole value to the part that is refused, as far as an error names them. */
-const LONGEST_PLACE = 10;
+/** Maximum number of path segments in an error message. */
+const MAX_PATH_LENGTH = 10;
 
 export function hasToJson(value: unknown): value is { toJSON(): unknown } {
   return typeof value === 'object' && value !== null && typeof Reflect.get(value, 'toJSON') === 'function';
 }
 
-/** Whether what it holds is not in its properties, the only thing that JSON knows. */
-function isOpaque(held: object): boolean {
-  if (held instanceof Map || held instanceof Set || held instanceof Error) return true;
+/** Whether an object keeps its contents outside its properties, where JSON cannot see them. */
+function isOpaque(object: object): boolean {
+  if (object instanceof Map || object instanceof Set || object instanceof Error) return true;
   return (
-    !Array.isArray(held) && !isRecord(held) && !ArrayBuffer.isView(held) && Object.keys(held).length === 0
+    !Array.isArray(object) &&
+    !isRecord(object) &&
+    !ArrayBuffer.isView(object) &&
+    Object.keys(object).length === 0
   );
 }
 

@@ -3,25 +3,25 @@ import { DEEPEST, isRecord, PlainText } from './plain-text.ts';
 export { NotPlain } from './plain-text.ts';
 
 /**
- * The value as a history holds it and as its file gives it back, so that a checker finds the same in both.
- * Plain JSON data stays itself, as nearly all is. Numbers that JSON has not (NaN, Infinity, integers beyond
- * 2^53) and what lies deeper than `DEEPEST` levels are kept as text: equal ones stay equal, different ones different.
- * Throws a `NotPlain` for what would be lost, as functions, Maps, cycles and holes are, and for what is far too large: more than
- * 10,000 levels, texts of more than `longest` characters.
+ * Converts a value to the form that survives a round trip through a history file, so that checkers see the same data in both.
+ *
+ * - Plain JSON data, the common case, is returned as is.
+ * - NaN, Infinity, integers beyond 2^53 and anything deeper than `DEEPEST` become strings, which preserves equality.
+ * - Functions, Maps, cycles and holes throw `NotPlain`, as do more than 10,000 levels and strings longer than `longest`.
  */
 export function plainValue(value: unknown, longest = Number.POSITIVE_INFINITY): unknown {
   if (value === undefined) return value;
   try {
     if (isPlain(value, longest)) return value;
   } catch {
-    // A getter throws: which one is found out below.
+    // A getter threw. `PlainText` reports which one.
   }
   return JSON.parse(new PlainText(longest).of(value));
 }
 
 /**
- * Any data as JSON, for people and for comparisons. Where a part of it is refused as above, JSON leaves that part out; where
- * there is none at all, it is said why. Never throws.
+ * Formats any data as JSON, for messages and comparisons. If `plainValue` rejects it, falls back to `JSON.stringify`, and
+ * then to the error message. Never throws.
  */
 export function jsonOf(value: unknown): string {
   try {
@@ -35,7 +35,7 @@ export function jsonOf(value: unknown): string {
   }
 }
 
-/** Whether it is JSON data as a history holds it. `isMap` decides which objects count as maps; default: those of this realm without a class. */
+/** Whether a value is already plain JSON data. `isMap` decides which objects count as maps; by default, plain objects of this realm. */
 export function isPlain(value: unknown, longest: number, isMap = isRecord, depth = 0): boolean {
   if (typeof value === 'string') return value.length <= longest;
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
@@ -49,7 +49,7 @@ export function isPlain(value: unknown, longest: number, isMap = isRecord, depth
   if (!isMap(value)) return false;
   for (const name in value) {
     const part = (value as Readonly<Record<string, unknown>>)[name];
-    // JSON leaves these out, and nobody misses them.
+    // Undefined properties are fine, since JSON omits them harmlessly.
     if (part !== undefined && !isPlain(part, longest, isMap, depth + 1)) return false;
   }
   return true;

@@ -1,11 +1,11 @@
 /**
- * Pairs the events of the nemesis: Jepsen writes both invocation and completion as `:info`. The second of two with the same
- * function completes the first.
+ * Pairs nemesis events, for which Jepsen writes both the invocation and the completion as `:info`. An event completes
+ * the preceding open event if both have the same function.
  */
 export class NemesisPairs {
   private open: string | undefined;
 
-  /** The type of an event of the nemesis with function `f` that the file calls `info`. */
+  /** Returns the real type of a nemesis event with function `f` that the file records as `info`. */
   typeOfInfo(f: string): 'invoke' | 'info' {
     const completes = this.open === f;
     this.open = completes ? undefined : f;

@@ -1,6 +1,6 @@
 /**
- * An EDN number: `12`, `-3.5e7`, `1.5M`, `12N`, `0x1f`. What a JS number can't hold exactly, an integer beyond 2^53 or a ratio,
- * stays text. Undefined for what is no number.
+ * Parses an EDN number: `12`, `-3.5e7`, `1.5M`, `12N`, `0x1f`. Ratios and integers beyond 2^53 are returned as strings, since a
+ * JavaScript number cannot hold them exactly. Returns undefined if the token is not a number.
  */
 export function ednNumber(token: string): number | string | undefined {
   const integer = /^([+-]?)0*(\d+)N?$/.exec(token);

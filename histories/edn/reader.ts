@@ -1,9 +1,9 @@
 import { ednNumber } from './number.ts';
 
-/** The text ends inside a form: more text may complete it. */
+/** Thrown when the text ends inside a form, which more input may complete. */
 export const INCOMPLETE = Symbol('incomplete');
 
-/** A syntax error in EDN text, and the character at which it is. */
+/** A syntax error in EDN text, with its offset. */
 export class EdnSyntaxError extends Error {
   override readonly name = 'EdnSyntaxError';
   readonly position: number;
@@ -20,13 +20,15 @@ const CLOSE = Symbol('close');
 const NOTHING = Symbol('nothing');
 
 /**
- * Reads EDN (the extensible data notation of Clojure, github.com/edn-format/edn) as the JSON-like data that histories
- * hold: keywords, symbols and characters become strings, lists and sets arrays, maps objects (a key that is no string
- * stands as its JSON), and a tag is dropped and its value kept. Integers beyond 2^53 and ratios become strings, as a
- * rounded number might equal another one.
+ * Parses EDN (Clojure's extensible data notation, github.com/edn-format/edn) into JSON-like data:
  *
- * Methods throw `INCOMPLETE` when the text ends before what they read does, a name or number at its very end included,
- * and `EdnSyntaxError` when it is wrong.
+ * - Keywords, symbols and characters become strings, and lists and sets become arrays.
+ * - Maps become objects. A key that is not a string is converted to JSON text.
+ * - Tags are dropped, and their values kept.
+ * - Ratios and integers beyond 2^53 become strings, since rounding could make different numbers equal.
+ *
+ * Methods throw `EdnSyntaxError` for invalid text, and `INCOMPLETE` if the text ends inside a form. A name or number at the
+ * very end of the text counts as incomplete.
  */
 export class EdnReader {
   position = 0;
@@ -34,13 +36,13 @@ export class EdnReader {
   private readonly text: string;
   private readonly names: Map<string, string>;
 
-  /** `names` keeps one string for each keyword; readers of one file share it. */
+  /** `names` interns keywords, and is shared by all readers of one file. */
   constructor(text: string, names: Map<string, string>) {
     this.text = text;
     this.names = names;
   }
 
-  /** Skips blanks, commas and comments; answers the code of the next character, or -1 at the end of the text. */
+  /** Skips whitespace, commas and comments. Returns the code of the next character, or -1 at the end of the text. */
   next(): number {
     const { text } = this;
     for (let i = this.position; ; i++) {
@@ -56,7 +58,7 @@ export class EdnReader {
     }
   }
 
-  /** The next value, past whatever is discarded by `#_`. */
+  /** Reads the next value, skipping forms that `#_` discards. */
   value(): unknown {
     for (;;) {
       const form = this.form();
@@ -67,7 +69,7 @@ export class EdnReader {
     }
   }
 
-  /** Whether a form that `#_` discards comes next; if so it is skipped. */
+  /** Skips the next form if it begins with `#_`, and returns whether it did. */
   discard(): boolean {
     if (this.next() !== HASH) return false;
     const c = this.text.charCodeAt(this.position + 1);
@@ -79,14 +81,14 @@ export class EdnReader {
 
   private form(): unknown {
     const c = this.next();
-    if (++this.depth > DEEPEST)
-      throw new EdnSyntaxError(this.position, `forms are nested more than ${DEEPEST} deep`);
-    const form = this.formThatBegins(c);
+    if (++this.depth > MAX_DEPTH)
+      throw new EdnSyntaxError(this.position, `forms are nested more than ${MAX_DEPTH} deep`);
+    const form = this.formStartingWith(c);
     this.depth--;
     return form;
   }
 
-  private formThatBegins(c: number): unknown {
+  private formStartingWith(c: number): unknown {
     switch (c) {
       case -1:
         throw INCOMPLETE;
@@ -177,7 +179,7 @@ export class EdnReader {
       );
   }
 
-  /** Reads a form that begins with `#`: a set, a discarded form, a tagged value, a symbolic number, a pattern. */
+  /** Reads a form that begins with `#`: a set, a discarded form, a tagged value, a symbolic number or a regular expression. */
   private dispatch(): unknown {
     const at = this.position++;
     const c = this.text.charCodeAt(this.position);
@@ -296,11 +298,11 @@ export class EdnReader {
   }
 }
 
-/** A property as assignment would make it. */
+/** The descriptor of an ordinary, assigned property. */
 const PLAIN = { writable: true, enumerable: true, configurable: true } as const;
 
-/** Far deeper than any history, and far from the end of the stack. */
-const DEEPEST = 500;
+/** Far deeper than any real history, but shallow enough not to overflow the stack. */
+const MAX_DEPTH = 500;
 
 const SPACE = 32;
 const QUOTE = 34;
@@ -332,7 +334,7 @@ const CHARACTERS: Readonly<Record<string, string>> = {
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f', b: '\b' };
 
-/** Ends a number or a name. */
+/** Whether a character ends a number or a name. */
 function isDelimiter(c: number): boolean {
   return (
     c === SPACE ||

@@ -1,11 +1,11 @@
-/** Parses JSON without changing a value: integers beyond 2^53, which `JSON.parse` would round, are kept as text. */
+/** Parses JSON without losing precision: integers beyond 2^53, which `JSON.parse` would round, are kept as strings. */
 export class ExactJson {
   /** How many integers were kept as text. */
   private large = 0;
 
-  /** The value, or undefined when the text is no JSON. `mayBeLarge`: false where surely no such integer is in it. */
+  /** Returns undefined for invalid JSON. Set `mayBeLarge` to false if the text certainly has no such integer. */
   parse(text: string, mayBeLarge = true): unknown {
-    const exact = mayBeLarge && hasLongNumber(text) ? this.keepLarge(text) : text;
+    const exact = mayBeLarge && hasLongNumber(text) ? this.quoteLargeIntegers(text) : text;
     try {
       return JSON.parse(exact);
     } catch {
@@ -20,8 +20,8 @@ export class ExactJson {
     return `${which} beyond 2^53, which a number can't hold exactly, are kept as text`;
   }
 
-  /** Puts integers in quotes that would be rounded: two values of clients must not become one. Times may be rounded. */
-  private keepLarge(text: string): string {
+  /** Quotes the integers that would be rounded, so that distinct values stay distinct. Times may be rounded. */
+  private quoteLargeIntegers(text: string): string {
     let before = '';
     return text.replace(STRING_OR_INTEGER, (token) => {
       const isTime = before === '"time"';
@@ -33,12 +33,12 @@ export class ExactJson {
   }
 }
 
-/** No integer of fewer digits is beyond 2^53. */
+/** An integer beyond 2^53 has at least this many digits. */
 export const LONG = 16;
 
 /**
- * Whether the text has `LONG` digits in a row. One of them is then at a `LONG`th position, so only these are looked
- * at.
+ * Whether the text has `LONG` consecutive digits. Such a run cannot fit between two probes that are `LONG` apart,
+ * so only every `LONG`th position is probed.
  */
 export function hasLongNumber(text: string): boolean {
   for (let i = LONG - 1; i < text.length; i += LONG) {
@@ -57,8 +57,7 @@ function isDigit(code: number): boolean {
 }
 
 /**
- * Matches a whole string, so that digits in it are left alone, or an integer, which is no part of a fraction or
- * exponent.
+ * Matches a whole string, so that digits in it are skipped, or an integer that is not part of a fraction or an exponent.
  */
 const STRING_OR_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\w.+-])-?\d+(?![\w.+-])/g;
 

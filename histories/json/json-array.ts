@@ -6,7 +6,7 @@ import { HistoryFileError } from '../history-file-error.ts';
 import { ExactJson, whyNotJson } from './exact-json.ts';
 import { LeftOut } from './left-out.ts';
 
-/** A piece of text from the line with this number. */
+/** The text of one array element, and the line on which it begins. */
 interface Element {
   readonly text: string;
   readonly line: number;
@@ -15,14 +15,14 @@ interface Element {
 /** The beginning of an object whose first field is the list of events. */
 const WRAPPER = /^\s*\{\s*"[^"]*"\s*:\s*(?=\[)/;
 
-/** All events in one JSON array, as elle-cli has them, or in a field of an object. An event at the end that is torn is left out with a warning. */
+/** Parses events in one JSON array, as elle-cli uses, or in a field of an object. A truncated last event is dropped with a warning. */
 export class JsonArrayDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly json = new ExactJson();
   private readonly leftOut = new LeftOut();
   private readonly pieces: string[] = [];
 
-  /** `path` is for messages; `calls` refuses what no process can do. */
+  /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.collector = new Collector(path, calls);
   }
@@ -34,7 +34,7 @@ export class JsonArrayDecoder implements Decoder {
   end(): Decoded {
     const text = this.pieces.join('');
     const [wrapper = ''] = WRAPPER.exec(text) ?? [];
-    // Line breaks stay, as they are counted.
+    // Keep the wrapper's line breaks, so that line numbers stay correct.
     const list = wrapper.replace(/[^\n]/g, '') + text.slice(wrapper.length);
     const { elements, torn, after } = elementsOf(list);
     for (const { text, line } of elements) this.add(text, line);
@@ -67,9 +67,9 @@ export class JsonArrayDecoder implements Decoder {
 
 interface Elements {
   readonly elements: readonly Element[];
-  /** The line in which an element begins that has no end, or after which the array has none. */
+  /** If the array is not closed: the line on which its incomplete last element begins. */
   readonly torn?: number;
-  /** The line in which the array ends, if anything follows it. */
+  /** If text follows the array: the line on which the array ends. */
   readonly after?: number;
 }
 
@@ -78,15 +78,15 @@ function elementsOf(text: string): Elements {
   let depth = 0;
   let line = 1;
   let from = 0;
-  let begun = 1;
+  let startLine = 1;
   const take = (to: number): void => {
     const element = text.slice(from, to).trim();
-    if (element !== '') elements.push({ text: element, line: begun });
+    if (element !== '') elements.push({ text: element, line: startLine });
   };
   for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[[\]{},\n]/g)) {
     if (token === '\n') {
       line++;
-      if (text.slice(from, index).trim() === '') begun = line;
+      if (text.slice(from, index).trim() === '') startLine = line;
     } else if (token === '[' || token === '{') {
       if (depth++ === 0) from = index + 1;
     } else if (token === ']' || token === '}') {
@@ -96,8 +96,8 @@ function elementsOf(text: string): Elements {
     } else if (token === ',' && depth === 1) {
       take(index);
       from = index + 1;
-      begun = line;
+      startLine = line;
     }
   }
-  return { elements, torn: begun };
+  return { elements, torn: startLine };
 }

@@ -8,22 +8,19 @@ import { TORN } from '../text/torn-end.ts';
 import { ExactJson, hasLongNumber, LONG, whyNotJson } from './exact-json.ts';
 
 /**
- * JSON Lines, one event a line. Blank lines are skipped. A last line that is torn, as a killed writer leaves it, is
- * left out with a warning; any other line that is no event is an error.
+ * Parses JSON Lines, one event per line, skipping blank lines. A truncated last line, as a killed writer leaves it, is
+ * dropped with a warning. Any other invalid line is an error.
  */
 export class JsonlDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly lines: Lines;
   private readonly json = new ExactJson();
-  /**
-   * Whether a line that ends in the piece of text at hand may have an integer beyond 2^53: to ask that of each line takes
-   * longer.
-   */
+  /** Whether a line that ends in the current chunk may have an integer beyond 2^53. Checking each line would be slower. */
   private mayBeLarge = false;
-  /** The end of the piece before, where such an integer may have begun. */
+  /** The end of the previous chunk, where such an integer may have begun. */
   private before = '';
 
-  /** `path` is for messages; `calls` refuses what no process can do. */
+  /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.collector = new Collector(path, calls);
     this.lines = new Lines((line) => this.line(line));

@@ -7,36 +7,36 @@ interface Partial {
 }
 
 /**
- * Fills in what Elle's examples leave out: `f`, where the value is a transaction, and `process`, where no operation has one.
- * Then calls and completions take turns, as of one process; completions alone are each of a process of its own, so that
- * nothing follows from their order.
+ * Fills in the fields that Elle's examples omit. `f` becomes `txn` if the value is a transaction. If no operation has a
+ * `process`, alternating invocations and completions go to process 0. A completion without an invocation gets its own
+ * process, so that its position implies no order.
  */
 export class LeftOut {
-  private found = false;
-  private named = false;
+  private hasMissingProcess = false;
+  private hasSeenProcess = false;
   private isOpen = false;
   private processes = 0;
 
   fill(event: unknown): unknown {
     if (typeof event !== 'object' || event === null || Array.isArray(event)) return event;
     const { process, f, value, type }: Partial = event;
-    const named = f ?? (isTransaction(value) ? 'txn' : undefined);
+    const fName = f ?? (isTransaction(value) ? 'txn' : undefined);
     if (process !== undefined && process !== null) {
-      this.named = true;
-      return f === named ? event : { ...event, f: named };
+      this.hasSeenProcess = true;
+      return f === fName ? event : { ...event, f: fName };
     }
-    return this.named ? event : { ...event, f: named, process: this.next(type) };
+    return this.hasSeenProcess ? event : { ...event, f: fName, process: this.next(type) };
   }
 
-  /** A warning about the processes that were left out, if any were. */
+  /** Returns a warning if processes had to be filled in. */
   warning(): string | undefined {
-    return this.found
+    return this.hasMissingProcess
       ? 'operations have no process; those that take turns are taken to be of one'
       : undefined;
   }
 
   private next(type: unknown): number | undefined {
-    this.found = true;
+    this.hasMissingProcess = true;
     if (type !== 'invoke') {
       if (!this.isOpen) return ++this.processes;
       this.isOpen = false;
