@@ -7,7 +7,7 @@ import { registryWith } from '../../run/user-files/registry-with.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** `momus explain`: prints all that a name stands for. */
+/** `momus explain`: prints every explanation of a name, which may refer to several things. */
 export async function explain(name: string | undefined, json: boolean, terminal: Terminal): Promise<number> {
   if (name === undefined)
     throw new UsageError('name a topic to explain: a system, a bug, a model or an anomaly');

@@ -9,10 +9,10 @@ import type { ImagesFlags, LoadImagesFlags } from '../flags/flags.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** Length of an id with which Docker lists images. */
+/** The length of an abbreviated image id, as in Docker's listings. */
 const SHORT_ID = 12;
 
-/** `momus images`: lists the images that Momus keeps with their names, the last used first. Returns the exit code. */
+/** `momus images`: lists the cached images with their names, most recently used first. Returns the exit code. */
 export function listImages(flags: ImagesFlags, terminal: Terminal): number {
   const cache = new ImageCache();
   const images = cache.list();
@@ -43,7 +43,7 @@ export async function load(file: string, { name }: LoadImagesFlags, terminal: Te
   return EXIT.valid;
 }
 
-/** `momus images pull`: gets the images for which names stand now, through the container engine if there is one. Returns the exit code. */
+/** `momus images pull`: pulls the current image for each name, through the container engine if there is one. Returns the exit code. */
 export async function pull(names: readonly string[], terminal: Terminal): Promise<number> {
   const engine = await findEngine();
   const finder = new ImageFinder(new ImageCache(), typeof engine === 'string' ? null : engine);

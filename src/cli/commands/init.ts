@@ -11,8 +11,8 @@ import { choose } from '../flags/choose.ts';
 import type { InitFlags } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** First test of each kind of program: the file to run, its flags, and the page that explains more. */
-const FIRST = {
+/** The starter test for each kind of program: the file to run, its flags, and its manual page. */
+const STARTERS = {
   service: { run: 'shop.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
   library: { run: 'notes.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
   algorithm: {
@@ -22,19 +22,23 @@ const FIRST = {
   },
 } as const;
 
-/** The package; the compiled file lies one folder deeper than its source. */
+/** The package root, relative to the compiled file, which is one directory deeper than its source. */
 const ROOT = new URL('../../../../', import.meta.url);
 
-/** Writes a first test of a service, a library or an algorithm, with a program that has a mistake. Returns the exit code. */
+/** `momus init`: writes a starter test with a buggy example service, library or algorithm. Returns the exit code. */
 export function init(kind: string, { dir }: InitFlags, terminal: Terminal): number | Promise<number> {
   if (/\.ya?ml$/.test(kind)) return initCompose(kind, dir, terminal);
   const { out, momus, paint } = terminal;
-  const { run, with: flags, page } = FIRST[choose(kind, Object.keys(FIRST), 'init') as keyof typeof FIRST];
+  const {
+    run,
+    with: flags,
+    page,
+  } = STARTERS[choose(kind, Object.keys(STARTERS), 'init') as keyof typeof STARTERS];
   const examples = fileURLToPath(new URL(`examples/${kind}/`, ROOT));
   const files = readdirSync(examples);
-  const there = files.filter((file) => existsSync(join(dir, file)));
-  if (there.length > 0)
-    throw new UsageError(`${join(dir, there[0]!)} already exists; choose another directory with --dir`);
+  const existing = files.filter((file) => existsSync(join(dir, file)));
+  if (existing.length > 0)
+    throw new UsageError(`${join(dir, existing[0]!)} already exists; choose another directory with --dir`);
   mkdirSync(dir, { recursive: true });
   for (const file of files) copyFileSync(join(examples, file), join(dir, file));
   const shown = quoted(`./${relative('', join(dir, run))}`);
@@ -44,7 +48,7 @@ export function init(kind: string, { dir }: InitFlags, terminal: Terminal): numb
   return EXIT.valid;
 }
 
-/** Writes a test of the services in a compose file beside it. Returns the exit code. */
+/** Writes a starter test for a compose file, by default next to that file. Returns the exit code. */
 async function initCompose(
   file: string,
   dir: string,

@@ -18,7 +18,7 @@ import { readTest } from './test/test-input.ts';
 
 const DEFAULT_NODES = 5;
 
-/** `momus maelstrom test`: a test of Maelstrom's, by its own flags. Returns the exit code. */
+/** `momus maelstrom test`: runs a Maelstrom workload, taking Maelstrom's flags. Returns the exit code. */
 export async function maelstromTest(
   args: readonly string[],
   flags: MaelstromFlags,
@@ -30,7 +30,7 @@ export async function maelstromTest(
   });
 }
 
-/** Flags of `momus test` for a test of Maelstrom's. */
+/** Translates Maelstrom's flags to those of `momus test`. */
 export function testFlags(args: readonly string[], flags: MaelstromFlags): TestFlags {
   const messages = choose(
     flags.workload,
@@ -65,13 +65,13 @@ export function testFlags(args: readonly string[], flags: MaelstromFlags): TestF
   };
 }
 
-/** `4n`: four for each node. */
+/** Parses `--concurrency`: a count, or `4n` for four clients per node. */
 function clientsOf(text: string, nodes: number): number {
   const each = text.endsWith('n');
   return readCount(each ? text.slice(0, -1) : text, '--concurrency') * (each ? nodes : 1);
 }
 
-/** Maelstrom's times are in seconds; ours with their unit are taken as well. */
+/** Adds the unit to a bare number, which Maelstrom takes as seconds. A duration with a unit is left unchanged. */
 function inSeconds(text: string): string {
   return /^[\d.]+$/.test(text) ? `${text}s` : text;
 }
@@ -89,7 +89,7 @@ function workloadOf(messages: MaelstromName, flags: MaelstromFlags): string {
   return `${workload}:${parameters.map(([name, value]) => `${name}=${value}`).join(',')}`;
 }
 
-/** Nemeses as `momus test` takes them. Each has Maelstrom's interval unless it names its own. */
+/** The `--nemesis` values for `momus test`. Each gets `--nemesis-interval` unless it sets its own interval. */
 function nemesesOf({ nemesis = ['none'], nemesisInterval }: MaelstromFlags): string[] {
   if (nemesisInterval === undefined) return [...nemesis];
   const time = inSeconds(nemesisInterval);

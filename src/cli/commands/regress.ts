@@ -32,7 +32,7 @@ import { openSaved, type SavedTest } from './replay/open-spec.ts';
 /** A saved spec, or why it can't be run. */
 type Opened = { readonly file: string } & (SavedTest | { readonly mistake: string });
 
-/** `momus regress`: runs every spec of a folder with its own seed, and under others where it no longer fails. Returns the exit code. */
+/** `momus regress`: runs every spec in a directory with its own seed and, if it now passes, with other seeds. Returns the exit code. */
 export async function regress(dir: string, flags: RegressFlags, terminal: Terminal): Promise<number> {
   if (flags.known && flags.fixed)
     throw new UsageError('--known and --fixed: either each spec must fail or each must pass');
@@ -91,7 +91,7 @@ function wantedOf({ past: { anomalies } }: SavedTest, what: 'passes' | 'fails'):
   return { passes: false, by: anomalies.length === 0 ? undefined : anomalies };
 }
 
-/** Runs a saved test and, where it failed once and passes now, again under other seeds: a single pass proves little. */
+/** Runs a saved test. If it used to fail and now passes, also runs it under other seeds, since one pass proves little. */
 async function perform(
   { resolved, past }: SavedTest,
   runs: number,
@@ -125,7 +125,7 @@ async function perform(
   return { result, others: { results, asked: runs, repeats, before: past.rate } };
 }
 
-/** Makes the records of a saved test: its own run is repeated by its file, runs under other seeds by their ids. */
+/** Builds the records of a saved test. The run with its own seed is replayed by file, and the others by id. */
 function recordFrom(
   { file, resolved }: SavedTest & { readonly file: string },
   store: Store,
@@ -142,7 +142,7 @@ function recordFrom(
   };
 }
 
-/** Prints the details below the lines: why tests failed, how to repeat them, and the totals. */
+/** Prints the details after the per-test lines: why tests failed, how to replay them, and the totals. */
 function report(suite: Suite, terminal: Terminal): void {
   const { paint } = terminal;
   for (const { file, explanation } of explained(suite.cases))
@@ -165,7 +165,7 @@ function report(suite: Suite, terminal: Terminal): void {
   terminal.out(`\n${suiteTotals(suite, terminal)}`);
 }
 
-/** Every file that couldn't be run and, since proofs are long, the first violation. */
+/** The cases to explain: every file that could not be run, but only the first violation, as counterexamples are long. */
 function explained(cases: readonly SuiteCase[]): SuiteCase[] {
   const ran = cases.filter(({ state, explanation }) => explanation !== '' && !NOT_RUN.has(state));
   return [...cases.filter(({ state }) => NOT_RUN.has(state)), ...ran.slice(0, 1)];
@@ -173,7 +173,7 @@ function explained(cases: readonly SuiteCase[]): SuiteCase[] {
 
 const NOT_RUN: ReadonlySet<CaseState> = new Set(['refused', 'crashed']);
 
-/** Failed beats crashed beats a broken file beats unknown. */
+/** The exit code of the worst result, in the order: failed, crashed, invalid file, unknown. */
 function worst(suite: Suite): number {
   if (countOf(suite, 'failed') > 0) return EXIT.invalid;
   if (countOf(suite, 'crashed') > 0) return EXIT.crash;

@@ -20,7 +20,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { type ExtraRuns, extraRunsAsked, performConfirming } from './replay/confirm.ts';
 import { openSaved } from './replay/open-spec.ts';
 
-/** `momus save`: writes all that a run was made of into a folder of regressions, and how often its test fails. Returns the exit code. */
+/** `momus save`: writes a run's spec and its failure rate to a directory of regression tests. Returns the exit code. */
 export async function save(run: string, dir: string, flags: SaveFlags, terminal: Terminal): Promise<number> {
   const recorded = isFile(run) ? undefined : openRun(new Store(flags.store).find(run));
   const { resolved, past: noted } = await openSaved(recorded?.specFile ?? run);
@@ -51,7 +51,7 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   return code;
 }
 
-/** The first of `name.yaml`, `name-2.yaml` ... that isn't another test's; it is there already where the same test was saved before. */
+/** The first of `name.yaml`, `name-2.yaml` ... that is unused or already holds the same test. */
 function placeFor(
   dir: string,
   name: string,
@@ -64,7 +64,7 @@ function placeFor(
   }
 }
 
-/** How often the program fails as it is now; undefined where it no longer does, or can't be repeated. */
+/** Measures the current program's failure rate. Undefined if it no longer fails or cannot be replayed. */
 async function measure(
   resolved: ResolvedSpec,
   past: PastFailure,

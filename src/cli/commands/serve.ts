@@ -7,7 +7,7 @@ import { readCount } from '../flags/read-count.ts';
 import { serveStore } from '../serve/serve-store.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** `momus serve`: shows the store in the browser until it is interrupted, which is no failure. */
+/** `momus serve`: serves the store to a browser until interrupted, and then exits successfully. */
 export async function serve(flags: ServeFlags, terminal: Terminal): Promise<number> {
   const store = new Store(flags.store);
   if (!statsAt(store.folder)?.isDirectory())

@@ -7,7 +7,7 @@ import type { ShowFlags } from '../flags/flags.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** `momus show`: prints the verdict of a stored run with its proof. Returns the exit code of its verdict. */
+/** `momus show`: prints a stored run's verdict and counterexample. Returns the exit code of the verdict. */
 export async function show(asked: string | undefined, flags: ShowFlags, terminal: Terminal): Promise<number> {
   const store = new Store(flags.store);
   const record = await storedRecord(store, asked ?? store.newest(), terminal.momus);

@@ -18,17 +18,17 @@ import type { DoctorFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Faults that a host can have, and programs that it has. */
+/** The faults that a remote host supports, and the programs installed on it. */
 interface Examined {
   readonly host: string;
-  /** By the means that they need: why there are no such faults; null where there are. */
+  /** For each fault mechanism, why it is unavailable, or null if it is available. */
   readonly faults: Readonly<Partial<Record<Means, string | null>>>;
   readonly programs: readonly (Pick<ServerBinary, 'binary' | 'package' | 'source'> & {
     isMissing: boolean;
   })[];
 }
 
-/** `momus doctor --host`: which faults hosts can have, and whether they have the programs of these systems. Returns 1 where a program is missing. */
+/** `momus doctor --host`: reports each host's supported faults and installed programs. Returns 1 if a program is missing. */
 export async function examineHosts(
   names: readonly string[],
   flags: DoctorFlags,

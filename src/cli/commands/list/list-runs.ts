@@ -6,7 +6,7 @@ import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Runs that are listed for a person, who looks for one of the newest. */
+/** Maximum number of runs in the text listing. JSON output lists all. */
 const MAX_LISTED = 50;
 
 /** `momus list runs`: prints the stored runs with their verdicts, the newest first. Returns the exit code. */
@@ -17,7 +17,7 @@ export function listRuns(store: Store, json: boolean, terminal: Terminal): numbe
       const { valid = 'unknown', anomalies } = openRun(store.folderOf(run));
       return { run, valid, anomalies };
     } catch (error) {
-      // One that can't be read must not hide the others.
+      // An unreadable run must not hide the others.
       if (!(error instanceof UsageError)) throw error;
       return { run, valid: 'unknown', anomalies: [], problem: error.message } as const;
     }
@@ -34,7 +34,7 @@ export function listRuns(store: Store, json: boolean, terminal: Terminal): numbe
   ]);
   const listed = table(rows);
   const isWide = listed.split('\n').some((line) => widthOf(line) > terminal.columns);
-  // In a narrow terminal what was found stands below the run.
+  // In a narrow terminal, print the findings on a line below the run.
   const lines = isWide
     ? rows.map(([mark, run, found]) => `${mark}  ${run}\n     ${found}`).join('\n')
     : listed;

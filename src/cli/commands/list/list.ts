@@ -36,7 +36,7 @@ const LISTS: Readonly<Record<string, (system: string | undefined) => Entry[]>> =
   checkers: () => Object.entries(CATALOGUE).map(([name, { about }]) => ({ name, about, details: [] })),
 };
 
-/** Runs stand in the store; all other lists are about Momus itself. */
+/** The list of stored runs. All other lists describe Momus itself. */
 const RUNS = 'runs';
 
 /** Lists whose entries `momus explain` explains, with the placeholder in that command. */
@@ -87,7 +87,7 @@ function byLecture(): System[] {
 }
 
 function systemEntry({ name, about, lecture, serves, bugs, guarantees }: System): Entry {
-  const mistakes = counted(Object.keys(bugs).length, 'bug');
+  const bugCount = counted(Object.keys(bugs).length, 'bug');
   const inTime = promisesInTime(guarantees.liveness).map(({ property, within }) =>
     within === 0 ? property : `${property} within ${formatDuration(within)}`,
   );
@@ -97,7 +97,7 @@ function systemEntry({ name, about, lecture, serves, bugs, guarantees }: System)
     about,
     group: lecture,
     details: [
-      `workloads ${Object.keys(serves).join(', ')} · ${mistakes}`,
+      `workloads ${Object.keys(serves).join(', ')} · ${bugCount}`,
       ...(promises === '' ? [] : [`promises ${promises}`]),
     ],
   };
@@ -123,7 +123,7 @@ function servers(workload: string): string[] {
     .map(({ name }) => name);
 }
 
-/** `interval=2s: healthy time before each fault`, with all values of a choice. */
+/** One line per parameter, such as `interval=2s: healthy time before each fault`, with the values of a choice. */
 function parameterLines(parameters: Parameters): string[] {
   return Object.entries(parameters).map(([name, parameter]) => {
     const choices = 'of' in parameter ? ` (${parameter.of.join(', ')})` : '';

@@ -6,7 +6,7 @@ import { EXIT } from '../../exit-codes.ts';
 import type { McpFlags } from '../../flags/flags.ts';
 import { TOOLS } from './tools.ts';
 
-/** Characters of an answer: agents read all of it, each time anew. The end has the verdict and what to do next. */
+/** Maximum length of a response, since it stays in the agent's context. The end is kept: it has the verdict and next steps. */
 const MAX_TEXT = 30_000;
 
 const INSTRUCTIONS = `Momus tests programs under injected faults in virtual time, and reproduces every failure from its seed.
@@ -17,7 +17,7 @@ const MEANINGS: Readonly<Record<number, string>> = Object.fromEntries(
   Object.entries(EXIT).map(([name, code]) => [code, name]),
 );
 
-/** `momus mcp`: offers the commands as tools until standard input ends. Each call is a process of its own, so that nothing it prints gets among the messages. */
+/** `momus mcp`: serves the commands as tools until standard input ends. Each call is a subprocess, to keep its output off the protocol stream. */
 export async function serveTools({ store }: McpFlags): Promise<number> {
   const calls = new AbortController();
   serveStdio(() => {
@@ -38,7 +38,11 @@ export async function serveTools({ store }: McpFlags): Promise<number> {
 
 async function perform(commandLine: readonly string[], cancelSignal: AbortSignal) {
   const { all, exitCode } = await execa(process.execPath, [process.argv[1]!, ...commandLine], {
-    ...{ all: true, stdin: 'ignore', reject: false, cancelSignal, env: { NO_COLOR: '1' } },
+    all: true,
+    stdin: 'ignore',
+    reject: false,
+    cancelSignal,
+    env: { NO_COLOR: '1' },
   });
   const code = exitCode ?? EXIT.interrupted;
   const text = `${shortened(all)}\n\nexit code ${code}: ${MEANINGS[code] ?? 'unexpected'}`;

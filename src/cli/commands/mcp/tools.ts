@@ -1,18 +1,18 @@
 import { z } from 'zod';
 
-/** A command as a tool: what it is for, what it takes, and the command line that it stands for. */
+/** An MCP tool that wraps a command: its description, its input schema and the resulting command line. */
 export interface CommandTool<Input = unknown> {
   readonly description: string;
   readonly input: z.ZodType<Input>;
   readonly isReadOnly: boolean;
-  /** `store`: the folder with the runs. */
+  /** `store` is the directory of stored runs. */
   readonly commandLine: (input: Input, store: string) => readonly string[];
 }
 
 const run = z.string().describe('id of a stored run, as returned by other tools');
 const moment = z.string().regex(/^\d/).describe('virtual time since the run began, with its unit: 21.3s');
 
-/** The command line for some flags that have a value, then for names, which may look like flags. */
+/** Builds a command line from the flags that are set, then `--`, then the arguments, which may look like flags. */
 function line(
   command: string,
   flags: Readonly<Record<string, string | number | boolean | undefined>>,
@@ -25,7 +25,7 @@ function line(
   return [command, ...given, '--', ...names.filter((name) => name !== undefined)];
 }
 
-/** Lets the compiler infer what a tool takes from its schema. */
+/** Lets the compiler infer a tool's input type from its schema. */
 function tool<Input>(described: CommandTool<Input>): CommandTool {
   return described as unknown as CommandTool;
 }

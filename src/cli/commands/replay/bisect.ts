@@ -12,14 +12,14 @@ import { openSpec } from './open-spec.ts';
 const SKIP = 125;
 
 /**
- * `momus replay --bisect`: tests whether this commit has the bug, with the exit codes of `git bisect run`: 0 without it, 1 with it, 125 where
- * neither is known, because the verdict is unknown, the run crashes, or the system doesn't load or never answers. The recorded history isn't
- * compared, since other commits have others.
+ * `momus replay --bisect`: tests whether this commit has the bug, with the exit codes of `git bisect run`: 0 if not, 1 if
+ * so, and 125 (skip) if the verdict is unknown, the run crashes, or the system fails to load or respond. The recorded
+ * history is not compared, since it differs between commits.
  */
 export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
   try {
     const { spec } = await openSpec(run, flags.store);
-    // In a thread, so that a commit whose node program never ends is skipped too.
+    // Run in a thread, so that a commit with an infinite loop in an actor is skipped too.
     const pool = new RunPool({ threads: 1 });
     const runs = { spec, seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false } as const;
     const [result] = await pool.runInOneThread(runs).finally(() => pool.close());
@@ -43,9 +43,9 @@ function verdictOf(run: string, result: RunResult | undefined, { out }: Terminal
     const reasons = verdicts.flatMap(({ reason }) => (reason === undefined ? [] : [reason]));
     return skip(['unknown', ...reasons].join(': '));
   }
-  // A program that only crashes says nothing about the bug that is looked for.
-  const isMute = counts.ok === 0 && anomalyKinds({ verdicts }).every((kind) => kind === 'crashed');
-  if (isMute) return skip('no operation ever succeeded');
+  // A program that only crashes gives no evidence about the bug.
+  const onlyCrashed = counts.ok === 0 && anomalyKinds({ verdicts }).every((kind) => kind === 'crashed');
+  if (onlyCrashed) return skip('no operation ever succeeded');
   const [first] = verdicts.flatMap((verdict) => verdict.anomalies);
   out(first === undefined ? `✓ ${run}: valid` : `✗ ${run}: ${nameText(first.kind)}: ${first.message}`);
   return valid ? EXIT.valid : EXIT.invalid;

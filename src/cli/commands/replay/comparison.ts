@@ -11,11 +11,11 @@ import { whatChanged } from './what-changed.ts';
 
 /** Results of the replay that the comparison needs. */
 interface Replayed extends Pick<Outcome, 'platform' | 'servers' | 'programs' | 'fingerprint'> {
-  /** Whether two runs of the program as it is now are alike. */
+  /** Whether two runs of the current program are identical. */
   readonly repeats: boolean;
 }
 
-/** Whether a replay was the recorded run, as far as that was recorded; if not, where they diverge first, and why. */
+/** Describes whether a replay matches the recorded run and, if not, where they first diverge and why. */
 export function comparisonText(
   compared: Comparison,
   { record, specFile }: RecordedRun,
@@ -27,7 +27,7 @@ export function comparisonText(
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares all that happens`;
   if (compared.same) {
     const cutShort = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
-    // Another version may have computed it in another way.
+    // Omit a fingerprint that differs: another version may have computed it differently.
     const hash = record?.fingerprint === fingerprint ? `, fingerprint ${fingerprint}` : '';
     const same = `the same run: ${grouped(compared.events)} events${hash}`;
     return `  ${paint.green('✓')} ${compared.cutShort ? cutShort : same}`;

@@ -24,14 +24,14 @@ export function otherRunsAsked(runs: string | undefined, { spec }: ResolvedSpec)
   return runs === '0' ? 0 : readCount(runs, '--runs');
 }
 
-/** Extra runs: at most so many, and only as many as fit into `time` (ms), if that is given. */
+/** Limits on the extra runs: at most `most`, and only as many as fit into `time` (ms), if given. */
 export interface ExtraRuns {
   readonly most: number;
   readonly time?: number | undefined;
 }
 
 const DEFAULT_BUDGET = '2m';
-/** The results of all runs stay in memory. */
+/** Maximum number of runs under a time budget, because all results stay in memory. */
 const MAX_WITHIN_BUDGET = 10_000;
 
 /** The extra runs that `--runs` and `--budget` ask for. */
@@ -43,7 +43,7 @@ export function extraRunsAsked(
   return runs === undefined ? { most, time: readBudget(budget ?? DEFAULT_BUDGET) } : { most };
 }
 
-/** Performs the test of a failed run under other timing and other faults. `planned`: the number of runs that fit the budget. */
+/** Reruns a failed run's test with other timing and other faults. `planned` is the number of runs that fit the budget. */
 export async function performConfirming(
   { spec }: ResolvedSpec,
   { faults }: PastFailure,
@@ -76,7 +76,7 @@ export interface ConfirmedFix {
   readonly code: number;
 }
 
-/** Runs the test of a failed run, which passes by now, under other seeds, since a single pass doesn't prove a fix. */
+/** Runs a formerly failing test under other seeds, since a single pass does not prove a fix. */
 export async function confirmFix(
   resolved: ResolvedSpec,
   past: PastFailure,

@@ -8,16 +8,16 @@ import { choose } from '../../flags/choose.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Characters that are printed together: a line of its own each costs more than the simulation. */
+/** The number of characters to buffer, because printing each line separately is slower than the simulation. */
 const BATCH = 1 << 16;
 
-/** Prints what happens in a simulated run, as far as the flags ask for it; call `end` once it is over. */
+/** Prints the events of a simulated run that match the flags. Call `end` after the run. */
 export interface EventLog {
   readonly onHappening: HappeningListener;
   end(): void;
 }
 
-/** Makes the log that `--log` asks for; undefined without it. Throws a `UsageError` for an unknown node or a wrong time. */
+/** Creates the log for `--log`, or undefined without the flag. Throws a `UsageError` for an unknown node or invalid time. */
 export function eventLog(
   resolved: ResolvedSpec,
   { log, node, from, to, json, inspect }: ReplayFlags,

@@ -13,17 +13,17 @@ import { choose } from '../../flags/choose.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** The address at which Node waits for debuggers, too. */
-const USUAL = { host: '127.0.0.1', port: 9229 };
+/** The default debugger address, the same as Node's. */
+const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9229 };
 
 /** A run that waits for a debugger. */
 interface InspectedReplay {
   readonly listeners: Partial<PerformListeners>;
-  /** Says why no debugger stopped, once the run is over. */
+  /** After the run, explains why the debugger never stopped, if it did not. */
   end(): void;
 }
 
-/** Makes what `--inspect` asks for; undefined without it. Throws a `UsageError` for a run that can't be debugged. */
+/** Sets up `--inspect`, or returns undefined without the flag. Throws a `UsageError` if the run cannot be debugged. */
 export async function inspector(
   resolved: ResolvedSpec,
   recorded: RecordedRun | undefined,
@@ -71,12 +71,12 @@ export async function inspector(
 }
 
 /** Reads `[host:]port` or a host, as Node does. */
-export function addressIn(text: string): typeof USUAL {
+export function addressIn(text: string): typeof DEFAULT_ADDRESS {
   const found = /^()(\d+)$/.exec(text) ?? /^(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text);
-  const [, host = '', port = USUAL.port] = found ?? [];
+  const [, host = '', port = DEFAULT_ADDRESS.port] = found ?? [];
   if (found === null || Number(port) > 65_535)
     throw new UsageError(`--inspect: ${inQuotes(text)} is not an address; write [host:]port, as in 9230`);
-  return { host: host.replace(/^\[(.*)\]$/, '$1') || USUAL.host, port: Number(port) };
+  return { host: host.replace(/^\[(.*)\]$/, '$1') || DEFAULT_ADDRESS.host, port: Number(port) };
 }
 
 function textOf(
@@ -91,14 +91,14 @@ function textOf(
   const real = kind === 'function' ? realPrograms(spec) : '';
   return [
     `Debugger listening on ${listening}; until one attaches, the run is paused at ${inSeconds(moment)}`,
-    `  Chrome    open chrome://inspect${port === String(USUAL.port) ? '' : `, and add port ${port} under "Configure"`}`,
+    `  Chrome    open chrome://inspect${port === String(DEFAULT_ADDRESS.port) ? '' : `, and add port ${port} under "Configure"`}`,
     `  VS Code   attach with { "type": "node", "request": "attach", "port": ${port} } in .vscode/launch.json`,
     `  WebStorm  run a configuration "Attach to Node.js/Chrome" with port ${port}`,
     ...(real === '' ? [] : [`  ${real} can't be stepped through: real processes`]),
   ].join('\n');
 }
 
-/** The programs of a function test that don't run simulated, in words; empty if there are none. */
+/** A description of a function test's programs that are not simulated. Empty if there are none. */
 function realPrograms({ world, traced }: ResolvedSpec['spec']): string {
   if (world !== 'sim') return 'programs on the hosts of this test';
   return Array.isArray(traced) ? traced.join(', ') : '';

@@ -8,25 +8,25 @@ import { isFile } from '../../../store/plain-file.ts';
 import { openRun, type RecordedRun, readStoredSpec } from '../../../store/recorded-run.ts';
 import { Store } from '../../../store/store.ts';
 
-/** The spec of a stored run, by its id or folder, or of a spec file. */
+/** Opens the spec of a stored run (by id or directory), or a spec file. */
 export async function openSpec(run: string, store: string): Promise<ResolvedSpec> {
   return (await openRunOrFile(run, new Store(store))).resolved;
 }
 
-/** A run to repeat. `recorded`: as it was stored; undefined for a spec file. */
+/** A run to replay. `recorded` is the stored run, or undefined for a spec file. */
 interface OpenedRun {
   readonly resolved: ResolvedSpec;
   readonly recorded: RecordedRun | undefined;
 }
 
-/** Opens a run by its id, its folder or a spec file. */
+/** Opens a run by its id, its directory or a spec file. */
 export async function openRunOrFile(run: string, store: Store): Promise<OpenedRun> {
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
   const { resolved } = await openSaved(recorded?.specFile ?? run);
   return { resolved, recorded };
 }
 
-/** As `openRunOrFile`, for a run in virtual time. Throws a `UsageError` where time is real. */
+/** Like `openRunOrFile`, but throws a `UsageError` if the run is in real time. */
 export async function openSimulated(run: string, store: Store): Promise<OpenedRun> {
   const { resolved, recorded } = await openRunOrFile(run, store);
   const { world } = resolved.spec;
@@ -35,7 +35,7 @@ export async function openSimulated(run: string, store: Store): Promise<OpenedRu
   return { resolved, recorded };
 }
 
-/** A spec file, and what it says of the run that was saved in it. */
+/** A saved spec, with the failure recorded in its file. */
 export interface SavedTest {
   readonly resolved: ResolvedSpec;
   readonly past: PastFailure;

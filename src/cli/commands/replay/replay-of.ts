@@ -5,7 +5,7 @@ import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** The command that repeats a run exactly: by its id where it was kept, else by all that it was made of. */
+/** The command that replays a run: by id if it was stored, and otherwise with all of its settings. */
 export function replayOf(
   { run, seed }: Pick<RunResult, 'run' | 'seed'>,
   resolved: ResolvedSpec,

@@ -17,14 +17,14 @@ import type { ReplayFlags } from '../../flags/flags.ts';
 import { reportFile, writing } from '../../reports/report-file.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** The page of a run that is simulated again. */
+/** The page of a replayed run. */
 export interface ReplayPage {
   readonly onHappening: HappeningListener;
-  /** Writes it once the run has been judged; answers where. */
+  /** Writes the page once the run has been judged. Returns its path. */
   write(outcome: Outcome, history: History): string;
 }
 
-/** Makes the page that `--report` asks for; undefined without it. Throws a `UsageError` for a file name that is no page's. */
+/** Creates the page for `--report`, or undefined without the flag. Throws a `UsageError` for an invalid file name. */
 export function replayPage(
   resolved: ResolvedSpec,
   recorded: RecordedRun | undefined,
@@ -54,7 +54,7 @@ export function replayPage(
   };
 }
 
-/** The page of a run of the real world, which can't be repeated: it shows what was recorded. Returns the exit code of that run's verdict. */
+/** Writes the page of a real-time run from its records, since it cannot be replayed. Returns the exit code of its verdict. */
 export async function showRecorded(
   recorded: RecordedRun | undefined,
   report: string | true,

@@ -32,7 +32,7 @@ import { inspector } from './inspect.ts';
 import { openSaved } from './open-spec.ts';
 import { replayPage, showRecorded } from './replay-page.ts';
 
-/** `momus replay`: runs the very same test again and, where a changed program passes it, the same under other seeds. Returns the exit code. */
+/** `momus replay`: replays a run and, if a changed program now passes, also tries other seeds. Returns the exit code. */
 export async function replay(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
   const store = new Store(flags.store);
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
@@ -69,8 +69,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   }
   const passesNow =
     (recorded ?? past).anomalies.length > 0 && outcome.valid === true && compared?.same !== true;
-  const repeats = passesNow || compared?.same === false ? await isRepeated(resolved, outcome) : true;
-  // A page of another run would mislead.
+  const repeats = passesNow || compared?.same === false ? await isDeterministic(resolved, outcome) : true;
+  // If the replay diverged, its page would be mistaken for the stored run's.
   const report = compared?.same === false ? undefined : page?.write(outcome, history);
   const { momus, out, paint } = terminal;
   const place = recorded === undefined ? { replay: ofRun('replay', { momus, run }) } : store.place(run);
@@ -84,11 +84,11 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     else if (page !== undefined)
       terminal.err(terminal.paintErr.yellow('no report: it would show another run'));
   }
-  // A log, a page, a diagram or a debugger is about this run alone, so no other is made.
-  const isLookedAt =
+  // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
+  const isInspected =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;
   const fix =
-    passesNow && repeats && extra.most > 0 && !isLookedAt
+    passesNow && repeats && extra.most > 0 && !isInspected
       ? await confirmFix(resolved, recorded === undefined ? past : await pastFailureOf(recorded), {
           extra,
           store,
@@ -99,7 +99,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     const isPart = compared?.same === true && compared.cutShort;
     const same = {
       same: compared?.same ?? null,
-      // Of a run that was cut short only its beginning is the same.
+      // If the run was cut short, only its recorded prefix was compared.
       ...(isPart && { cutShort: true, events: compared.events }),
       repeats,
       ...(compared?.same === false && compared),
@@ -107,19 +107,19 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     const { verdicts } = outcome;
     out(jsonOutput({ run, ...same, confirmation: fix?.confirmation, ...record, verdicts }));
   } else if (fix !== undefined) out(`\n${fix.text}`);
-  else if (passesNow && repeats && isLookedAt)
+  else if (passesNow && repeats && isInspected)
     out(`  ${paint.yellow('!')} one seed that passes proves little; ${record.commands.replay} tries others`);
   if (fix !== undefined) return fix.code;
-  const isOpen = !repeats || (passesNow && isLookedAt);
-  return exitCode(isOpen ? together([outcome.valid, 'unknown']) : outcome.valid);
+  const isInconclusive = !repeats || (passesNow && isInspected);
+  return exitCode(isInconclusive ? together([outcome.valid, 'unknown']) : outcome.valid);
 }
 
-/** Whether the program, as it is now, does the same again. */
-async function isRepeated(resolved: ResolvedSpec, outcome: Outcome): Promise<boolean> {
+/** Whether the current program is deterministic: a second run has the same fingerprint. */
+async function isDeterministic(resolved: ResolvedSpec, outcome: Outcome): Promise<boolean> {
   return fingerprint((await performTest(resolved)).history) === outcome.fingerprint;
 }
 
-/** Where time and chance are real, a replay is another run of the same spec: the same faults, drawn from the same seed. */
+/** Replays a real-time run: a new run of the same spec, with the same faults drawn from the same seed. */
 async function runAgain(
   resolved: ResolvedSpec,
   run: string,

@@ -6,7 +6,7 @@ import type { RunManifest } from '../../../store/run-folder.ts';
 export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
   Pick<Outcome, 'platform' | 'servers' | 'programs'>;
 
-/** Names the differences that may explain why a replay diverges. `isUnmodified`: the run has Node.js programs, which depend on Node's version. */
+/** Lists the changes that may explain why a replay diverges. `isUnmodified`: the run has Node.js programs, so Node's version matters. */
 export function whatChanged(
   before: Circumstances | undefined,
   now: Circumstances,
@@ -34,7 +34,7 @@ export function whatChanged(
   return reasons.length === 0 ? unknown : reasons.join('; ');
 }
 
-/** Pairs of a recorded program and the one of the same name that ran in its place. */
+/** Pairs each changed program of the recorded run with its replacement of the same name. */
 function changedPrograms(
   before: readonly UsedProgram[],
   now: readonly UsedProgram[],
@@ -73,12 +73,12 @@ function isOtherMomus(before: Circumstances, now: Circumstances): boolean {
   return before.momus !== now.momus || (knowsCommits && before.commit !== now.commit);
 }
 
-/** `0.3.0 (commit 7107256a)` */
+/** Formats a build, such as `0.3.0 (commit 7107256a)`. */
 function buildOf({ momus, commit }: Circumstances): string {
   return commit === undefined ? momus : `${momus} (commit ${commit.replace(/^(\w{8})\w*/, '$1')})`;
 }
 
-/** 20 of `v20.20.2` */
+/** The major version: `20` for `v20.20.2`. */
 function majorOf(version: string): string | undefined {
   return /\d+/.exec(version)?.[0];
 }

@@ -18,7 +18,7 @@ export interface StoredFailure {
   readonly replay: ShrinkRunOptions['replay'];
 }
 
-/** Repeats the run with this name. Throws a `UsageError` unless it fails. */
+/** Replays the named run. Throws a `UsageError` unless it fails. */
 export async function replayedFailure(run: string, resolved: ResolvedSpec): Promise<ReplayedFailure> {
   const replayed = await runJudgedInThread(resolved);
   requireFailure(run, replayed.outcome);
@@ -26,8 +26,8 @@ export async function replayedFailure(run: string, resolved: ResolvedSpec): Prom
 }
 
 /**
- * The stored failure of traced servers; undefined for other runs. A replay takes long, and is needless once a trial has shown the same
- * failure. A script does not record when its servers were ready, so a scripted run is replayed first.
+ * The stored failure of a run of traced servers, or undefined for other runs. It saves a slow replay, which is unnecessary
+ * once a trial shows the same failure. Scripted runs are excluded, as they do not record when their servers were ready.
  */
 export async function storedFailure(
   run: string,
@@ -40,7 +40,7 @@ export async function storedFailure(
     return undefined;
   if (recorded?.record === undefined || failureOf(recorded) === undefined) return undefined;
   const { verdicts, record } = recorded;
-  // A damaged history is no obstacle, since a replay gives another.
+  // If the history is damaged, the caller replays the run to get a new one.
   const history = await recorded.history().catch(() => undefined);
   if (history === undefined || fingerprint(history) !== record.fingerprint) return undefined;
   const replay = async () => {
