@@ -4,34 +4,35 @@ import type { Anomaly, Budget, Checker, OnlineChecker } from './checker.ts';
 import { runChecker } from './compose.ts';
 import { renumbered } from './renumbered.ts';
 
-/** The next check comes after this many new completions, or this part of all events, whichever is more. */
-const FEWEST_NEW = 16;
-const PART_NEW = 1 / 32;
+/** The next check runs after `MIN_NEW` completions, or `GROWTH` times the number of events, whichever is more. */
+const MIN_NEW = 16;
+const GROWTH = 1 / 32;
 const BUDGET: Budget = { steps: 500_000, bytes: 1 << 28 };
 
 interface Part {
   readonly events: HistoryBuilder;
   /** Position of each event in the whole history. */
   readonly positions: number[];
-  /** Completions not yet checked, and how many there must be for the next check. */
+  /** Completions since the last check, and the number that triggers the next. */
   fresh: number;
   due: number;
 }
 
 /**
- * Asks a checker again and again while a test runs, with open operations as pending. It must be one for which what is
- * broken stays broken however the history goes on. What is checked is checked again when it has grown by a thirty-second,
- * which costs about thirty times one check altogether and misses a violation by no more than that, or by sixteen operations.
+ * Turns an offline checker into an online one by rerunning it as the history grows, with open operations
+ * treated as pending. The checker's violations must be permanent: no later event may make the history valid
+ * again. It reruns after the history has grown by about 1/32, so all runs together cost about 30 times one
+ * check.
  */
 export class Rechecking implements OnlineChecker {
   private readonly checker: Checker;
   private readonly scope: 'key' | 'history';
   private readonly parts = new Map<Key | undefined, Part>();
-  /** The part to which the open operation of each process belongs: a completion need not name its key again. */
+  /** The part that holds each process's open operation, because a completion need not repeat its key. */
   private readonly open = new Map<number, Part>();
   private observed = 0;
 
-  /** `scope`: whether each key can be judged by itself. */
+  /** `scope` is `key` if each key can be checked independently. */
   constructor(checker: Checker, scope: 'key' | 'history') {
     this.checker = checker;
     this.scope = scope;
@@ -53,7 +54,7 @@ export class Rechecking implements OnlineChecker {
     const id = this.scope === 'key' ? key : undefined;
     let part = this.parts.get(id);
     if (part === undefined) {
-      part = { events: new HistoryBuilder(), positions: [], fresh: 0, due: FEWEST_NEW };
+      part = { events: new HistoryBuilder(), positions: [], fresh: 0, due: MIN_NEW };
       this.parts.set(id, part);
     }
     return part;
@@ -64,8 +65,8 @@ export class Rechecking implements OnlineChecker {
     const worst = anomalies[0];
     if (valid === false && worst !== undefined) return renumbered(worst, (i) => part.positions[i]!);
     part.fresh = 0;
-    // What is too hard now won't be easier soon.
-    part.due = valid === 'unknown' ? part.due * 2 : Math.max(FEWEST_NEW, part.positions.length * PART_NEW);
+    // Back off if the check ran out of budget.
+    part.due = valid === 'unknown' ? part.due * 2 : Math.max(MIN_NEW, part.positions.length * GROWTH);
     return null;
   }
 }

@@ -1,7 +1,7 @@
 import type { History } from '../histories/history.ts';
 import type { Anomaly } from './checker.ts';
 
-/** The anomaly with its events named otherwise: by their positions in a larger history, or as a file numbers them. */
+/** Maps all event indices of an anomaly, for example to positions in a larger history or to a file's numbering. */
 export function renumbered<A extends Anomaly>(anomaly: A, numberOf: (event: number) => number): A {
   const { parts, ops, edges, witnesses, entries } = anomaly;
   return {
@@ -20,7 +20,10 @@ export function renumbered<A extends Anomaly>(anomaly: A, numberOf: (event: numb
   };
 }
 
-/** The anomaly with its events by their positions in the whole history, of which this is a part; its words name them so already. */
+/**
+ * Maps an anomaly's event indices from a slice to the whole history. Its `parts` already refer to the whole
+ * history.
+ */
 export function inWhole(anomaly: Anomaly, part: History): Anomaly {
   const { parts, ...rest } = anomaly;
   return { ...renumbered(rest, (i) => part.origin(i)), ...(parts && { parts }) };

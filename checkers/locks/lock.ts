@@ -11,33 +11,34 @@ import { checkFences, checkTokens } from './lock-tokens.ts';
 /** Options of `lock`. */
 export interface LockOptions {
   /**
-   * Whether grants carry fencing tokens that the resource checks. Then a lease may expire unnoticed, so that two
-   * processes believe to hold the lock; what counts is what the resource lets them do. Default false.
+   * Whether grants carry fencing tokens that the resource checks. A lease may then expire unnoticed, so two
+   * processes may both believe that they hold the lock, and only the writes that the resource accepts are
+   * checked. Default false.
    */
   readonly fencing?: boolean;
-  /** Whether a process that holds the lock may get it again, and then has to release it as often. Default false. */
+  /** Whether the holder may acquire the lock again, and must then release it as many times. Default false. */
   readonly reentrant?: boolean;
 }
 
 /**
- * Checks mutual exclusion of a lock that is initially free. Operations: `acquire` (completion value, with
- * fencing: the token, a number) and `release`; with fencing also `write` (value: `{ token, ... }`), a write
- * to the resource that the lock protects, which is `ok` when the resource let it pass and `fail` when it was
- * refused. The key identifies the lock. An acquire that finds the lock taken fails. A grant for a time has the
- * completion value `{ token, lease }`: the holder may count on the lock for `lease` ns from the invocation
- * on. A write's completion value may be `{ after }`: the token that the resource had seen last.
+ * Checks mutual exclusion of a lock that is initially free. The key identifies the lock. Operations:
+ * `acquire`, which fails if the lock is taken, and `release`. With fencing, `acquire` returns a numeric
+ * token, and `write` (value: `{ token, ... }`) is `ok` if the protected resource accepted it. A write may
+ * return `{ after }`, the last token that the resource had seen. An acquire that returns `{ token, lease }`
+ * is valid for `lease` ns from its invocation.
  *
- * A process definitely holds the lock from the end of its acquire to the beginning of its release or the end
- * of its lease. *mutual-exclusion*: a grant while another process, or the same process, definitely held it;
- * *not-held*: a release was acknowledged to a process that held nothing. Without these two there is an order
- * of all grants and releases that explains a history without leases.
+ * A process definitely holds the lock from the completion of its acquire until it invokes a release or its
+ * lease ends. *mutual-exclusion*: the lock was granted while it was definitely held. *not-held*: a release
+ * succeeded for a process that did not hold the lock. A history without leases that has neither anomaly is
+ * linearizable.
  *
- * Where answers have a `fence`, as Hazelcast's locks do, these must grow, too (*token-order*,
- * *repeated-token*), but for a process that gets the lock again while it holds it. 0 is none.
+ * If responses have a non-zero `fence`, as in Hazelcast, fences must increase (*token-order*,
+ * *repeated-token*), except when the holder acquires the lock again.
  *
- * With fencing neither is a violation, and both are only counted. Instead (Kleppmann, How to do distributed
- * locking, 2016): *repeated-token*: two grants have the same one; *token-order*: a later grant has a lower
- * one; *stale-write*: the resource let a write pass though a write with a higher token had passed before.
+ * With fencing, *mutual-exclusion* and *not-held* are not violations, and these are checked instead
+ * (Kleppmann, How to do distributed locking, 2016). *repeated-token*: two grants have the same token.
+ * *token-order*: a later grant has a lower token. *stale-write*: the resource accepted a write after one with
+ * a higher token.
  */
 export function lock(options: LockOptions = {}): Checker {
   const kind = options.fencing ? 'lock-fencing' : options.reentrant ? 'lock-reentrant' : 'lock';
@@ -84,7 +85,10 @@ function checkLocks(history: History, kind: keyof typeof KINDS): Verdict {
   });
 }
 
-/** One pass over the grants and releases of one lock, each release at its beginning and each grant at its end. */
+/**
+ * Scans the grants and releases of one lock. A release counts from its invocation and a grant from its
+ * completion.
+ */
 function checkHolders(
   history: History,
   findings: Findings,
@@ -92,46 +96,54 @@ function checkHolders(
   reentrant: boolean,
 ): void {
   const moments: { readonly at: number; readonly op: Operation }[] = [];
-  /** Since when it is anybody's guess whether a process holds the lock: it had an acquire of unknown outcome. */
-  const maybe = new Map<number, number>();
-  const guess = ({ process, begin }: Operation) =>
-    maybe.set(process, Math.min(begin, maybe.get(process) ?? begin));
+  /**
+   * For each process, the event from which it may hold the lock without a definite grant, as after an
+   * indeterminate acquire.
+   */
+  const mayHoldSince = new Map<number, number>();
+  const markPossibleHolder = ({ process, begin }: Operation) =>
+    mayHoldSince.set(process, Math.min(begin, mayHoldSince.get(process) ?? begin));
   for (const op of ops) {
     if (op.f === 'acquire' && op.outcome === 'ok') moments.push({ at: op.end, op });
-    // A release that failed had no effect. One of unknown outcome may have had its effect at once.
+    // A failed release had no effect. An indeterminate one may have taken effect immediately.
     if (op.f === 'release' && op.outcome !== 'fail') moments.push({ at: op.begin, op });
-    if (op.f === 'acquire' && op.outcome === 'info') guess(op);
+    if (op.f === 'acquire' && op.outcome === 'info') markPossibleHolder(op);
   }
   moments.sort((a, b) => a.at - b.at);
   const releases = releasesByProcess(moments.map(({ op }) => op));
   const held = new Map<number, Operation>();
-  /** How often each holder got the lock again. */
-  const again = new Map<number, number>();
+  /** Number of reentrant acquires by each holder. */
+  const reentries = new Map<number, number>();
   const lapsed = new Map<number, Lapse>();
   for (const { op } of moments) {
     if (op.f === 'acquire') {
-      // A lease that is over when the answer comes makes nobody a holder, but there may be something to release.
+      // If the lease expired before the response, the process is not a definite holder, but may still release
+      // the lock.
       if (leaseEnd(op) <= op.endTime) {
-        guess(op);
+        markPossibleHolder(op);
         continue;
       }
       for (const [process, holder] of held) {
         if (leaseEnd(holder) > op.endTime) continue;
         held.delete(process);
-        again.delete(process);
+        reentries.delete(process);
         lapsed.set(process, { grant: holder, next: op });
       }
       if (reentrant && held.has(op.process)) {
-        again.set(op.process, (again.get(op.process) ?? 0) + 1);
+        reentries.set(op.process, (reentries.get(op.process) ?? 0) + 1);
         continue;
       }
       const holder = held.values().next().value;
       if (holder !== undefined) reportOverlap(history, findings, holder, op, releases);
       held.set(op.process, op);
       lapsed.delete(op.process);
-    } else if ((again.get(op.process) ?? 0) > 0) {
-      again.set(op.process, again.get(op.process)! - 1);
-    } else if (!held.delete(op.process) && op.outcome === 'ok' && !(maybe.get(op.process)! < op.begin)) {
+    } else if ((reentries.get(op.process) ?? 0) > 0) {
+      reentries.set(op.process, reentries.get(op.process)! - 1);
+    } else if (
+      !held.delete(op.process) &&
+      op.outcome === 'ok' &&
+      !(mayHoldSince.get(op.process)! < op.begin)
+    ) {
       const lapse = lapsed.get(op.process);
       if (lapse === undefined) reportNotHeld(history, findings, op, releases);
       else reportLapsed(history, findings, op, lapse);
@@ -139,13 +151,13 @@ function checkHolders(
   }
 }
 
-/** A grant whose lease was over when somebody else got the lock. */
+/** A grant whose lease had expired when the lock was granted again. */
 interface Lapse {
   readonly grant: Operation;
   readonly next: Operation;
 }
 
-/** When the holder can no longer count on the lock that this acquire got; infinite without a lease. */
+/** The end of the lease that an acquire returned. Infinite if it has none. */
 function leaseEnd({ result, startTime }: Operation): Nanos {
   const lease = typeof result === 'object' && result !== null && 'lease' in result ? result.lease : undefined;
   return typeof lease === 'number' ? startTime + lease : Number.POSITIVE_INFINITY;

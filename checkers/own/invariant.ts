@@ -24,7 +24,7 @@ type Holds = (operations: readonly Operation[]) => boolean | readonly Operation[
 
 function verdictOf(name: string, holds: Holds, history: History): Verdict {
   const operations = operationsOf(history);
-  const { message, broken, examined, unknownFields } = askWatching(name, holds, operations);
+  const { message, broken, examined, unknownFields } = evaluateWatched(name, holds, operations);
   const ops = broken.map(({ event }) => history.origin(event));
   return {
     checker: name,
@@ -45,28 +45,28 @@ function whyVacuous(name: string, examined: number, unknownFields: ReadonlySet<s
   return examined === 0 ? [`"${name}" read no argument, result or outcome of any operation`] : [];
 }
 
-/** The violation, if any, and the operations that break the invariant. */
+/** The result of evaluating an invariant: a message if it is violated, and the operations that violate it. */
 interface Answer {
   readonly message?: string;
   readonly broken: readonly Operation[];
 }
 
-function askWatching(
+function evaluateWatched(
   name: string,
   holds: Holds,
   operations: readonly Operation[],
 ): Answer & Omit<WatchedOperations, 'operations'> {
   const watch = watched(operations);
   try {
-    return { ...watch, ...ask(name, holds, watch.operations) };
+    return { ...watch, ...evaluate(name, holds, watch.operations) };
   } catch (error) {
-    // structuredClone rejects proxies. It reads every field.
+    // structuredClone rejects proxies, so retry without them. A clone reads every field anyway.
     if ((error as Partial<Error> | null)?.name !== 'DataCloneError') throw error;
-    return { ...ask(name, holds, operations), examined: new Set(operations), unknownFields: new Set() };
+    return { ...evaluate(name, holds, operations), examined: new Set(operations), unknownFields: new Set() };
   }
 }
 
-function ask(name: string, holds: Holds, operations: readonly Operation[]): Answer {
+function evaluate(name: string, holds: Holds, operations: readonly Operation[]): Answer {
   let answer: unknown;
   try {
     answer = holds(operations);

@@ -5,7 +5,7 @@ import { plainValue } from '../../histories/plain-value.ts';
 import type { Checker } from '../checker.ts';
 import { type Operation, operationAt } from '../history/operations.ts';
 
-/** An operation as the checker sees it; fields left out stay as they are. */
+/** An operation as the checker sees it. Omitted fields keep their original values. */
 export interface MappedOperation {
   readonly f: string;
   readonly key?: Key;
@@ -44,7 +44,7 @@ export function mapped<A, R>(checker: Checker, mapping: Mapping<A, R>): Checker 
 function translated<A, R>(history: History, mapping: Mapping<A, R>): History {
   const builder = new HistoryBuilder();
   const origin: number[] = [];
-  /** By the event at which each ends. */
+  /** Mapped operations by the index of their completion event. */
   const ends = new Map<number, MappedOperation>();
   const add = (i: number, changed: object) => {
     builder.append({ ...history.op(i), ...changed });
@@ -54,15 +54,18 @@ function translated<A, R>(history: History, mapping: Mapping<A, R>): History {
     if (history.process[i] === NEMESIS) add(i, {});
     else if (history.type[i] === INVOKE) {
       const operation = operationAt(history, i) as Operation<A, R>;
-      const as = Object.hasOwn(mapping, operation.f) ? mapping[operation.f]!(operation) : undefined;
-      if (as === undefined) continue;
-      add(i, { ...named(as), value: 'argument' in as ? plainValue(as.argument) : operation.argument });
-      ends.set(history.pair[i]!, as);
+      const target = Object.hasOwn(mapping, operation.f) ? mapping[operation.f]!(operation) : undefined;
+      if (target === undefined) continue;
+      add(i, {
+        ...named(target),
+        value: 'argument' in target ? plainValue(target.argument) : operation.argument,
+      });
+      ends.set(history.pair[i]!, target);
     } else {
-      const as = ends.get(i);
-      if (as === undefined) continue;
-      const type = as.outcome === undefined ? {} : { type: as.outcome };
-      add(i, { ...named(as), ...type, ...('result' in as && { value: plainValue(as.result) }) });
+      const target = ends.get(i);
+      if (target === undefined) continue;
+      const type = target.outcome === undefined ? {} : { type: target.outcome };
+      add(i, { ...named(target), ...type, ...('result' in target && { value: plainValue(target.result) }) });
     }
   }
   return new History({ ...builder.build().columns, origin: Int32Array.from(origin) });

@@ -6,9 +6,9 @@ const PROBED = /^(then|toJSON|inspect|length|size|nodeType|tagName|asymmetricMat
 /** Operations that record how the user's code reads them. */
 export interface WatchedOperations {
   readonly operations: readonly Operation[];
-  /** The operations of which it has read more than the name. */
+  /** Operations of which the code has read a field other than `f`. */
   readonly examined: ReadonlySet<Operation>;
-  /** Fields that it has read, and that no operation has. */
+  /** Fields that the code has read but that operations do not have. */
   readonly unknownFields: ReadonlySet<string>;
 }
 

@@ -8,15 +8,15 @@ export interface QueueElement {
   readonly value: unknown;
   /** Enqueues that may have taken effect, in order of invocation. */
   readonly enqueues: Operation[];
-  /** An enqueue that surely had no effect. */
+  /** An enqueue that definitely failed. */
   failed: Operation | undefined;
-  /** Dequeues and drains that returned it, once for each time that they did, in order of completion. */
+  /** Dequeues and drains that returned it, once per occurrence, in completion order. */
   readonly dequeues: Operation[];
 }
 
 export const QUEUE_FUNCTIONS: readonly string[] = ['enqueue', 'dequeue', 'drain'];
 
-/** Follows each element through the operations (in order of invocation) on one queue. */
+/** Groups the operations on one queue by element. `ops` must be in invocation order. */
 export function queueElements(history: History, ops: readonly Operation[]): Map<unknown, QueueElement> {
   const elements = new Map<unknown, QueueElement>();
   const elementOf = (value: unknown): QueueElement => {
@@ -39,7 +39,7 @@ export function queueElements(history: History, ops: readonly Operation[]): Map<
   return elements;
 }
 
-/** The elements that a successful dequeue or drain took out. */
+/** The elements that a successful dequeue or drain returned. */
 export function taken(history: History, op: Operation): readonly unknown[] {
   if (op.f === 'dequeue') return op.result === null || op.result === undefined ? [] : [op.result];
   const value = op.result ?? [];

@@ -14,8 +14,8 @@ import { QUEUE_FUNCTIONS, type QueueElement, queueElements } from './queue-eleme
  * `drain` (completion value: the array of all that was left); the key identifies the queue. Order is not checked;
  * use `linearizable` for that.
  *
- * *unexpected*: an element that nobody enqueued, or only an enqueue that definitely failed or began later;
- * *duplicated*: an element that was dequeued more often than it can have been enqueued.
+ * *unexpected*: an element was never enqueued, or its enqueue failed or began only after the dequeue.
+ * *duplicated*: an element was dequeued more often than it can have been enqueued.
  */
 export function queue(): Checker {
   return {
@@ -65,14 +65,14 @@ export function reportUnexpected(
   const first = enqueues[0];
   const early = dequeues.find((dequeue) => first === undefined || first.begin > dequeue.end);
   if (early === undefined) return;
-  const rival = first ?? failed;
+  const enqueue = first ?? failed;
   const say = () => {
-    const sight = phrase`${describeOp(history, early.event)} took ${formatValue(value)}, `;
-    if (rival === undefined) return phrase`${sight}which nobody enqueued.`;
+    const observation = phrase`${describeOp(history, early.event)} took ${formatValue(value)}, `;
+    if (enqueue === undefined) return phrase`${observation}which nobody enqueued.`;
     const why = first === undefined ? 'surely had no effect' : 'began only later';
-    return phrase`${sight}though ${describeOp(history, rival.event)} ${why}.`;
+    return phrase`${observation}though ${describeOp(history, enqueue.event)} ${why}.`;
   };
-  findings.add('unexpected', rival === undefined ? [early.event] : [rival.event, early.event], say, key);
+  findings.add('unexpected', enqueue === undefined ? [early.event] : [enqueue.event, early.event], say, key);
 }
 
 /** Reports an element that was dequeued more often than enqueued. */
@@ -82,7 +82,7 @@ export function reportDuplicated(
   key: Key | undefined,
   { value, enqueues, dequeues }: QueueElement,
 ): void {
-  // What nobody enqueued at all is unexpected, however often it is dequeued.
+  // An element that was never enqueued is reported as unexpected instead.
   if (enqueues.length === 0 || dequeues.length <= enqueues.length) return;
   const taken = dequeues.slice(0, enqueues.length + 1);
   const say = () => {

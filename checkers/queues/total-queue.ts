@@ -20,10 +20,10 @@ export interface TotalQueueOptions {
  * `queue`. The queue must be seen empty at the end: by a `drain`, a `dequeue` that returned null, or one that
  * failed with the error or value `empty` or `exhausted`, which began after the last enqueue completed.
  *
- * *lost*: an acknowledged element that never came out, though the queue was empty in the end; each
- * indeterminate dequeue excuses one missing element, and an indeterminate drain excuses all of them.
- * *unexpected* as for `queue`; *duplicated* only if `duplicates` is false. Counts what was *recovered*: it
- * came out though the outcome of its enqueue was unknown.
+ * *lost*: an acknowledged element was never dequeued, although the queue ended empty. Each indeterminate
+ * dequeue excuses one missing element, and an indeterminate drain excuses all of them. *unexpected*: as for
+ * `queue`. *duplicated*: only if `duplicates` is false. The count *recovered* gives the elements that were
+ * dequeued although their enqueue was indeterminate.
  */
 export function totalQueue(options: TotalQueueOptions = {}): Checker {
   const duplicates = options.duplicates ?? true;
@@ -100,12 +100,12 @@ function reportLost(
   if (unknown.some((op) => op.f === 'drain') || lost.length <= unknown.length) return;
   for (const enqueue of lost) {
     const say = () => {
-      const forgiven =
+      const excuse =
         unknown.length === 0
           ? ''
           : ` (${count(unknown.length, 'dequeue')} of unknown outcome can't have taken all ${lost.length} such elements)`;
       return phrase`${describeOp(history, enqueue.event)} was acknowledged, but ${formatValue(enqueue.argument)} never came out, and
-          ${describeOp(history, empty.event)} left nothing behind${forgiven}.`;
+          ${describeOp(history, empty.event)} left nothing behind${excuse}.`;
     };
     findings.add('lost', [enqueue.event, empty.event], say, key);
   }

@@ -9,13 +9,15 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['read-init', 'read', 'write'];
 
 /**
- * Registers that one session after another reads and writes, each operation caused by the one before it (Jepsen's `causal`). Operations:
- * `read-init`, `write` and `read`; the key identifies the register, which holds 0 or nothing at first. Marks of the completions: `position` in the
- * order of the system, and `link`, the position of the operation before it, `init` for the first.
+ * Checks registers on which each operation causally depends on the previous one (Jepsen's `causal`).
+ * Operations: `read-init`, `write` and `read`. The key identifies the register, whose initial value is 0 or
+ * null. Completions are marked with `position`, their place in the system's order, and `link`, the position
+ * of the previous operation (`init` for the first).
  *
- * *WriteCORead*: a read returned what the session knew to be replaced; *WriteCOInitRead*: it found nothing, or 0, after a write;
- * *ThinAirRead*: a value that nobody wrote; *broken-link*: an operation does not follow the one before it. An operation without an answer has a position
- * that is not known, so that one link for each such operation may lead anywhere between the positions that are.
+ * *WriteCORead*: a read returned an overwritten value. *WriteCOInitRead*: a read returned the initial value
+ * after a write. *ThinAirRead*: a read returned a value that was never written. *broken-link*: an operation
+ * does not link to the previous one. Each operation without a response has an unknown position, and excuses
+ * one link to an unknown position.
  */
 export function causalRegister(): Checker {
   return {
@@ -35,7 +37,7 @@ function checkRegisters(history: History): Verdict {
     let write: Operation | undefined;
     const writes = ops.filter(({ f }) => f === 'write');
     const written = new Set(writes.map((op) => identity(op.argument)));
-    const unsure = writes.filter(({ outcome }) => outcome === 'info');
+    const indeterminate = writes.filter(({ outcome }) => outcome === 'info');
     const links = new Links(history, ops);
     for (const op of done) {
       if (last !== undefined && !links.isRight(last, op)) reportLink(history, findings, last, op);
@@ -48,8 +50,9 @@ function checkRegisters(history: History): Verdict {
       counts.reads++;
       // A read may show that a write of unknown outcome took effect.
       write =
-        unsure.find(({ begin, argument }) => begin < op.end && identity(argument) === identity(op.result)) ??
-        write;
+        indeterminate.find(
+          ({ begin, argument }) => begin < op.end && identity(argument) === identity(op.result),
+        ) ?? write;
       checkRead(history, findings, { read: op, write, isWritten: written.has(identity(op.result)) });
     }
   }
@@ -65,15 +68,15 @@ function checkRegisters(history: History): Verdict {
 /** The links between the operations on one register. */
 class Links {
   private readonly history: History;
-  /** Operations that may stand in the order of the system without a position in the history. */
+  /** Operations that may have a position in the system's order that the history does not record. */
   private readonly unplaced: readonly Operation[];
-  /** Positions of the others, and those that links have shown. */
+  /** Recorded positions, and unknown positions that an excused link has revealed. */
   private readonly known: Set<unknown>;
   private shown = 0;
 
   constructor(history: History, ops: readonly Operation[]) {
     this.history = history;
-    // A read that failed may have got its place, too: it changes nothing.
+    // A failed read may also have received a position, since it changes nothing.
     this.unplaced = ops.filter(
       ({ f, outcome }) => outcome === 'info' || (outcome === 'fail' && f !== 'write'),
     );
@@ -81,7 +84,7 @@ class Links {
     this.known = new Set(placed.map((op) => identity(history.marks(op.event)?.position)));
   }
 
-  /** Whether an operation links to the one before it, or to one in between of which the position is not known. */
+  /** Whether `op` links to `before`, or to an unplaced operation between them. */
   isRight(before: Operation, op: Operation): boolean {
     const position = this.history.marks(before.event)?.position;
     const own = this.history.marks(op.event);
@@ -119,9 +122,9 @@ interface Read {
 function checkRead(history: History, findings: Findings, { read, write, isWritten }: Read): void {
   const value = read.result ?? null;
   if (identity(value) === identity(write?.argument ?? null)) return;
-  const isFirst = value === null || (value === 0 && !isWritten);
-  if (isFirst && write === undefined) return;
-  if (!isFirst && !isWritten) {
+  const isInitial = value === null || (value === 0 && !isWritten);
+  if (isInitial && write === undefined) return;
+  if (!isInitial && !isWritten) {
     const say = () =>
       phrase`${describeOp(history, read.event)} found ${formatValue(value)}, which nobody ever wrote.`;
     findings.add('ThinAirRead', [read.event], say, read.key);
@@ -133,5 +136,5 @@ function checkRead(history: History, findings: Findings, { read, write, isWritte
       : phrase`${describeOp(history, read.event)} found ${formatValue(value)}, though ${describeOp(history, write.event)}
           had led to it.`;
   const ops = write === undefined ? [read.event] : [write.event, read.event];
-  findings.add(isFirst ? 'WriteCOInitRead' : 'WriteCORead', ops, say, read.key);
+  findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, say, read.key);
 }

@@ -11,12 +11,12 @@ import { Rechecking } from '../online.ts';
 const FUNCTIONS = ['write', 'read'];
 
 /**
- * Causal reverses, which strict serializability forbids and serializability allows (Jepsen's `causal-reverse`): a write
- * that began after another was acknowledged shows without it. Operations: `write` (value: what is inserted, unique) and
- * `read` (completion value: the array of all that was inserted, read in one transaction). The key identifies the table.
+ * Finds causal reverses, which strict serializability forbids and serializability allows (Jepsen's
+ * `causal-reverse`). Operations: `write` (value: a unique value to insert) and `read` (completion value: an
+ * array of all inserted values, read in one transaction). The key identifies the table.
  *
- * *causal-reverse*: a read holds a write, and lacks one that had been acknowledged before that one began; *unexpected*: it holds what
- * nobody wrote, or only a write that definitely failed.
+ * *causal-reverse*: a read contains write B but not write A, although A was acknowledged before B began.
+ * *unexpected*: a read contains a value that was never written, or whose write failed.
  */
 export function causalReverse(): Checker {
   return {
@@ -57,7 +57,7 @@ function checkCausalReverse(history: History): Verdict {
   });
 }
 
-/** How many writes the last read lacks that were acknowledged before it began. */
+/** Counts the writes that were acknowledged before the last read began but are missing from it. */
 function countUnseen(acknowledged: readonly Operation[], reads: readonly Operation[]): number {
   const last = reads.at(-1);
   const held = new Set(Array.isArray(last?.result) ? last.result.map(identity) : []);
@@ -70,15 +70,15 @@ interface Subject {
   readonly read: Operation;
   /** In order of invocation. */
   readonly writes: readonly Operation[];
-  /** By the identity of a value, where the first write of it began. */
+  /** Invocation index of the first write of each value, by the value's identity. */
   readonly begun: ReadonlyMap<unknown, number>;
   /** In order of completion. */
   readonly acknowledged: readonly Operation[];
 }
 
 /**
- * Compares the missing write that ended first with the visible one that began last: if these two are in order, all
- * others are.
+ * Checks one read. It is enough to compare the missing write that completed first with the visible write that
+ * began last.
  */
 function checkRead(
   history: History,

@@ -27,7 +27,7 @@ export function growingRegisters(): Checker {
 }
 
 /** A value of a register that an operation saw or wrote. */
-interface Sight {
+interface Observation {
   readonly op: number;
   readonly key: string;
   readonly value: number;
@@ -36,8 +36,8 @@ interface Sight {
 function checkGrowth(history: History): Verdict {
   const findings = new Findings(history);
   const ops = operationsOf(history).filter(({ f, outcome }) => FUNCTIONS.includes(f) && outcome === 'ok');
-  const sights = ops.flatMap((op, i) => sightsOf(history, op, i));
-  const byKey = groupBy(sights, ({ key }) => key);
+  const observations = ops.flatMap((op, i) => observationsOf(history, op, i));
+  const byKey = groupBy(observations, ({ key }) => key);
   for (const own of byKey.values()) reportLostUpdates(history, findings, ops, own);
   const { graph, isVirtual } = graphOf(ops, byKey.values());
   for (const component of cyclicComponents(graph))
@@ -55,7 +55,7 @@ function checkGrowth(history: History): Verdict {
   });
 }
 
-function sightsOf(history: History, op: Operation, i: number): Sight[] {
+function observationsOf(history: History, op: Operation, i: number): Observation[] {
   const { result } = op;
   if (typeof result !== 'object' || result === null || Array.isArray(result))
     throw malformed(history, op.event, 'an object with the values of registers');
@@ -70,9 +70,9 @@ function reportLostUpdates(
   history: History,
   findings: Findings,
   ops: readonly Operation[],
-  sights: readonly Sight[],
+  observations: readonly Observation[],
 ): void {
-  const writes = sights.filter(({ op }) => ops[op]!.f === 'inc');
+  const writes = observations.filter(({ op }) => ops[op]!.f === 'inc');
   for (const same of groupBy(writes, ({ value }) => value).values()) {
     const [one, other] = same.map(({ op }) => ops[op]!);
     if (one === undefined || other === undefined) continue;
@@ -85,14 +85,15 @@ function reportLostUpdates(
 }
 
 /**
- * A graph of the operations, followed by nodes that stand for no operation: between two values of a register that follow each other, one that
- * leads from all that saw the lesser to all that saw the greater; and for each operation one for "began then or later".
+ * Builds the order graph. Its first nodes are the operations. Auxiliary nodes keep its size linear: one
+ * between each two consecutive values of a register, and one per operation that represents it and all
+ * operations invoked later.
  */
-function graphOf(ops: readonly Operation[], byKey: Iterable<readonly Sight[]>) {
+function graphOf(ops: readonly Operation[], byKey: Iterable<readonly Observation[]>) {
   const edges = new Edges();
   let size = ops.length;
-  for (const sights of byKey) {
-    const values = [...groupBy(sights, ({ value }) => value)].sort(([a], [b]) => a - b);
+  for (const observations of byKey) {
+    const values = [...groupBy(observations, ({ value }) => value)].sort(([a], [b]) => a - b);
     values.forEach(([, greater], i) => {
       const lesser = values[i - 1]?.[1];
       if (lesser === undefined) return;
@@ -129,7 +130,7 @@ function reportCycle(
   history: History,
   findings: Findings,
   ops: readonly Operation[],
-  byKey: ReadonlyMap<string, readonly Sight[]>,
+  byKey: ReadonlyMap<string, readonly Observation[]>,
   cycle: readonly number[],
 ): void {
   const steps = () =>
@@ -163,11 +164,11 @@ function reportCycle(
   );
 }
 
-/** A register of which the second operation saw a greater value than the first. */
-function growth(byKey: ReadonlyMap<string, readonly Sight[]>, from: number, to: number) {
-  for (const [key, sights] of byKey) {
-    const lesser = sights.find(({ op }) => op === from)?.value;
-    const greater = sights.find(({ op }) => op === to)?.value;
+/** Finds a register in which operation `to` observed a greater value than operation `from`. */
+function growth(byKey: ReadonlyMap<string, readonly Observation[]>, from: number, to: number) {
+  for (const [key, observations] of byKey) {
+    const lesser = observations.find(({ op }) => op === from)?.value;
+    const greater = observations.find(({ op }) => op === to)?.value;
     if (lesser !== undefined && greater !== undefined && lesser < greater) return { key, lesser, greater };
   }
   return undefined;

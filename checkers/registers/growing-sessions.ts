@@ -9,12 +9,13 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['inc', 'read', 'read-at'];
 
 /**
- * A register that only grows, as each client sees it (Jepsen's `sequential` for Dgraph, `monotonic` and `multimonotonic` for FaunaDB). Operations: `inc` and `read`
- * (completion value: the value, or `[time, value]` with the system's own timestamp), and `read-at`, which reads the state of a given time. The
- * key says which register; a read of several answers with `{ ts, registers: { key: { value } } }`, and then only the order of the times counts.
+ * Checks each client's view of an increment-only register (Jepsen's `sequential` for Dgraph, and `monotonic`
+ * and `multimonotonic` for FaunaDB). The key identifies the register. `inc` and `read` return the value, or
+ * `[time, value]` with the system's own timestamp. `read-at` reads the state at a given time. A read of
+ * several registers returns `{ ts, registers: { key: { value } } }`, and is checked only for *time-order*.
  *
- * *monotonic-reads*: a process saw a lesser value, or an earlier time, than before; *time-order*: of two states the later has the
- * lesser value; *lost-update*: two increments answered with the same value.
+ * *monotonic-reads*: a process saw a smaller value or an earlier timestamp than before. *time-order*: a later
+ * timestamp has a smaller value. *lost-update*: two increments returned the same value.
  */
 export function growingSessions(): Checker {
   return {
@@ -26,7 +27,7 @@ export function growingSessions(): Checker {
 }
 
 /** A value of the register that an operation saw or wrote. */
-interface Sight {
+interface Observation {
   readonly op: Operation;
   readonly value: number;
   readonly time: string | number | undefined;
@@ -37,25 +38,25 @@ function checkSessions(history: History): Verdict {
   const counts = { increments: 0, reads: 0 };
   for (const [, ops] of operationsByKey(history, FUNCTIONS)) {
     const done = ops.filter(({ outcome }) => outcome === 'ok');
-    const several = done.flatMap((op) => sightsOfSeveral(history, op));
+    const several = done.flatMap((op) => multiRegisterObservations(history, op));
     if (several.length > 0) {
       counts.reads += done.length;
       for (const own of groupBy(several, ({ register }) => register).values())
         reportTimes(history, findings, own);
       continue;
     }
-    const sights = done.map((op) => sightOf(history, op)).sort((a, b) => a.op.end - b.op.end);
-    const increments = sights.filter(({ op }) => op.f === 'inc');
+    const observations = done.map((op) => observationOf(history, op)).sort((a, b) => a.op.end - b.op.end);
+    const increments = observations.filter(({ op }) => op.f === 'inc');
     counts.increments += increments.length;
-    counts.reads += sights.length - increments.length;
+    counts.reads += observations.length - increments.length;
     reportLostUpdates(history, findings, increments);
-    const current = sights.filter(({ op }) => op.f !== 'read-at');
+    const current = observations.filter(({ op }) => op.f !== 'read-at');
     for (const own of groupBy(current, ({ op }) => op.process).values())
       reportSession(history, findings, own);
     reportTimes(
       history,
       findings,
-      sights.filter(({ op }) => op.f !== 'read'),
+      observations.filter(({ op }) => op.f !== 'read'),
     );
   }
   const vacuous =
@@ -68,7 +69,10 @@ function checkSessions(history: History): Verdict {
   });
 }
 
-function sightsOfSeveral(history: History, op: Operation): (Sight & { readonly register: string })[] {
+function multiRegisterObservations(
+  history: History,
+  op: Operation,
+): (Observation & { readonly register: string })[] {
   const { ts, registers } = (op.result ?? {}) as {
     readonly ts?: string | number;
     readonly registers?: object;
@@ -81,15 +85,15 @@ function sightsOfSeveral(history: History, op: Operation): (Sight & { readonly r
   });
 }
 
-function sightOf(history: History, op: Operation): Sight {
+function observationOf(history: History, op: Operation): Observation {
   const [time, value] = Array.isArray(op.result) ? op.result : [undefined, op.result ?? 0];
   const isTime = time === undefined || typeof time === 'string' || typeof time === 'number';
   if (typeof value !== 'number' || !isTime) throw malformed(history, op.event, 'a number or [time, number]');
   return { op, value, time };
 }
 
-function reportLostUpdates(history: History, findings: Findings, increments: readonly Sight[]): void {
-  for (const [value, [one, other]] of groupBy(increments, (sight) => sight.value)) {
+function reportLostUpdates(history: History, findings: Findings, increments: readonly Observation[]): void {
+  for (const [value, [one, other]] of groupBy(increments, (observation) => observation.value)) {
     if (one === undefined || other === undefined) continue;
     const say = () =>
       phrase`${describeOp(history, one.op.event)} and ${describeOp(history, other.op.event)} both answered with ${value}, so one
@@ -98,24 +102,29 @@ function reportLostUpdates(history: History, findings: Findings, increments: rea
   }
 }
 
-function reportSession(history: History, findings: Findings, sights: readonly Sight[]): void {
-  sights.forEach((sight, i) => {
-    const before = sights[i - 1];
+function reportSession(history: History, findings: Findings, observations: readonly Observation[]): void {
+  observations.forEach((observation, i) => {
+    const before = observations[i - 1];
     if (before === undefined) return;
     const isEarlier =
-      sight.time !== undefined && before.time !== undefined && order(sight.time, before.time) < 0;
-    if (sight.value >= before.value && !isEarlier) return;
-    const [was, is] = sight.value < before.value ? [before.value, sight.value] : [before.time, sight.time];
+      observation.time !== undefined &&
+      before.time !== undefined &&
+      compareTimes(observation.time, before.time) < 0;
+    if (observation.value >= before.value && !isEarlier) return;
+    const [was, is] =
+      observation.value < before.value ? [before.value, observation.value] : [before.time, observation.time];
     const say = () =>
-      phrase`Process ${sight.op.process} saw ${formatValue(was)} and then ${formatValue(is)}, which is less:
-        ${describeOp(history, before.op.event)}, then ${describeOp(history, sight.op.event)}.`;
-    findings.add('monotonic-reads', [before.op.event, sight.op.event], say, sight.op.key);
+      phrase`Process ${observation.op.process} saw ${formatValue(was)} and then ${formatValue(is)}, which is less:
+        ${describeOp(history, before.op.event)}, then ${describeOp(history, observation.op.event)}.`;
+    findings.add('monotonic-reads', [before.op.event, observation.op.event], say, observation.op.key);
   });
 }
 
-/** Holds the states against the system's own times, whichever process saw them. */
-function reportTimes(history: History, findings: Findings, sights: readonly Sight[]): void {
-  const timed = sights.filter(({ time }) => time !== undefined).sort((a, b) => order(a.time!, b.time!));
+/** Checks that values do not decrease in the order of the system's timestamps, across all processes. */
+function reportTimes(history: History, findings: Findings, observations: readonly Observation[]): void {
+  const timed = observations
+    .filter(({ time }) => time !== undefined)
+    .sort((a, b) => compareTimes(a.time!, b.time!));
   timed.forEach((later, i) => {
     const earlier = timed[i - 1];
     if (earlier === undefined || earlier.value <= later.value) return;
@@ -126,11 +135,14 @@ function reportTimes(history: History, findings: Findings, sights: readonly Sigh
   });
 }
 
-/** Compares two times. As text they may have more digits before the point, or a `Z` where others go on with a fraction. */
-function order(a: string | number, b: string | number): number {
+/**
+ * Compares two timestamps. Strings may differ in their number of leading digits, and may end in `Z` with or
+ * without a fraction.
+ */
+function compareTimes(a: string | number, b: string | number): number {
   if (typeof a === 'string' && typeof b === 'string') {
-    const [more, less] = [a, b].map((time) => time.search(/\D|$/));
-    if (more !== less) return more! - less!;
+    const [digitsOfA, digitsOfB] = [a, b].map((time) => time.search(/\D|$/));
+    if (digitsOfA !== digitsOfB) return digitsOfA! - digitsOfB!;
     [a, b] = [a.replace(/Z$/, ''), b.replace(/Z$/, '')];
   }
   return a < b ? -1 : a > b ? 1 : 0;

@@ -11,14 +11,15 @@ import { Rechecking } from '../online.ts';
 import { type InitialValues, isInitial } from '../transactions/input/initial-values.ts';
 
 /**
- * Long forks, which snapshot isolation forbids and parallel snapshot isolation allows (Sovran, Power, Aguilera and Li,
- * Transactional storage for geo-replicated systems, 2011; Jepsen's `long-fork`). Operations: `txn`, or `read` and `write` (value: an array of
- * `["w", key, value]` or of `["r", key, null]`, the reads with their values in the completion). Each key is written at
- * most once, and reads as null, or as its initial value, before.
+ * Finds long forks, which snapshot isolation forbids and parallel snapshot isolation allows (Sovran, Power,
+ * Aguilera and Li, Transactional storage for geo-replicated systems, 2011; Jepsen's `long-fork`). Operations:
+ * `txn`, `read` or `write`, whose value is an array of `["w", key, value]` or `["r", key, null]`. The
+ * completion fills in the values read. Each key is written at most once, and until then reads as null or as
+ * its initial value.
  *
- * *long-fork*: of two writes, one read saw the first and not the second, and another the second and not the first, so that
- * no order of the two writes explains both. A read also must not return a value that nobody wrote (*garbage-read*), that only a failed
- * transaction wrote (*G1a*), or whose write began after the read had ended (*future-read*).
+ * *long-fork*: one read saw write A but not B, and another saw B but not A, so no order of the writes
+ * explains both. A read also must not return a value that was never written (*garbage-read*), that only a
+ * failed transaction wrote (*G1a*), or whose write began after the read completed (*future-read*).
  */
 export function longFork(initial: InitialValues = {}): Checker {
   return {
@@ -32,12 +33,12 @@ export function longFork(initial: InitialValues = {}): Checker {
   };
 }
 
-/** Jepsen's own test calls transactions by what they do. */
+/** Jepsen's own test names its transactions `read` and `write`. */
 const FUNCTIONS = ['txn', 'read', 'write'];
 
 type Micro = readonly [f: string, key: Key, value: unknown];
 
-/** Of two keys: a read that saw the lesser key's write alone, and one that saw the greater's alone. */
+/** For a pair of keys: a read that saw only the lesser key's write, and a read that saw only the greater key's. */
 interface Views {
   lesser: Operation | undefined;
   greater: Operation | undefined;
@@ -55,7 +56,7 @@ function checkLongForks(history: History, initial: InitialValues): Verdict {
   const views = new Map<string, Views>();
   for (const op of operations) {
     if (op.outcome !== 'ok') continue;
-    // What a transaction wrote itself it sees before anybody else may.
+    // Ignore reads of the transaction's own writes, which it sees before any other transaction can.
     const reads = microsOf(history, op.event, op.result).filter(
       ([f, key]) => f === 'r' && writes.get(key) !== op,
     );
@@ -76,8 +77,8 @@ function checkLongForks(history: History, initial: InitialValues): Verdict {
 }
 
 function microsOf(history: History, event: number, value: unknown): readonly Micro[] {
-  const right = (each: unknown) => Array.isArray(each) && (each[0] === 'r' || each[0] === 'w');
-  if (Array.isArray(value) && value.every(right)) return value as readonly Micro[];
+  const isMicro = (each: unknown) => Array.isArray(each) && (each[0] === 'r' || each[0] === 'w');
+  if (Array.isArray(value) && value.every(isMicro)) return value as readonly Micro[];
   throw malformed(history, event, 'an array of ["r", key, value] and ["w", key, value]');
 }
 
@@ -115,7 +116,7 @@ interface Writers {
   readonly failed: ReadonlyMap<Key, readonly Operation[]>;
 }
 
-/** Reports a read of a value that no write can have put there. */
+/** Reports a read of a value that no write can explain. */
 function checkSource(
   history: History,
   findings: Findings,
@@ -178,7 +179,7 @@ function noteView(history: History, findings: Findings, { views, writes, op, has
   }));
 }
 
-/** Each read saw one of the writes and not the other, which the other read saw. */
+/** Builds the four edges of a long fork: each read saw one write and missed the other. */
 function forkEdges(
   history: History,
   [a, b]: readonly [Operation, Operation],

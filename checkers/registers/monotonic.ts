@@ -9,15 +9,14 @@ import { joined, phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['add', 'read'];
 
 /**
- * Growing numbers (Jepsen's `monotonic`): each transaction reads the greatest number in a table and inserts
- * the next, together with the time that the database gives the transaction; so numbers and times must grow
- * together. Operations: `add` (completion value: `[number, time]`, what was inserted) and `read` (completion
- * value: an array of all `[number, time]`); rows may also be Jepsen's own, `{ val, sts }`. The key identifies the
- * table.
+ * Checks that numbers and timestamps increase together (Jepsen's `monotonic`). Each transaction reads the
+ * greatest number in a table, and inserts the next one with the transaction's database timestamp. Operations:
+ * `add` (completion value: the inserted `[number, time]`) and `read` (completion value: an array of all
+ * rows). Rows may also have Jepsen's form, `{ val, sts }`. The key identifies the table.
  *
- * *duplicate*: a number appears twice in a read; *time-order*: of two numbers in a read the greater has the
- * lesser time; *session-order*: a process inserted a number that isn't greater than its last; *lost*: the
- * last read lacks a number whose insertion had been acknowledged before it began.
+ * *duplicate*: a number appears twice in a read. *time-order*: a greater number has an earlier timestamp.
+ * *session-order*: a process inserted a number that is not greater than its previous one. *lost*: the last
+ * read lacks a number that was acknowledged before it began.
  */
 export function monotonic(): Checker {
   return {
@@ -80,7 +79,7 @@ function rowsOf(history: History, read: Operation): Row[] {
     .sort((a, b) => a[0] - b[0] || Number(a[1]) - Number(b[1]));
 }
 
-/** Checks the rows of a read in order of their numbers: neighbours show duplicates, and whether time grows. */
+/** Checks adjacent rows of a read, sorted by number, for duplicates and decreasing timestamps. */
 function checkRows({ history, findings, addOf }: Subject, read: Operation, rows: readonly Row[]): void {
   rows.forEach((row, i) => {
     const before = rows[i - 1];

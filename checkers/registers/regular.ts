@@ -9,15 +9,15 @@ import { phrase } from '../history/phrase.ts';
 import { Rechecking } from '../online.ts';
 
 /**
- * Regularity of keyed registers: a read returns the value of the last write that ended before it began, or of a write
- * after that which began before the read ended (Lamport, On interprocess communication, 1986, part II). With several
- * writers "last" means: some order of the writes that keeps real time and ends, for this read, with the value that it
- * returned (MWRegWeak of Shao, Pierce and Welch, Multiwriter consistency conditions for shared memory registers, 2011).
- * Unlike linearizability it lets a later read return an older value, while the newer one is still being written.
+ * Checks that keyed registers are regular: a read returns the last write that completed before it began, or a
+ * concurrent write (Lamport, On interprocess communication, 1986, part II). With several writers, each read
+ * may choose its own order of the writes, as long as it respects real time (MWRegWeak of Shao, Pierce and
+ * Welch, Multiwriter consistency conditions for shared memory registers, 2011). Unlike linearizability, this
+ * lets a later read return an older value while the newer one is still being written.
  *
- * Operations: `write` (value), `cas` (`[old, new]`, taken for a write), `delete` (a write of null), `read` (completion
- * value; null at first). Values may repeat. A violation is a *stale-read*, with the write that it returned, one that had
- * replaced it, and the read; or a read of a value that nobody can have written, *thin-air*.
+ * Operations: `write`, `cas` (`[old, new]`, treated as a write), `delete` (a write of null) and `read`
+ * (initially null). Values may repeat. *stale-read*: a read returned an overwritten value. *thin-air*: a read
+ * returned a value that cannot have been written.
  */
 export function regular(): Checker {
   return {
@@ -50,17 +50,23 @@ function checkRegular(history: History): Verdict {
   return findings.verdict('regular', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
-/** The write that a read can have returned: of all writes of the value that began in time, the one that ended last. */
+/**
+ * The best candidate for the write that a read returned: the last to complete among the writes of its value
+ * that began in time.
+ */
 interface Source {
-  /** Null: the value that was there at first. */
+  /** Null for the initial value. */
   readonly write: Operation | null;
   readonly begin: number;
   readonly end: number;
 }
 
-const AT_FIRST: Source = { write: null, begin: -1, end: -1 };
+const INITIAL_SOURCE: Source = { write: null, begin: -1, end: -1 };
 
-/** One register, its operations in the order of invocation. A read is stale when its source had been replaced. */
+/**
+ * Checks one register, whose operations are in invocation order. A read is stale if its source was already
+ * overwritten.
+ */
 function checkKey(
   history: History,
   findings: Findings,
@@ -68,10 +74,10 @@ function checkKey(
   reads: readonly Operation[],
 ): void {
   const sources = new Map([...groupBy(writes, (op) => identity(written(op)))].map(latestEnds));
-  if (!sources.has(null)) sources.set(null, [AT_FIRST]);
+  if (!sources.has(null)) sources.set(null, [INITIAL_SOURCE]);
   const complete = writes.filter((op) => op.outcome === 'ok').sort((a, b) => a.end - b.end);
   let done = 0;
-  /** Of the writes that ended before the present read began, the one that began last. */
+  /** Among the writes that completed before the current read began, the last to be invoked. */
   let latest: Operation | undefined;
   for (const read of reads) {
     for (; done < complete.length && complete[done]!.end < read.begin; done++)
@@ -83,9 +89,9 @@ function checkKey(
   }
 }
 
-/** For each write of one value, in order of invocation, which of those up to it ended last. */
+/** For each prefix of one value's writes, in invocation order, finds the write that completed last. */
 function latestEnds([value, writes]: [unknown, Operation[]]): [unknown, Source[]] {
-  const out: Source[] = value === null ? [AT_FIRST] : [];
+  const out: Source[] = value === null ? [INITIAL_SOURCE] : [];
   for (const write of writes) {
     const before = out[out.length - 1];
     const { begin, end } = write;
@@ -121,10 +127,10 @@ function reportThinAir(
   const later = writes.find((op) => identity(written(op)) === id);
   const events = later === undefined ? [read.event] : [later.event, read.event];
   const say = () => {
-    const sight = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}${ofKey(read.key)}`;
+    const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}${ofKey(read.key)}`;
     return later === undefined
-      ? phrase`${sight}, which nobody can have written.`
-      : phrase`${sight} before ${describeOp(history, later.event)} had begun.`;
+      ? phrase`${observation}, which nobody can have written.`
+      : phrase`${observation} before ${describeOp(history, later.event)} had begun.`;
   };
   findings.add('thin-air', events, say, read.key);
 }

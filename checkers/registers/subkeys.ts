@@ -10,11 +10,12 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['write', 'read'];
 
 /**
- * Subkeys that one client writes in order, each in a transaction of its own, and another reads in the opposite order (Jepsen's `sequential`).
- * Operations: `write` (value: the key) and `read` (value: the key; completion value: `[key, subkeys]`, the one written last first,
- * null where there was none yet).
+ * Checks that subkeys become visible in order (Jepsen's `sequential`). One client writes a key's subkeys in
+ * order, each in its own transaction, and another reads them in reverse order. Operations: `write` (value:
+ * the key) and `read` (value: the key; completion value: `[key, subkeys]`, newest first, with null for a
+ * missing subkey).
  *
- * *monotonic-writes*: a read found a subkey, and after that not one that was written before it.
+ * *monotonic-writes*: a read found a subkey, and then missed an earlier one.
  */
 export function subkeys(): Checker {
   return {
@@ -25,7 +26,7 @@ export function subkeys(): Checker {
   };
 }
 
-/** The subkeys that a read answered with, null where there was none; undefined where it is something else. */
+/** The subkeys that a read returned, with null for a missing one. Undefined if the result has another form. */
 export function subkeysRead({ argument, result }: Pick<Operation, 'argument' | 'result'>) {
   if (!Array.isArray(result) || result.length !== 2 || !Array.isArray(result[1])) return undefined;
   return argument !== null && identity(result[0]) === identity(argument)
@@ -66,7 +67,7 @@ interface Gap {
   readonly read: Operation;
   readonly write: Operation | undefined;
   readonly later: unknown;
-  /** Which subkey is missing, from 1 in the order in which they were written. */
+  /** One-based number of the missing subkey, in write order. */
   readonly missing: number;
 }
 
