@@ -10,39 +10,39 @@ import type { Answers, Handler } from './handler.ts';
 import { isOpen, isUsable } from './open-descriptor.ts';
 import { timeoutAt, within } from './time-outs.ts';
 
-/** A file is always ready. */
-const FILE = POLLIN | POLLOUT;
+/** A regular file is always ready. */
+const FILE_EVENTS = POLLIN | POLLOUT;
 
-/** Descriptors that a program may ask for at once (`RLIMIT_NOFILE` is no more on most machines). */
+/** The maximum number of descriptors per call, which is the highest `RLIMIT_NOFILE` on most machines. */
 const MAX_DESCRIPTORS = 1 << 20;
 
-/** Events for which a descriptor is ready; null: there is none of this number. */
+/** The poll events that a descriptor is ready for, or null if it is not open. */
 function readyAt(thread: Thread, fd: number): number | null {
   const description = thread.process.table.get(fd);
   if (description !== undefined) return description.ready;
-  return isOpen(thread, fd) ? FILE : null;
+  return isOpen(thread, fd) ? FILE_EVENTS : null;
 }
 
-/** The time-out of poll(2) and epoll_wait(2), in ms; null: it waits for ever. */
+/** Converts the millisecond timeout of poll(2) and epoll_wait(2). Null means no timeout. */
 function millis(timeout: number): Nanos | null {
   return timeout < 0 ? null : timeout * MILLISECOND;
 }
 
-/** Writes how much of its time-out a call has left, as Linux does where it waits for descriptors (select(2)). */
-function giveRest(thread: Thread, address: number, unit: 1 | 1_000): void {
+/** Writes the remaining time back to the timeout argument, as Linux does (select(2)). */
+function writeRemaining(thread: Thread, address: number, unit: 1 | 1_000): void {
   const timeout = timeoutAt(thread, address, unit);
   if (timeout === null || timeout === 0) return;
   const rest = thread.isLate ? 0 : thread.process.machine.trueTimeUntil(within(thread, timeout)!);
   thread.write(address, timespecOf(rest, unit));
 }
 
-/** Blocks signals while the call waits; `size`: the length of the mask, which must be that of the kernel's. */
+/** Installs a temporary signal mask for the wait. `size` must be the size of the kernel's mask. */
 function blockMeanwhile(thread: Thread, mask: number, size: number): void {
   if (mask !== 0 && size !== MASK_BYTES) throw new CallError(ERRNO.EINVAL);
   thread.blockMeanwhile(mask);
 }
 
-/** `mask`: the argument by which it says which signals it blocks meanwhile; null: none. */
+/** Builds a handler of the epoll_wait(2) family. `mask` is the index of the signal mask argument, if there is one. */
 const epollWait =
   (mask: number | null, timeoutOf = (thread: Thread): Nanos | null => millis(thread.int(3))): Handler =>
   (thread) => {
@@ -62,7 +62,7 @@ const epollWait =
     return thread.waitFor([epoll], within(thread, timeout));
   };
 
-/** `timeout`: null where it waits for ever. */
+/** poll(2). A null `timeout` waits indefinitely. */
 function poll(thread: Thread, timeout: Nanos | null): Outcome {
   const [address, count] = [thread.argument(0), thread.argument(1)];
   if (count > MAX_DESCRIPTORS) return ERRNO.EINVAL;
@@ -83,12 +83,12 @@ function poll(thread: Thread, timeout: Nanos | null): Outcome {
   return ready;
 }
 
-/** select(2): three sets of descriptors, as bits. */
+/** select(2). The three bit sets ask for readability, writability and exceptional conditions. */
 function select(thread: Thread, unit: 1 | 1_000): Outcome {
   const count = thread.int(0);
   if (count < 0) return ERRNO.EINVAL;
   const timeout = timeoutAt(thread, thread.argument(4), unit);
-  let isWrong = false;
+  let hasBadDescriptor = false;
   const bytes = Math.ceil(count / 64) * 8;
   const descriptions = new Set<Description>();
   let ready = 0;
@@ -101,14 +101,14 @@ function select(thread: Thread, unit: 1 | 1_000): Outcome {
       const description = thread.process.table.get(fd);
       if (description !== undefined) descriptions.add(description);
       const now = readyAt(thread, fd);
-      isWrong ||= now === null;
+      hasBadDescriptor ||= now === null;
       if (((now ?? 0) & events) === 0) continue;
       answer[fd >> 3]! |= 1 << (fd & 7);
       ready++;
     }
     return { address, answer };
   });
-  if (isWrong) return ERRNO.EBADF;
+  if (hasBadDescriptor) return ERRNO.EBADF;
   if (ready === 0 && !thread.isLate && (timeout !== 0 || thread.isInterrupted))
     return thread.waitFor([...descriptions], within(thread, timeout));
   for (const { address, answer } of answers) if (address !== 0) thread.put(address, answer);
@@ -124,7 +124,7 @@ export const POLL_CALLS: Answers = {
     const epoll = table.get(thread.int(0));
     const fd = thread.int(2);
     const description = table.get(fd);
-    // A file: it is always ready, and may not be waited for.
+    // A regular file is always ready, so epoll rejects it.
     if (description === undefined) return isUsable(thread, fd) ? ERRNO.EPERM : ERRNO.EBADF;
     if (!(epoll instanceof Epoll) || epoll === description)
       return epoll === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
@@ -141,24 +141,25 @@ export const POLL_CALLS: Answers = {
     blockMeanwhile(thread, thread.argument(3), thread.argument(4));
     thread.restAt = thread.argument(2);
     const result = poll(thread, timeout);
-    if (typeof result === 'number') giveRest(thread, thread.argument(2), 1);
+    if (typeof result === 'number') writeRemaining(thread, thread.argument(2), 1);
     return result;
   },
   select(thread) {
     thread.restAt = thread.argument(4);
     thread.restUnit = 1_000;
     const result = select(thread, 1_000);
-    if (typeof result === 'number') giveRest(thread, thread.argument(4), 1_000);
+    if (typeof result === 'number') writeRemaining(thread, thread.argument(4), 1_000);
     return result;
   },
   pselect6(thread) {
-    // Where the mask stands, and how long it is.
-    const about = thread.argument(5) === 0 ? null : thread.copy(thread.argument(5), 16);
-    const [mask, size] = about === null ? [0, 0] : [0, 8].map((at) => Number(about.readBigUInt64LE(at)));
+    // The last argument points to the address and the size of the mask.
+    const maskArgument = thread.argument(5) === 0 ? null : thread.copy(thread.argument(5), 16);
+    const [mask, size] =
+      maskArgument === null ? [0, 0] : [0, 8].map((at) => Number(maskArgument.readBigUInt64LE(at)));
     blockMeanwhile(thread, mask!, size!);
     thread.restAt = thread.argument(4);
     const result = select(thread, 1);
-    if (typeof result === 'number') giveRest(thread, thread.argument(4), 1);
+    if (typeof result === 'number') writeRemaining(thread, thread.argument(4), 1);
     return result;
   },
 };

@@ -2,7 +2,7 @@ import { PASS_THROUGH, type Thread } from '../kernel/kernel.ts';
 import type { TracedCall } from '../trace/filter.ts';
 import type { Answers } from './handler.ts';
 
-/** The real kernel makes these as they are: none of them waits, and what they do concerns their process alone. */
+/** Calls that pass through unchanged, because they never block and affect only the caller. */
 const REAL = [
   ...(['mincore', 'memfd_create', 'lseek', 'munmap'] as const),
   ...(['mlock', 'mlock2', 'munlock', 'mlockall', 'munlockall', 'seccomp'] as const),
@@ -11,12 +11,12 @@ const REAL = [
   ...(['pkey_mprotect', 'pkey_alloc', 'pkey_free'] as const),
 ] as const satisfies readonly TracedCall[];
 
-/** Calls about any process, which the real kernel makes about the caller instead: it doesn't know the numbers that programs use, and the answer is the same for all. */
-const OF_ANY_PROCESS = [
+/** Calls that take a PID. They run with PID 0 (the caller), since the real kernel does not know virtual PIDs and the result is equal for all processes. */
+const WITH_PID = [
   ...(['sched_getscheduler', 'sched_getparam', 'sched_rr_get_interval', 'sched_getattr'] as const),
 ] as const satisfies readonly TracedCall[];
 
 export const REAL_CALLS: Answers = Object.fromEntries([
   ...REAL.map((name) => [name, () => PASS_THROUGH]),
-  ...OF_ANY_PROCESS.map((name) => [name, (thread: Thread) => thread.native({ 0: 0 })]),
+  ...WITH_PID.map((name) => [name, (thread: Thread) => thread.native({ 0: 0 })]),
 ]);

@@ -4,29 +4,29 @@ import { CALL_NAMES } from '../trace/calls.ts';
 import type { Handler } from './handler.ts';
 
 /**
- * Ways to refuse a call, which `docs/platforms-and-limits.md` lists (`npm run docs -- refusals`):
+ * The ways to reject a call, as listed in `docs/platforms-and-limits.md` (`npm run docs -- refusals`):
  *
- * - `missed`: some programs don't work without it, so the verdict names it;
- * - `unknown`: as by a kernel from before the call, so that programs do without;
- * - `forbidden`: as by the real kernel to everybody but root;
- * - `unsupported`: as by a file system without it.
+ * - `missed`: some programs need the call, so the verdict mentions it;
+ * - `unknown`: ENOSYS, as from an older kernel, so that programs use a fallback;
+ * - `forbidden`: EPERM, as Linux returns to any user but root;
+ * - `unsupported`: EOPNOTSUPP, as from a file system that lacks the feature.
  */
 export type Refusal = 'missed' | 'unknown' | 'forbidden' | 'unsupported';
 
 const REFUSALS = new Map<Handler, Refusal>();
 
-/** Marks a handler that always refuses its call. */
+/** Marks a handler as one that rejects its call. */
 export function refusing(refusal: Refusal, handler: Handler): Handler {
   REFUSALS.set(handler, refusal);
   return handler;
 }
 
-/** How a handler refuses its call; null: it answers. */
+/** How a handler rejects its call, or null if it implements the call. */
 export function refusalBy(handler: Handler): Refusal | null {
   return REFUSALS.get(handler) ?? null;
 }
 
-/** The name of the call that a thread makes. */
+/** The name of the thread's current system call. */
 export function nameOfCall({ call }: Thread): string {
   return CALL_NAMES.get(call) ?? `system call ${call}`;
 }
@@ -46,19 +46,19 @@ export function unsupported(thread: Thread, what: string, errno: number): number
 
 const missedWith = (error: number) => refusing('missed', (thread) => miss(thread, nameOfCall(thread), error));
 
-/** Refuses what Momus doesn't know, too. */
+/** Also the handler of all unknown calls. */
 export const missed = missedWith(ERRNO.ENOSYS);
 export const missedAsForbidden = missedWith(ERRNO.EPERM);
 export const unknown = refusing('unknown', () => ERRNO.ENOSYS);
 export const forbidden = refusing('forbidden', () => ERRNO.EPERM);
 
-/** Parts of calls that are answered otherwise. The verdict names these, too. */
+/** Unsupported features of otherwise supported calls. The verdict mentions them too. */
 export const REFUSED_PARTS = {
   urgentData: 'urgent data (MSG_OOB)',
   packets: 'Unix sockets of packets (SOCK_SEQPACKET)',
 } as const;
 
-/** Refuses a part of a call. */
+/** Rejects one of these features. */
 export function missPart(thread: Thread, part: keyof typeof REFUSED_PARTS): number {
   return miss(thread, REFUSED_PARTS[part], ERRNO.EOPNOTSUPP);
 }

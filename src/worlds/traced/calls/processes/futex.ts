@@ -25,7 +25,7 @@ const FUTEX_TID_MASK = 0x3fff_ffff;
 const FUTEX_OWNER_DIED = 0x4000_0000;
 const FUTEX_WAITERS = 0x8000_0000;
 
-/** futex(2): uaddr, operation, value, time-out or second value, uaddr2, third value. */
+/** The arguments of futex(2) are uaddr, op, val, timeout or val2, uaddr2 and val3. */
 export const FUTEX_CALLS: Answers = {
   futex(thread) {
     const { futexes } = thread.process.machine;
@@ -35,7 +35,7 @@ export const FUTEX_CALLS: Answers = {
     const isPrivate = (thread.int(1) & FUTEX_PRIVATE_FLAG) !== 0;
     if (address % 4 !== 0) return ERRNO.EINVAL;
     const operation = thread.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
-    // To find out who else has this memory, the kernel looks at it.
+    // Linux looks up the page of a shared futex, so a bad address fails with EFAULT.
     if (!isPrivate) thread.readInt(address);
     if (!isPrivate && (operation === FUTEX_REQUEUE || operation === FUTEX_CMP_REQUEUE)) thread.readInt(other);
     switch (operation) {
@@ -74,7 +74,7 @@ export const FUTEX_CALLS: Answers = {
 const FUTEX_WAITV_MAX = 128;
 const WORD_BYTES = 24;
 
-/** futex_waitv(2): array of `struct futex_waitv`, its length, flags, time-out, clock. Gives which word has woken the thread. */
+/** futex_waitv(2), with the arguments waiters, count, flags, timeout and clock. Returns the index of the futex that was woken. */
 function waitForAny(thread: Thread): Outcome {
   const { machine } = thread.process;
   const { futexes } = machine;
@@ -95,7 +95,7 @@ function waitForAny(thread: Thread): Outcome {
   return thread.waitFor([], time && thread.within(() => machine.when(clock, time)));
 }
 
-/** A word for which a thread waits, and the value that it has then. */
+/** A futex to wait on, and its expected value. */
 interface Word {
   readonly address: number;
   readonly expected: number;
@@ -150,7 +150,7 @@ function queue(
   futexes.add({ thread, place, bits, result });
 }
 
-/** FUTEX_LOCK_PI: the word holds the number of the thread that has the lock. Priorities are all the same here. */
+/** FUTEX_LOCK_PI. The futex word holds the owner's thread ID. Priority inheritance is not modelled. */
 function lock(thread: Thread, isPrivate: boolean): Outcome {
   const { futexes } = thread.process.machine;
   const operation = thread.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
@@ -177,7 +177,7 @@ function lock(thread: Thread, isPrivate: boolean): Outcome {
   return thread.waitFor([], deadline);
 }
 
-/** FUTEX_UNLOCK_PI: the thread that has waited longest gets the lock. */
+/** FUTEX_UNLOCK_PI. Hands the lock to the longest waiter. */
 function unlock(thread: Thread, isPrivate: boolean): Outcome {
   const { futexes } = thread.process.machine;
   const address = thread.argument(0);
@@ -196,19 +196,24 @@ function requeue(thread: Thread, isPrivate: boolean): number {
   return woken + futexes.move(thread, from, to, thread.int(3), isPrivate);
 }
 
-/** FUTEX_WAKE_OP: changes the word at `address`, and gives the result of comparing its old value. `encoded`: both operations, with their operands. */
+/** FUTEX_WAKE_OP. Applies the operation in `encoded` to the word at `address`, and returns the result of the encoded comparison with its old value. */
 function operate(thread: Thread, address: number, encoded: number): boolean {
   const before = thread.readInt(address);
   const [operation, comparison] = [(encoded >>> 28) & 15, (encoded >>> 24) & 15];
   const signed = (bits: number) => (bits << 20) >> 20;
   const given = signed(encoded >>> 12);
   const operand = (operation & 8) === 0 ? given : 1 << given;
-  const than = signed(encoded);
+  const comparand = signed(encoded);
   const after = [operand, before + operand, before | operand, before & ~operand, before ^ operand][
     operation & 7
   ]!;
   thread.putInt(address, after | 0);
-  return [before === than, before !== than, before < than, before <= than, before > than, before >= than][
-    comparison
-  ]!;
+  return [
+    before === comparand,
+    before !== comparand,
+    before < comparand,
+    before <= comparand,
+    before > comparand,
+    before >= comparand,
+  ][comparison]!;
 }

@@ -7,7 +7,7 @@ import type { Answers } from '../handler.ts';
 interface LimitCall {
   readonly process: Process;
   readonly resource: number;
-  /** Where the program gives new limits, and where it wants to have those from before; 0: nowhere. */
+  /** `given` is the address of the new limits and `into` the address for the old limits. Either may be 0. */
   readonly given: number;
   readonly into: number;
 }

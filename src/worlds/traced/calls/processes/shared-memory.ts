@@ -27,7 +27,7 @@ const IPC_RMID = 0;
 const IPC_SET = 1;
 const IPC_INFO = 3;
 const SHM_INFO = 14;
-/** Commands that fill a `struct shmid_ds`; the latter two take the place of a segment in the table, which is its number here. */
+/** IPC_STAT, SHM_STAT and SHM_STAT_ANY, which fill a `struct shmid_ds`. The last two take a table index, which here equals the segment ID. */
 const STATUS = [2, 13, 15];
 const [SHM_LOCK, SHM_UNLOCK] = [11, 12];
 const SHM_LOCKED = 0o2000;
@@ -42,24 +42,24 @@ function segmentOf({ process: { machine } }: Thread, id: number): SharedSegment 
   return segment;
 }
 
-/** Whether a program may use a segment in these ways, as bits such as `R_OK`. */
+/** Whether the thread has the access modes in `how`, such as `R_OK`, to a segment. */
 function mayUse({ credentials }: Thread, { creator, mode }: SharedSegment, how: number): boolean {
   return (how & ~grantedTo(credentials, { ...creator, mode })) === 0 || has(credentials, CAP_IPC_OWNER);
 }
 
-/** System V's shared memory (shmget(2)): files of the machine, which processes map. */
+/** System V shared memory (shmget(2)), emulated by mapping files. */
 export const SHARED_MEMORY_CALLS: Answers = {
   shmget(thread) {
     const { machine } = thread.process;
     const { sharedMemory } = machine;
     const [key, size, flags] = [thread.int(0), thread.long(1), thread.int(2)];
-    const there = key === IPC_PRIVATE ? undefined : sharedMemory.find(key);
-    if (there !== undefined) {
-      const segment = segmentOf(thread, there);
+    const existingId = key === IPC_PRIVATE ? undefined : sharedMemory.find(key);
+    if (existingId !== undefined) {
+      const segment = segmentOf(thread, existingId);
       if ((flags & IPC_CREAT) !== 0 && (flags & IPC_EXCL) !== 0) return ERRNO.EEXIST;
       if (size > segment.size) return ERRNO.EINVAL;
       const wanted = (flags & ACCESSPERMS) >> 6;
-      return mayUse(thread, segment, wanted) ? there : ERRNO.EACCES;
+      return mayUse(thread, segment, wanted) ? existingId : ERRNO.EACCES;
     }
     if (key !== IPC_PRIVATE && (flags & IPC_CREAT) === 0) return ERRNO.ENOENT;
     if (size <= 0) return ERRNO.EINVAL;
@@ -78,13 +78,13 @@ export const SHARED_MEMORY_CALLS: Answers = {
     const address = (flags & SHM_RND) !== 0 ? wanted - (wanted % PAGE_SIZE) : wanted;
     if (address % PAGE_SIZE !== 0 || (address === 0 && (flags & SHM_REMAP) !== 0)) return ERRNO.EINVAL;
     const [MAP_SHARED, MAP_FIXED, MAP_FIXED_NOREPLACE] = [1, 0x10, 0x100000];
-    const place = address === 0 ? 0 : (flags & SHM_REMAP) !== 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
+    const placementFlags = address === 0 ? 0 : (flags & SHM_REMAP) !== 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
     const access = O_RDWR | O_CLOEXEC;
     const fd = openReal(thread, segment.path, access);
     if (fd < 0) return fd;
     const protection = isReadOnly ? 1 : 3;
     const at = thread.native(
-      { 0: address, 1: segment.size, 2: protection, 3: MAP_SHARED | place, 4: fd, 5: 0 },
+      { 0: address, 1: segment.size, 2: protection, 3: MAP_SHARED | placementFlags, 4: fd, 5: 0 },
       CALL.mmap,
     );
     thread.native({ 0: fd }, CALL.close);
@@ -155,7 +155,7 @@ function status(machine: Kernel, segment: SharedSegment): Buffer {
   return bytes;
 }
 
-/** `struct shm_info` (shmctl(2)): how many segments there are, and their pages. */
+/** `struct shm_info` (shmctl(2)): the number of segments and of their pages. */
 function usage({ sharedMemory: { all } }: Kernel): Buffer {
   const bytes = Buffer.alloc(48);
   bytes.writeInt32LE(all.size, 0);

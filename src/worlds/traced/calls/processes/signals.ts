@@ -22,14 +22,14 @@ import { timeoutAt, within } from '../time-outs.ts';
 const NONE = -1;
 const MASK_BYTES = 8;
 
-/** A `sigset_t` in a program's memory; null where there is none. */
+/** Reads a `sigset_t`. Returns null for a bad address. */
 function maskAt(thread: Thread, address: number): bigint | null {
   const bytes = thread.read(address, MASK_BYTES);
   return bytes.length < MASK_BYTES ? null : bytes.readBigUInt64LE(0);
 }
 
-/** signalfd(2): descriptor or none, mask, its size, flags. */
-function readSignalsBy(flags: number | null): Handler {
+/** Builds the handler of signalfd(2), whose arguments are a descriptor or -1, the mask, its size, and flags at the index `flags`. */
+function signalfdHandler(flags: number | null): Handler {
   return (thread) => {
     const { process } = thread;
     const { signalReaders: readers } = process;
@@ -37,19 +37,19 @@ function readSignalsBy(flags: number | null): Handler {
     if (mask === null) return ERRNO.EFAULT;
     const result = thread.native();
     if (thread.int(0) !== NONE) {
-      const there = process.table.get(thread.int(0));
-      if (there instanceof SignalDescription) there.mask = mask & ~UNBLOCKABLE;
+      const existing = process.table.get(thread.int(0));
+      if (existing instanceof SignalDescription) existing.mask = mask & ~UNBLOCKABLE;
       return result;
     }
     const pending = () =>
-      [...process.threads].reduce((all, one) => all | one.pending.mask, process.signals.pending.mask);
-    const description = new SignalDescription(mask & ~UNBLOCKABLE, pending, (one) => readers.delete(one));
+      [...process.threads].reduce((all, other) => all | other.pending.mask, process.signals.pending.mask);
+    const description = new SignalDescription(mask & ~UNBLOCKABLE, pending, (other) => readers.delete(other));
     readers.add(description);
     return standIn(thread, result, description, flags === null ? 0 : thread.int(flags));
   };
 }
 
-/** Takes one of these signals from those that wait for a thread. */
+/** Dequeues a signal in `wanted` that is pending for the thread or its process. */
 function take({ pending, process }: Thread, wanted: bigint): Signal | null {
   const signal = pending.first(wanted) ?? process.signals.pending.first(wanted);
   if (signal === null) return null;
@@ -58,7 +58,7 @@ function take({ pending, process }: Thread, wanted: bigint): Signal | null {
   return signal;
 }
 
-/** Signals that wait, as many as there is room for, or none yet. */
+/** read(2) on a signalfd: dequeues as many signals as fit, or blocks. */
 export function readSignals(thread: Thread, description: SignalDescription): Outcome {
   const SIZE = 128;
   const room = Math.floor(thread.argument(2) / SIZE);
@@ -67,14 +67,14 @@ export function readSignals(thread: Thread, description: SignalDescription): Out
   for (; read < room; read++) {
     const signal = take(thread, description.mask);
     if (signal === null) break;
-    thread.put(thread.argument(1) + SIZE * read, forReaders(signal));
+    thread.put(thread.argument(1) + SIZE * read, signalfdInfo(signal));
   }
   if (read > 0) return SIZE * read;
   return description.blocks ? thread.waitFor([description]) : ERRNO.EAGAIN;
 }
 
-/** `struct signalfd_siginfo` (signalfd(2)). */
-function forReaders({ info }: Signal): Buffer {
+/** Encodes a `struct signalfd_siginfo` (signalfd(2)). */
+function signalfdInfo({ info }: Signal): Buffer {
   const bytes = Buffer.alloc(128);
   const code = info.readInt32LE(8);
   bytes.writeInt32LE(info.readInt32LE(0), 0);
@@ -86,9 +86,9 @@ function forReaders({ info }: Signal): Buffer {
     return bytes;
   }
   info.copy(bytes, 12, 16, 24); // process, user
-  const isOfChild = code >= CODE.CLD_EXITED && code <= CODE.CLD_CONTINUED;
-  info.copy(bytes, isOfChild ? 40 : 44, 24, 28); // status, or value
-  if (!isOfChild) info.copy(bytes, 48, 24, 32);
+  const isChildStatus = code >= CODE.CLD_EXITED && code <= CODE.CLD_CONTINUED;
+  info.copy(bytes, isChildStatus ? 40 : 44, 24, 28); // status, or value
+  if (!isChildStatus) info.copy(bytes, 48, 24, 32);
   return bytes;
 }
 
@@ -96,52 +96,52 @@ function isSignal(signal: number): boolean {
   return signal >= 0 && signal <= SIGRTMAX;
 }
 
-/** `to`: null where there is nobody of this number. */
+/** Sends a signal to a process, or to its thread `options.alone`. `to` is null if no such PID exists. */
 function send(
   thread: Thread,
   to: Process | null,
   signal: number,
-  of: { readonly alone?: Thread; readonly info?: Signal } = {},
+  options: { readonly alone?: Thread; readonly info?: Signal } = {},
 ): Outcome {
   if (!isSignal(signal)) return ERRNO.EINVAL;
   if (to === null) return ERRNO.ESRCH;
   const { process, credentials } = thread;
-  if (!maySignal(thread, of.alone ?? to, signal)) return ERRNO.EPERM;
-  // Not even these reach the first process of a container from inside (pid_namespaces(7)).
+  if (!maySignal(thread, options.alone ?? to, signal)) return ERRNO.EPERM;
+  // PID 1 of a container ignores even SIGKILL and SIGSTOP from inside (pid_namespaces(7)).
   if (to.id === INIT && (bitOf(signal) & UNBLOCKABLE) !== 0n) return 0;
-  // Without what comes with them, such signals mean nothing; kill(2) brings nothing.
-  const isQueued = signal >= SIGRTMIN && (of.alone !== undefined || of.info !== undefined);
+  // RLIMIT_SIGPENDING applies to real-time signals, except those from kill(2), which carry no data.
+  const isQueued = signal >= SIGRTMIN && (options.alone !== undefined || options.info !== undefined);
   if (isQueued && pendingOf(to) >= to.limits.get(RLIMIT_SIGPENDING)!.soft) return ERRNO.EAGAIN;
-  const code = of.alone === undefined ? CODE.SI_USER : CODE.SI_TKILL;
+  const code = options.alone === undefined ? CODE.SI_USER : CODE.SI_TKILL;
   if (signal !== 0)
     to.signals.receive(
-      of.info ?? signalFrom(identityOf({ id: process.id, credentials }), signal, code),
-      of.alone,
+      options.info ?? signalFrom(identityOf({ id: process.id, credentials }), signal, code),
+      options.alone,
     );
   return thread.hasEnded ? TAKEN : 0;
 }
 
-/** Whether somebody may send a signal to a process or a thread (kill(2)). */
+/** Whether `thread` has permission to signal a process or a thread (kill(2)). */
 function maySignal(thread: Thread, to: Process | Thread, signal: number): boolean {
   const { credentials, process } = thread;
   if (process.machine.files.owners === null || has(credentials, CAP_KILL)) return true;
   const { real, effective } = credentials.user;
-  const { real: its, saved } = to.credentials.user;
+  const { real: targetUid, saved } = to.credentials.user;
   const other = 'process' in to ? to.process : to;
   if (signal === SIGCONT && other.session === process.session) return true;
-  return other === process || [real, effective].some((id) => id === its || id === saved);
+  return other === process || [real, effective].some((id) => id === targetUid || id === saved);
 }
 
 function pendingOf({ signals, threads }: Process): number {
   return [...threads].reduce((sum, { pending }) => sum + pending.count, signals.pending.count);
 }
 
-/** The process of this number, or of a thread that has it. */
+/** Finds a live process by its PID or by the ID of one of its threads. */
 export function livingBy(thread: Thread, id: number): Process | undefined {
   return thread.process.machine.processes.get(id) ?? threadBy(thread, id)?.process;
 }
 
-/** As `livingBy`, with `zombie` for one that has ended: signals do nothing to it. */
+/** Like `livingBy`, but returns 'zombie' for an unreaped process, on which signals have no effect. */
 function processBy(thread: Thread, id: number): Process | null | 'zombie' {
   const { processes } = thread.process.machine;
   const process = livingBy(thread, id);
@@ -149,22 +149,29 @@ function processBy(thread: Thread, id: number): Process | null | 'zombie' {
   return [...processes.values()].some(({ zombies }) => zombies.has(id)) ? 'zombie' : null;
 }
 
-export function threadBy({ process }: Thread, id: number, of: number | null = null): Thread | null {
+/** Finds a thread by its ID, optionally only in the process `pid`. */
+export function threadBy({ process }: Thread, id: number, pid: number | null = null): Thread | null {
   for (const { id: owner, threads } of process.machine.processes.values())
-    for (const thread of threads) if (thread.id === id && (of === null || owner === of)) return thread;
+    for (const thread of threads) if (thread.id === id && (pid === null || owner === pid)) return thread;
   return null;
 }
 
-function sendToThread(thread: Thread, of: number | null, id: number, signal: number, info?: Signal): Outcome {
-  if (id <= 0 || (of ?? 1) <= 0) return ERRNO.EINVAL;
-  const to = threadBy(thread, id, of);
+function sendToThread(
+  thread: Thread,
+  pid: number | null,
+  id: number,
+  signal: number,
+  info?: Signal,
+): Outcome {
+  if (id <= 0 || (pid ?? 1) <= 0) return ERRNO.EINVAL;
+  const to = threadBy(thread, id, pid);
   return send(thread, to?.process ?? null, signal, {
     ...(to !== null && { alone: to }),
     ...(info && { info }),
   });
 }
 
-/** Reads the `siginfo_t` of rt_sigqueueinfo(2): programs may not say that the kernel sent it. */
+/** Reads the `siginfo_t` of rt_sigqueueinfo(2). A program may not pose as the kernel. */
 function givenInfo(thread: Thread, signal: number, address: number): Signal | number {
   const info = thread.copy(address, 128);
   info.writeInt32LE(signal, 0);
@@ -181,7 +188,7 @@ export const SIGNAL_CALLS: Answers = {
     actions.set(signal, thread.copy(action, 32));
     if (actions.effectOf(signal) !== 'nothing') return result;
     const bit = 1n << BigInt(signal - 1);
-    for (const queue of [pending, ...[...threads].map((one) => one.pending)]) queue.drop(bit);
+    for (const queue of [pending, ...[...threads].map((other) => other.pending)]) queue.drop(bit);
     return result;
   },
   rt_sigpending(thread) {
@@ -190,7 +197,7 @@ export const SIGNAL_CALLS: Answers = {
     thread.put(thread.argument(0), mask);
     return 0;
   },
-  // Where a handler is known to run, its end is dealt with before.
+  // `LinuxThread.follow` intercepts the returns from handlers that it knows about.
   rt_sigreturn: () => PASS_THROUGH,
   kill(thread) {
     const [id, signal] = [thread.int(0), thread.int(1)];
@@ -202,14 +209,17 @@ export const SIGNAL_CALLS: Answers = {
       return to === 'zombie' ? send(thread, process, 0) : send(thread, to, signal);
     }
     const group = id === 0 ? process.group : -id;
-    const all = [...process.machine.processes.values()].filter((one) =>
-      id === -1 ? one !== process && one.id !== INIT : one.group === group,
+    const all = [...process.machine.processes.values()].filter((other) =>
+      id === -1 ? other !== process && other.id !== INIT : other.group === group,
     );
-    // It may end by its own signal, and comes last.
-    const inOrder = [...all.filter((one) => one !== process), ...all.filter((one) => one === process)];
+    // Signal the caller last, because the signal may kill it.
+    const inOrder = [
+      ...all.filter((other) => other !== process),
+      ...all.filter((other) => other === process),
+    ];
     const hasOthers = id < -1 && isSignal(signal) && process.machine.signalOthers(id, signal);
     let result: Outcome = hasOthers ? 0 : send(thread, null, signal);
-    // It is enough if it may reach one of them.
+    // The call succeeds if at least one process can be signalled.
     for (const to of inOrder) {
       const sent = send(thread, to, signal);
       if (sent !== ERRNO.EPERM || result === ERRNO.ESRCH) result = sent;
@@ -235,8 +245,8 @@ export const SIGNAL_CALLS: Answers = {
     thread.blockMeanwhile(thread.argument(0));
     return thread.waitFor([]);
   },
-  signalfd: readSignalsBy(null),
-  signalfd4: readSignalsBy(3),
+  signalfd: signalfdHandler(null),
+  signalfd4: signalfdHandler(3),
   pause: (thread) => thread.waitFor([]),
   rt_sigtimedwait(thread) {
     const wanted = maskAt(thread, thread.argument(0));

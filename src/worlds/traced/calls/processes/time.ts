@@ -12,11 +12,11 @@ import { livingBy } from './signals.ts';
 
 const TIMER_ABSTIME = 1;
 
-/** Clocks by which programs may sleep (clock_nanosleep(2)). */
+/** The clocks that clock_nanosleep(2) supports. */
 const SLEEPING_CLOCKS: ReadonlySet<number> = new Set([0, 1, 2, 7, 8, 9, 11]);
 
 const CLOCK_TAI = 11;
-/** The number of a clock that Linux no longer has. */
+/** A clock ID that Linux has removed. */
 const CLOCK_SGI_CYCLE = 10;
 
 // Kinds of timers (setitimer(2)).
@@ -83,23 +83,23 @@ export const TIME_CALLS: Answers = {
   clock_settime: forbidden,
 };
 
-/** Fails a call that would wait by a clock that only shows the time, or that there is not. */
+/** Fails the call if the clock does not exist or does not support sleeping. */
 export function checkClock(clock: number): void {
   if (clock > CLOCK_TAI || clock === CLOCK_SGI_CYCLE) throw new CallError(ERRNO.EINVAL);
   if (!SLEEPING_CLOCKS.has(clock)) throw new CallError(ERRNO.EOPNOTSUPP);
 }
 
-/** The process whose processor time a clock shows: negative ones hold the number of a process, or of a thread (clock_getcpuclockid(3)). */
+/** The process whose CPU time a clock measures. A negative clock ID encodes a PID or thread ID (clock_getcpuclockid(3)). */
 function processOf(thread: Thread, clock: number): Process | undefined {
   const id = clock < 0 ? ~(clock >> 3) : 0;
   return id === 0 ? thread.process : livingBy(thread, id);
 }
 
 interface Sleep {
-  /** By which the time is meant; null: from now on. */
+  /** The clock of an absolute sleep, or null for a relative sleep. */
   readonly clock: number | null;
   readonly time: number;
-  /** Where it is written how much was left when a signal came; 0: nowhere. */
+  /** The address for the remaining time if a signal interrupts the sleep, or 0. */
   readonly rest: number;
 }
 
@@ -113,7 +113,7 @@ function sleep(thread: Thread, { clock, time, rest }: Sleep): Outcome {
   return thread.waitFor([], deadline);
 }
 
-/** A `struct timeval` in ns; null: it is none. */
+/** Decodes a `struct timeval` to ns. Returns null if it is invalid. */
 function timespan(time: Buffer): Nanos | null {
   return isTime(time, 1e6) ? durationOf(time, 1_000) : null;
 }

@@ -11,7 +11,7 @@ import { checkClock } from './time.ts';
 
 const TIMER_ABSTIME = 1;
 
-/** Reads how a timer notifies its program (`struct sigevent`); undefined: there is no such thing. */
+/** Reads a `struct sigevent`. Returns null for SIGEV_NONE, and undefined if it is invalid. */
 function noticeAt(thread: Thread, address: number, id: number): Notice | null | undefined {
   if (address === 0) {
     const value = Buffer.alloc(8);
@@ -22,14 +22,14 @@ function noticeAt(thread: Thread, address: number, id: number): Notice | null | 
   const event = thread.copy(address, 20);
   const [signal, kind] = [event.readInt32LE(8), event.readInt32LE(12)];
   if (kind === SIGEV_NONE) return null;
-  const to = [...thread.process.threads].find(({ id: one }) => one === event.readInt32LE(16));
+  const to = [...thread.process.threads].find(({ id: tid }) => tid === event.readInt32LE(16));
   if (signal < 1 || signal > 64 || (kind !== SIGEV_SIGNAL && (kind !== SIGEV_THREAD_ID || to === undefined)))
     return undefined;
   return { signal, to: kind === SIGEV_THREAD_ID ? to! : null, value: event.subarray(0, 8) };
 }
 
-/** A call of a timer that there is. */
-const ofTimer =
+/** Builds the handler of a call on an existing timer. */
+const withTimer =
   (act: (thread: Thread, timer: ProcessTimer) => void): Handler =>
   (thread) => {
     const timer = thread.process.timers.get(thread.int(0));
@@ -38,7 +38,7 @@ const ofTimer =
     return 0;
   };
 
-/** How long until a clock shows a time; negative where it is over. */
+/** The time until a clock reaches `time`. Negative if it has passed. */
 function timeUntil(machine: Kernel, clock: number, time: Buffer): Nanos {
   const deadline = machine.when(clock, time);
   const late = machine.when(clock, machine.readClock(clock)).at - deadline.at;
@@ -57,7 +57,7 @@ export const TIMER_CALLS: Answers = {
     timers.set(id, new SignalTimer(thread.process, id, clock, notice));
     return 0;
   },
-  timer_settime: ofTimer((thread, timer) => {
+  timer_settime: withTimer((thread, timer) => {
     const { machine } = thread.process;
     const wanted = thread.copy(thread.argument(2), 32);
     if (!isTime(wanted) || !isTime(wanted.subarray(16))) throw new CallError(ERRNO.EINVAL);
@@ -71,9 +71,9 @@ export const TIMER_CALLS: Answers = {
     else if (isAbsolute) timer.start(timeUntil(machine, timer.clock, wanted.subarray(16)), interval);
     else timer.start(machine.trueTimeUntil(machine.after(first)), interval);
   }),
-  timer_gettime: ofTimer((thread, timer) => giveTimer(thread, thread.argument(1), timer)),
+  timer_gettime: withTimer((thread, timer) => giveTimer(thread, thread.argument(1), timer)),
   timer_getoverrun: (thread) => thread.process.timers.get(thread.int(0))?.overruns ?? ERRNO.EINVAL,
-  timer_delete: ofTimer((thread, timer) => {
+  timer_delete: withTimer((thread, timer) => {
     timer.stop();
     thread.process.timers.delete(thread.int(0));
   }),

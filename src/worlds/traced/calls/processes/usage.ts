@@ -6,10 +6,10 @@ import type { Answers } from '../handler.ts';
 const RUSAGE_BYTES = 144;
 const TICK = 1e7;
 
-/** The processor's time that a program used itself, and that the kernel used for it: each is taken for half of it. */
+/** Splits CPU time evenly into user time and system time. */
 const halves = (used: Nanos): [Nanos, Nanos] => [Math.floor(used / 2), Math.floor(used / 2)];
 
-/** The resources that a process has used. Memory and faults would differ from run to run. */
+/** Resource usage. Only CPU time is reported, because memory use and page faults differ between runs. */
 export const USAGE_CALLS: Answers = {
   getrusage(thread) {
     const { processor } = thread.process;

@@ -14,24 +14,24 @@ const WNOWAIT = 0x1000000;
 
 const __WALL = 0x40000000;
 
-// Kinds of numbers of waitid(2).
+// ID types of waitid(2).
 const P_ALL = 0;
 const P_PID = 1;
 const P_PGID = 2;
 
-/** A change of the state of a child. */
+/** A child's state change. */
 interface Change {
   readonly child: Identity;
-  /** As wait4(2) says it. */
+  /** The status for wait4(2). */
   readonly status: number;
-  /** As waitid(2) does. */
+  /** The `si_code` and `si_status` for waitid(2). */
   readonly code: number;
   readonly value: number;
 }
 
 type Wanted = (child: { readonly id: number; readonly group: number }) => boolean;
 
-/** Waits until a child has changed its state, which `report` then writes. */
+/** Waits for a child to change state, and passes the change to `report`. */
 function waitFor(
   thread: Thread,
   wanted: Wanted,
@@ -41,7 +41,7 @@ function waitFor(
   const { process } = thread;
   const zombie = [...process.zombies].find(([id, { group }]) => wanted({ id, group }));
   if (zombie !== undefined && (options & WEXITED) !== 0) {
-    if ((options & WNOWAIT) === 0) bury(thread, ...zombie);
+    if ((options & WNOWAIT) === 0) reap(thread, ...zombie);
     const [, { identity: child, status }] = zombie;
     return report({ child, status, ...endOf(status) });
   }
@@ -49,7 +49,7 @@ function waitFor(
     (child) => child.parent === process && wanted(child),
   );
   for (const child of children) {
-    const change = newsOf(child, options);
+    const change = stopOrContinueOf(child, options);
     if (change === null) continue;
     if ((options & WNOWAIT) === 0) child.signals.news = null;
     return report(change);
@@ -58,7 +58,7 @@ function waitFor(
   return (options & WNOHANG) !== 0 ? 0 : thread.waitFor([]);
 }
 
-function newsOf(process: Process, options: number): Change | null {
+function stopOrContinueOf(process: Process, options: number): Change | null {
   const { news, stoppedBy } = process.signals;
   const child = identityOf(process);
   if (news === 'stopped' && (options & WSTOPPED) !== 0)
@@ -69,8 +69,8 @@ function newsOf(process: Process, options: number): Change | null {
   return null;
 }
 
-/** Removes a zombie, and the one that the real kernel has. */
-function bury(thread: Thread, id: number, { realId, used }: Zombie): void {
+/** Reaps a zombie, in both the virtual and the real kernel. */
+function reap(thread: Thread, id: number, { realId, used }: Zombie): void {
   thread.process.zombies.delete(id);
   thread.process.processor.ofChildren += used;
   thread.native({ 0: realId, 1: 0, 2: __WALL | WNOHANG, 3: 0 }, CALL.wait4);
@@ -79,12 +79,12 @@ function bury(thread: Thread, id: number, { realId, used }: Zombie): void {
 export const WAIT_CALLS: Answers = {
   wait4(thread) {
     const [id, options] = [thread.int(0), thread.int(2)];
-    const NOBODY = -(2 ** 31);
-    if (id === NOBODY) return ERRNO.ESRCH;
+    const INT_MIN = -(2 ** 31);
+    if (id === INT_MIN) return ERRNO.ESRCH;
     if ((options & ~(WNOHANG | WSTOPPED | WCONTINUED | 0xe0000000)) !== 0) return ERRNO.EINVAL;
-    const own = thread.process.group;
+    const ownGroup = thread.process.group;
     const wanted: Wanted = (child) =>
-      id > 0 ? child.id === id : id === -1 || child.group === (id === 0 ? own : -id);
+      id > 0 ? child.id === id : id === -1 || child.group === (id === 0 ? ownGroup : -id);
     return waitFor(thread, wanted, options | WEXITED, (change) => {
       const [status, usage] = [thread.argument(1), thread.argument(3)];
       if (status !== 0) thread.putInt(status, change.status);
@@ -99,14 +99,14 @@ export const WAIT_CALLS: Answers = {
       (kind !== P_ALL && kind !== P_PID && kind !== P_PGID)
     )
       return ERRNO.EINVAL;
-    const own = thread.process.group;
+    const ownGroup = thread.process.group;
     const wanted: Wanted = (child) =>
-      kind === P_ALL || (kind === P_PID ? child.id === id : child.group === (id || own));
+      kind === P_ALL || (kind === P_PID ? child.id === id : child.group === (id || ownGroup));
     const result = waitFor(thread, wanted, options, ({ child, code, value }) => {
       if (into !== 0) thread.put(into, signalOfChild(child, code, value).info);
       return 1;
     });
-    // Nothing has happened yet: it says so by zeros.
+    // With WNOHANG and no state change, the `siginfo_t` is zeroed.
     if (result === 0 && into !== 0) thread.put(into, Buffer.alloc(128));
     return result === 1 ? 0 : result;
   },

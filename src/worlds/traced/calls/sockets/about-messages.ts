@@ -13,7 +13,7 @@ import {
   controlMessages,
 } from './control-messages.ts';
 
-// Levels of options (getsockopt(2)), and those by which a program learns more of each message.
+// Socket option levels (getsockopt(2)), and the options that request ancillary data with each received message.
 const [SOL_SOCKET, SOL_IP, SOL_IPV6] = [1, 0, 41];
 const TIMESTAMPS = [29, 63];
 const PRECISE_TIMESTAMPS = [35, 64];
@@ -22,43 +22,45 @@ const SCM_CREDENTIALS = 2;
 const [IP_PKTINFO, IP_RECVTOS, IP_RECVTTL] = [8, 13, 12];
 const [IPV6_RECVPKTINFO, IPV6_RECVTCLASS, IPV6_RECVHOPLIMIT] = [49, 66, 51];
 
-const LEARNED: ReadonlyMap<number, readonly number[]> = new Map([
+const ANCILLARY_OPTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [SOL_SOCKET, [...TIMESTAMPS, ...PRECISE_TIMESTAMPS, SO_PASSCRED]],
   [SOL_IP, [IP_PKTINFO, IP_RECVTOS, IP_RECVTTL]],
   [SOL_IPV6, [IPV6_RECVPKTINFO, IPV6_RECVTCLASS, IPV6_RECVHOPLIMIT]],
 ]);
 
-/** Number of an option among those of all levels. */
+/** Combines a level and an option into one key. */
 const keyOf = (level: number, option: number): number => level * 1_000 + option;
 
-/** Notes whether a program wants to learn something of each message; false: the option is another. */
+/** Turns a request for ancillary data on or off. Returns false for any other option. */
 export function noteWish(
   socket: Socket,
   { level, option, isOn }: { readonly level: number; readonly option: number; readonly isOn: boolean },
 ): boolean {
-  if (!LEARNED.get(level)?.includes(option)) return false;
+  if (!ANCILLARY_OPTIONS.get(level)?.includes(option)) return false;
   socket.wishes ??= new Set();
   if (isOn) socket.wishes.add(keyOf(level, option));
   else socket.wishes.delete(keyOf(level, option));
   return true;
 }
 
-/** Fields of the headers of IP that a program chooses, by options and by control messages: of IPv4, and of IPv6. */
-const CHOSEN: ReadonlyMap<number, { readonly version: 4 | 6; readonly field: keyof Marks }> = new Map([
-  [keyOf(SOL_IP, 1), { version: 4, field: 'service' }],
-  [keyOf(SOL_IP, 2), { version: 4, field: 'hops' }],
-  [keyOf(SOL_IPV6, 67), { version: 6, field: 'service' }],
-  [keyOf(SOL_IPV6, 16), { version: 6, field: 'hops' }],
-  [keyOf(SOL_IPV6, 52), { version: 6, field: 'hops' }],
-]);
+/** IP header fields that a program can set: IP_TOS, IP_TTL, IPV6_TCLASS, IPV6_UNICAST_HOPS and IPV6_HOPLIMIT. */
+const HEADER_OPTIONS: ReadonlyMap<number, { readonly version: 4 | 6; readonly field: keyof Marks }> = new Map(
+  [
+    [keyOf(SOL_IP, 1), { version: 4, field: 'service' }],
+    [keyOf(SOL_IP, 2), { version: 4, field: 'hops' }],
+    [keyOf(SOL_IPV6, 67), { version: 6, field: 'service' }],
+    [keyOf(SOL_IPV6, 16), { version: 6, field: 'hops' }],
+    [keyOf(SOL_IPV6, 52), { version: 6, field: 'hops' }],
+  ],
+);
 
-/** Notes a field that a program has chosen by an option or, `once`, for the next message alone. */
+/** Sets an IP header field for the socket or, with `once`, only for its next datagram. */
 export function noteMark(
   socket: DatagramDescription,
   { level, type, content }: ControlMessage,
   once = false,
 ): void {
-  const chosen = CHOSEN.get(keyOf(level, type));
+  const chosen = HEADER_OPTIONS.get(keyOf(level, type));
   if (chosen === undefined || content.length === 0) return;
   const { version, field } = chosen;
   const value = content.length < 4 ? content[0]! : content.readInt32LE(0);
@@ -66,12 +68,12 @@ export function noteMark(
   marks[field] = value < 0 ? UNMARKED[field] : value;
 }
 
-/** Notes what the control messages of a datagram choose for it. */
+/** Applies the IP header fields in the control messages of an outgoing datagram. */
 export function markNext(thread: Thread, socket: DatagramDescription, control: Control): void {
   for (const message of controlMessages(thread, control)) noteMark(socket, message, true);
 }
 
-/** Writes what a program wants to know of the message that it has just received (ip(7), ipv6(7), unix(7)). */
+/** Writes the requested ancillary data for the message just received (ip(7), ipv6(7), unix(7)). */
 export function describeMessage(thread: Thread, socket: Socket, control: ControlWriter): void {
   const { wishes } = socket;
   if (wishes === undefined) return;
@@ -83,21 +85,22 @@ export function describeMessage(thread: Thread, socket: Socket, control: Control
   putTime(machine, socket, control);
   const wants = (level: number, option: number) => wishes.has(keyOf(level, option));
   const { service, hops } = last.marks;
-  const card = bytesOf(cardOf(machine, last.to));
+  const interfaceIndex = bytesOf(interfaceIndexOf(machine, last.to));
   if (socket.family === AF_INET6 && wants(SOL_IPV6, IPV6_RECVPKTINFO))
-    control.put(SOL_IPV6, 50, Buffer.concat([bytesOfAddress(AF_INET6, last.to), card]));
+    control.put(SOL_IPV6, 50, Buffer.concat([bytesOfAddress(AF_INET6, last.to), interfaceIndex]));
   if (isVersion6(last.to)) {
     if (wants(SOL_IPV6, IPV6_RECVHOPLIMIT)) control.put(SOL_IPV6, 52, bytesOf(hops));
     if (wants(SOL_IPV6, IPV6_RECVTCLASS)) control.put(SOL_IPV6, 67, bytesOf(service));
     return;
   }
   const address = bytesOfAddress(AF_INET, last.to);
-  if (wants(SOL_IP, IP_PKTINFO)) control.put(SOL_IP, IP_PKTINFO, Buffer.concat([card, address, address]));
+  if (wants(SOL_IP, IP_PKTINFO))
+    control.put(SOL_IP, IP_PKTINFO, Buffer.concat([interfaceIndex, address, address]));
   if (wants(SOL_IP, IP_RECVTTL)) control.put(SOL_IP, 2, bytesOf(hops));
   if (wants(SOL_IP, IP_RECVTOS)) control.put(SOL_IP, 1, Uint8Array.of(service));
 }
 
-/** When the message arrived, by the clock of the machine. */
+/** Writes the arrival time on the machine's clock (SO_TIMESTAMP, SO_TIMESTAMPNS). */
 function putTime(machine: Kernel, { wishes, last }: DatagramDescription, control: ControlWriter): void {
   for (const option of [...TIMESTAMPS, ...PRECISE_TIMESTAMPS]) {
     if (!wishes?.has(keyOf(SOL_SOCKET, option))) continue;
@@ -110,8 +113,8 @@ function putTime(machine: Kernel, { wishes, last }: DatagramDescription, control
   }
 }
 
-/** The number of the network card at which a message for this address arrives. */
-function cardOf({ network }: Kernel, to: Datagram['to']): number {
+/** The index of the interface that receives datagrams for this address. */
+function interfaceIndexOf({ network }: Kernel, to: Datagram['to']): number {
   return to === network.address ? 2 : 1;
 }
 

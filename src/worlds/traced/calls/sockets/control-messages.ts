@@ -7,7 +7,7 @@ const HEADER = 16;
 
 const MSG_CTRUNC = 0x8;
 
-/** Memory of a program for control messages (cmsg(3)). */
+/** A program's buffer for control messages (cmsg(3)). */
 export interface Control {
   readonly address: number;
   readonly length: number;
@@ -32,11 +32,11 @@ export function* controlMessages(thread: Thread, { address, length }: Control): 
   }
 }
 
-/** Writes the control messages that come with a message, as far as a program has room for them. */
+/** Writes the control messages of a received message, and truncates them if the program's buffer is too small. */
 export class ControlWriter {
-  /** Bytes that were written, with those between the messages. */
+  /** The number of bytes written, including padding. */
   written = 0;
-  /** Flags of recvmsg(2) that say what was lost. */
+  /** The `msg_flags` to report: MSG_CTRUNC after truncation. */
   flags = 0;
   private readonly thread: Thread;
   private readonly control: Control;
@@ -46,7 +46,7 @@ export class ControlWriter {
     this.control = { address, length: address === 0 ? 0 : length };
   }
 
-  /** Room for the content of one more. */
+  /** The space left for the payload of another control message. */
   get room(): number {
     return Math.max(0, this.control.length - this.written - HEADER);
   }
@@ -65,7 +65,7 @@ export class ControlWriter {
     this.written += Math.min(left, Math.ceil(message.length / 8) * 8);
   }
 
-  /** Notes that there was no room for all. */
+  /** Records that control data was truncated. */
   cut(): void {
     this.flags |= MSG_CTRUNC;
   }

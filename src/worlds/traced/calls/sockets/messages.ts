@@ -21,7 +21,7 @@ import { MSG_CMSG_CLOEXEC, passedDescriptors, takeDescriptors } from './passing.
 // Flags of messages (recv(2), send(2)).
 const MSG_OOB = 0x1;
 const MSG_PEEK = 0x2;
-/** Given by a program: it wants the whole length of a message. Given to it: a part of the message was lost. */
+/** As an argument, requests the full length of a message. In `msg_flags`, reports that the message was truncated. */
 const MSG_TRUNC = 0x20;
 const MSG_DONTWAIT = 0x40;
 const MSG_WAITALL = 0x100;
@@ -30,7 +30,7 @@ const MSG_MORE = 0x8000;
 const MSG_WAITFORONE = 0x10000;
 const MSG_NOSIGNAL = 0x4000;
 
-/** Whether a socket carries a stream of bytes, and not messages, of which each read takes one. */
+/** Whether a socket carries a byte stream instead of separate messages. */
 function isStream(socket: Socket): boolean {
   return (
     socket instanceof StreamDescription || (socket instanceof PairedSocket && socket.kind === SOCK_STREAM)
@@ -48,12 +48,12 @@ function receive(thread: Thread, socket: Socket, into: readonly Piece[], flags: 
   else if ((flags & MSG_WAITALL) !== 0 && blocks) return receiveAll(thread, socket, into);
   else bytes = socket.read(roomOf(into));
   if (typeof bytes === 'number') return bytes === ERRNO.EAGAIN && blocks ? waitToRead(thread, socket) : bytes;
-  // TCP drops what it would give.
+  // On TCP, MSG_TRUNC discards the data.
   const isDropped =
     (flags & MSG_TRUNC) !== 0 && socket instanceof StreamDescription && socket.family !== AF_UNIX;
   if (!isDropped) scatter(thread, into, bytes);
   thread.process.stretch.wasRead(thread.int(0));
-  // So that the program can make room for a message.
+  // With MSG_TRUNC, return the full length, so that the program can size its buffer.
   return (flags & MSG_TRUNC) !== 0 && !isStream(socket) ? length : bytes.length;
 }
 
@@ -120,7 +120,7 @@ function messageAt(thread: Thread, address: number) {
 
 function receiveMessage(thread: Thread, socket: Socket, address: number, flags: number): Outcome {
   const message = messageAt(thread, address);
-  const isCut = !isStream(socket) && socket.readable > roomOf(message.pieces);
+  const isTruncated = !isStream(socket) && socket.readable > roomOf(message.pieces);
   const result = receive(thread, socket, message.pieces, flags);
   if (typeof result !== 'number' || result < 0) return result;
   const from = socket.lastFrom;
@@ -128,45 +128,45 @@ function receiveMessage(thread: Thread, socket: Socket, address: number, flags: 
   const control = new ControlWriter(thread, message.control);
   describeMessage(thread, socket, control);
   if ((flags & MSG_PEEK) === 0) takeDescriptors(thread, socket, control, { length: result, flags });
-  const answered = control.flags | (flags & MSG_CMSG_CLOEXEC) | (isCut ? MSG_TRUNC : 0);
+  const answered = control.flags | (flags & MSG_CMSG_CLOEXEC) | (isTruncated ? MSG_TRUNC : 0);
   message.finish(from?.length ?? 0, control.written, answered);
   return result;
 }
 
-/** Of a `struct mmsghdr`, and where it says how long the message was. */
-const MESSAGE = 64;
-const LENGTH = 56;
+/** The size of a `struct mmsghdr`, and the offset of its `msg_len`. */
+const MMSGHDR_BYTES = 64;
+const MSG_LEN_OFFSET = 56;
 
-/** Several messages at once; it waits for room for the first at most. */
+/** sendmmsg(2). Only the first message may block. */
 function sendMessages(thread: Thread, socket: Socket): Outcome {
   const [vector, count, flags] = [thread.argument(1), thread.int(2), thread.int(3)];
   for (let i = 0; i < count; i++) {
-    const at = vector + MESSAGE * i;
+    const at = vector + MMSGHDR_BYTES * i;
     const result = sendMessage(thread, socket, at, i === 0 ? flags : flags | MSG_DONTWAIT);
     if (typeof result !== 'number' && thread.done > 0)
       thread.onInterrupt = () => {
-        thread.putInt(at + LENGTH, thread.done);
+        thread.putInt(at + MSG_LEN_OFFSET, thread.done);
         return 1;
       };
     if (typeof result !== 'number' || result < 0) return i === 0 ? result : i;
-    thread.putInt(at + LENGTH, result);
+    thread.putInt(at + MSG_LEN_OFFSET, result);
     thread.done = 0;
   }
   return count;
 }
 
-/** The time-out is looked at after each message, and not while it waits for one (recvmmsg(2)). */
+/** recvmmsg(2). As in Linux, the timeout is checked only after each message, and not while waiting. */
 function receiveMessages(thread: Thread, socket: Socket): Outcome {
   const { machine } = thread.process;
   const [vector, count, given] = [thread.argument(1), thread.int(2), thread.int(3) & ~MSG_WAITALL];
   const end = within(thread, timeoutAt(thread, thread.argument(4)));
   while (thread.done < count) {
-    const at = vector + MESSAGE * thread.done;
+    const at = vector + MMSGHDR_BYTES * thread.done;
     const flags = thread.done > 0 && (given & MSG_WAITFORONE) !== 0 ? given | MSG_DONTWAIT : given;
     const result = receiveMessage(thread, socket, at, flags);
     if (typeof result !== 'number') return result;
     if (result < 0) return thread.done || result;
-    thread.putInt(at + LENGTH, result);
+    thread.putInt(at + MSG_LEN_OFFSET, result);
     thread.done++;
     if (end !== null && machine.trueTimeUntil(end) === 0) break;
   }

@@ -5,8 +5,8 @@ import { type Identity, identityOf } from '../../kernel/users/credentials.ts';
 import type { Handler } from '../handler.ts';
 
 /**
- * Makes the handler of a call on a socket, whose descriptor is the first argument. All sockets are simulated, so the real kernel
- * fails the call for a descriptor of its own.
+ * Builds the handler of a call whose first argument is a socket. All sockets are emulated, so any other descriptor is passed to the real
+ * kernel, which reports the error.
  */
 export const ofSocket =
   (act: (thread: Thread, socket: Socket) => Outcome): Handler =>
@@ -16,7 +16,7 @@ export const ofSocket =
     return isSocket(socket) ? act(thread, socket) : ERRNO.ENOTSOCK;
   };
 
-/** The process that makes a socket, and as whom. */
+/** The effective identity of the process that creates a socket. */
 export function makerOf({ process: { id }, credentials }: Thread): Identity {
   return identityOf({ id, credentials }, 'effective');
 }

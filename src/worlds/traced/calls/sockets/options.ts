@@ -9,7 +9,7 @@ import type { Answers } from '../handler.ts';
 import { bytesOfIdentity, noteMark, noteWish } from './about-messages.ts';
 import { ofSocket } from './of-socket.ts';
 
-/** Which options say how long calls wait: as a `struct timeval`, by their old numbers and their new ones. */
+/** SO_RCVTIMEO and SO_SNDTIMEO, by their old and new option numbers. Their value is a `struct timeval`. */
 const TIMEOUTS: ReadonlyMap<number, 'readTimeout' | 'writeTimeout'> = new Map([
   [20, 'readTimeout'],
   [21, 'writeTimeout'],
@@ -17,9 +17,9 @@ const TIMEOUTS: ReadonlyMap<number, 'readTimeout' | 'writeTimeout'> = new Map([
   [67, 'writeTimeout'],
 ]);
 
-/** Sizes of the buffers (SO_SNDBUF, SO_RCVBUF): by default, and the most that a program may ask for, which the kernel doubles (`net.core.wmem_max`). */
+/** SO_SNDBUF and SO_RCVBUF. `BUFFER` is both the default size and the maximum request (`net.core.wmem_max`). Linux doubles the requested size. */
 const BUFFERS = [7, 8];
-const LEAST_BUFFER = 4_608;
+const MIN_BUFFER = 4_608;
 const BUFFER = 212_992;
 const TCP_BUFFER = 262_144;
 
@@ -34,20 +34,21 @@ export const SOCKET_OPTION_CALLS: Answers = {
     const [SOL_TCP, TCP_INFO] = [6, 11];
     const option = thread.int(2);
     if (thread.int(1) === SOL_TCP && option === TCP_INFO && socket instanceof StreamDescription) {
-      // The rest is measured, and differs from run to run.
-      return give(thread, Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1));
+      // Report only the state. The other fields are measurements, which would differ between runs.
+      return writeOption(thread, Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1));
     }
     if (thread.int(1) !== SOL_SOCKET) return PASS_THROUGH;
     if (option === SO_PEERCRED && socket.family === AF_UNIX)
-      return give(thread, bytesOfIdentity(socket.peer));
+      return writeOption(thread, bytesOfIdentity(socket.peer));
     if (BUFFERS.includes(option)) {
-      // The real kernel would answer by the settings of the real machine.
-      const usual = socket instanceof StreamDescription && socket.family !== AF_UNIX ? TCP_BUFFER : BUFFER;
-      return give(thread, bytesOfInt(socket.buffers?.get(option) ?? usual));
+      // The real kernel's answer would depend on the real machine's settings.
+      const defaultSize =
+        socket instanceof StreamDescription && socket.family !== AF_UNIX ? TCP_BUFFER : BUFFER;
+      return writeOption(thread, bytesOfInt(socket.buffers?.get(option) ?? defaultSize));
     }
-    if (option === SO_ERROR) return give(thread, bytesOfInt(-socket.takeError()));
+    if (option === SO_ERROR) return writeOption(thread, bytesOfInt(-socket.takeError()));
     if (option !== SO_ACCEPTCONN) return PASS_THROUGH;
-    return give(thread, bytesOfInt(Number(socket instanceof StreamDescription && socket.isListening)));
+    return writeOption(thread, bytesOfInt(Number(socket instanceof StreamDescription && socket.isListening)));
   }),
   setsockopt: ofSocket((thread, socket) => {
     const result = thread.native();
@@ -64,7 +65,7 @@ export const SOCKET_OPTION_CALLS: Answers = {
     if (level === SOL_SOCKET && BUFFERS.includes(option)) {
       const size = thread.readInt(thread.argument(3)) >>> 0;
       socket.buffers ??= new Map();
-      socket.buffers.set(option, Math.max(LEAST_BUFFER, 2 * Math.min(size, BUFFER)));
+      socket.buffers.set(option, Math.max(MIN_BUFFER, 2 * Math.min(size, BUFFER)));
     } else if (timeout !== undefined)
       socket[timeout] = durationOf(thread.copy(thread.argument(3), 16), 1_000);
     else if (level === SOL_SOCKET && option === SO_REUSEPORT) socket.sharesPort = isOn();
@@ -81,8 +82,8 @@ export const SOCKET_OPTION_CALLS: Answers = {
   }),
 };
 
-/** Answers `getsockopt` with as much of a value as there is room for, and with that length: Perl asks with more room than it needs. */
-function give(thread: Thread, value: Uint8Array): number {
+/** Writes the result of `getsockopt`, truncated to the buffer, and its actual length. Perl passes a larger buffer than needed. */
+function writeOption(thread: Thread, value: Uint8Array): number {
   const room = thread.readInt(thread.argument(4));
   if (room < 0) return ERRNO.EINVAL;
   thread.put(thread.argument(3), value.subarray(0, room));
@@ -94,7 +95,7 @@ function bytesOfInt(value: number): Buffer {
   return Buffer.from(Int32Array.of(value).buffer);
 }
 
-/** Options of TCP that a connection heeds. */
+/** Applies SO_KEEPALIVE, TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_KEEPCNT. */
 function keepAlive(thread: Thread, socket: StreamDescription): void {
   const [level, option] = [thread.int(1), thread.int(2)];
   const value = thread.readInt(thread.argument(3));
