@@ -36,7 +36,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   warnOfNewerRun(store, run, terminal);
   const replayed = await replay(resolved, recorded);
   const { outcome, history, readyAt, needsWholeRun, turns, repeats, isFromSnapshot } = replayed;
-  refuseOther(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
+  requireSameFailure(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
 
   const folder = recorded && dirname(recorded.specFile);
   const trail = replayed.trail();
@@ -75,8 +75,13 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   return exitCode(outcome.valid);
 }
 
-/** Refuses a run that has no failure, or is not the one that was recorded. */
-function refuseOther(run: string, valid: Validity | undefined, repeats: boolean, replay: string): void {
+/** Throws a `UsageError` if the replay differs from the recorded run, or has no failure. */
+function requireSameFailure(
+  run: string,
+  valid: Validity | undefined,
+  repeats: boolean,
+  replay: string,
+): void {
   if (!repeats)
     throw new UsageError(
       `${run}: does not replay, so its branches would prove nothing: the program has changed since, or isn't deterministic; ${replay} shows the difference`,

@@ -1,7 +1,7 @@
 import { runClient } from '../../worlds/compose/images/engines/engine.ts';
 import { OUR_NAME } from './image.ts';
 
-/** Removes the images and volumes that Momus has made for its containers. Gives their names, and what the engine said of those that are in use. */
+/** Removes the images and volumes that Momus created. Returns their names, and the engine's error for each one in use. */
 export async function removeOurs(client: string): Promise<{ cleaned: string[]; failures: string[] }> {
   const cleaned: string[] = [];
   const failures: string[] = [];

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 
-/** The computer on which the user has typed the command, as plain data: tests stand in for macOS and Windows with it. */
+/** The user's computer, as plain data, so that tests can emulate macOS and Windows. */
 export interface Computer {
   readonly platform: NodeJS.Platform;
   readonly cwd: string;
@@ -16,7 +16,7 @@ export interface User {
 
 export const ROOT_USER: User = { uid: 0, gid: 0 };
 
-/** Windows has no such numbers, and its shared folders take any. */
+/** The uid and gid used on Windows, which has neither and whose shared directories accept any. */
 const ANY_USER = 1000;
 
 export function thisComputer(): Computer {
@@ -25,7 +25,7 @@ export function thisComputer(): Computer {
   return { platform, env, user, cwd: process.cwd(), home: homedir() };
 }
 
-/** A user as engines take it: `501:20`. */
+/** Formats a user for `--user`: `501:20`. */
 export function userFlag({ uid, gid }: User): string {
   return `${uid}:${gid}`;
 }

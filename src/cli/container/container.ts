@@ -7,11 +7,11 @@ import { lastLines } from '../../worlds/servers/last-words.ts';
 import { OUR_NAME } from './image.ts';
 import { type FromKeeper, type KeeperTask, keep, type ToKeeper } from './keeper.ts';
 
-/** A folder in memory, for the keeper. */
+/** A tmpfs directory for the keeper (see `keeper.ts`). */
 const RUN = '/momus/run';
 const PID_FILE = `${RUN}/pid`;
 
-/** Where Momus in the container reaches the engine outside. */
+/** The socket through which Momus in the container sends requests to the engine outside. */
 export const ENGINE_SOCKET = `${RUN}/engine`;
 
 const LAST_LINES = 4;
@@ -28,13 +28,13 @@ export interface ContainerOptions extends Partial<Pick<KeeperTask, 'reads' | 'ha
 export class Container {
   readonly client: string;
   readonly name = `${OUR_NAME}-${randomBytes(6).toString('hex')}`;
-  /** Texts of the files that were to be read; null for one that is missing. */
+  /** The contents of the files in `reads`, with null for a missing file. */
   texts: readonly (string | null)[] = [];
   private readonly run: ReturnType<typeof runDetached>;
   private readonly ready: Promise<boolean>;
   private began = false;
 
-  /** Rejects with a `UsageError` that has the engine's words. */
+  /** Starts a container. Rejects with a `UsageError` that includes the engine's message. */
   static async start(options: ContainerOptions): Promise<Container> {
     const container = new Container(options);
     if (await container.ready) return container;
@@ -53,7 +53,7 @@ export class Container {
   private constructor({ client, image, flags, reads = [], handsBack, answer }: ContainerOptions) {
     this.client = client;
     const task: KeeperTask = { reads, handsBack, pidFile: PID_FILE, socket: ENGINE_SOCKET };
-    // `sh` stays the first process, and reaps orphans.
+    // `sh` remains PID 1, to reap orphans.
     const keeper = ['-c', 'node -e "$0"; exit', `(${keep})(require, ${JSON.stringify(task)})`];
     const always = [
       '--rm',
@@ -82,22 +82,25 @@ export class Container {
     });
   }
 
-  /** Starts a program in it. `flags` are those of `docker exec`. The result never rejects. */
+  /** Starts a program in the container. `flags` are passed to `docker exec`. The result never rejects. */
   exec<const More extends Options>(flags: readonly string[], command: readonly string[], options: More) {
     return execa(this.client, ['exec', ...flags, this.name, ...command], { ...options, reject: false });
   }
 
-  /** Wraps the command that `signal` is to reach. */
+  /** Wraps the main command so that it records its PID, which `signal` needs. */
   static main(command: readonly string[]): string[] {
     return ['sh', '-c', `echo $$ >${PID_FILE} && exec "$@"`, 'sh', ...command];
   }
 
-  /** Sends a signal to the main command; before that has begun, the container ends. */
+  /** Sends a signal to the main command. If that has not started yet, the container ends instead. */
   signal(signal: NodeJS.Signals): void {
     this.send({ signal });
   }
 
-  /** Ends it and waits until it is removed. Says whether it lived until now, and its main command was started: else an exit code is the engine's. */
+  /**
+   * Stops the container and waits for its removal. Returns whether it was still alive and its main command had started. If
+   * not, the exit code of `exec` came from the engine.
+   */
   async close(): Promise<boolean> {
     this.run.stdin.end();
     await this.run;
@@ -109,7 +112,7 @@ export class Container {
   }
 }
 
-/** Runs a client in a process group of its own, where Ctrl-C doesn't reach it. */
+/** Runs the engine's client in its own process group, so that Ctrl-C does not reach it. */
 function runDetached(client: string, args: readonly string[]) {
   return execa(client, args, { stdin: 'pipe', reject: false, detached: true });
 }

@@ -1,7 +1,7 @@
 import type { Computer } from './computer.ts';
 
-/** Variables that describe the computer, its user or its engine: in the container they would be wrong. */
-const OF_THE_COMPUTER = new RegExp(
+/** Variables that describe the host computer, its user or its engine, and would be wrong in the container. */
+const HOST_SPECIFIC = new RegExp(
   `^(${[
     'PATH|HOME|PWD|OLDPWD|SHELL|SHLVL|_|USER|LOGNAME|HOSTNAME|TMPDIR|TMP|TEMP|LANG|LANGUAGE|LC_.*|TERMINFO.*|XDG_.*',
     'LD_.*|DYLD_.*|__CF.*|SSH_.*|SSL_CERT_.*|DOCKER_.*|CONTAINER_HOST|npm_.*|NODE|NODE_(?!ENV$).*',
@@ -11,12 +11,12 @@ const OF_THE_COMPUTER = new RegExp(
   'i',
 );
 
-/** Names of the user's variables that the container gets too: tests and compose files read them. */
+/** The names of the user's variables that are passed to the container, since tests and compose files read them. */
 export function passedVariables({ env }: Computer): string[] {
-  return Object.keys(env).filter((name) => /^[A-Za-z_]\w*$/.test(name) && !OF_THE_COMPUTER.test(name));
+  return Object.keys(env).filter((name) => /^[A-Za-z_]\w*$/.test(name) && !HOST_SPECIFIC.test(name));
 }
 
-/** Flags that set variables. Those without a value get the client's own, so that no secret stands in a command line. */
+/** `--env` flags. Those in `passed` have no value and inherit the client's, which keeps secrets off the command line. */
 export function variableFlags(
   set: Readonly<Record<string, string>>,
   passed: readonly string[] = [],

@@ -3,27 +3,27 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Engine, HeldImage } from '../../worlds/compose/images/engines/engine.ts';
 import { hashOf, type ImageSettings } from './projects.ts';
 
-/** Name of the images that Momus makes, and beginning of the names of its volumes. */
+/** The name of the images that Momus builds, and the prefix of its volume names. */
 export const OUR_NAME = 'momus-container';
 
-/** Folder of the image whose volume outlives the container: anybody may write to it. */
+/** The mount point of the cache volume, which outlives the container. It is world-writable. */
 export const CACHE = '/momus/cache';
 
-/** `ip`, for the linux world. With it in every image a test has the same one in all worlds. */
+/** Packages in every image. The linux world needs `ip`, and always including it lets all worlds share one image. */
 const ALWAYS = ['iproute2'];
 
-/** Engines want a folder to build in, though no file goes into the image: this one is small, and always there. */
+/** The build context. Engines require one although no file is copied, so this is a small directory that always exists. */
 const CONTEXT = fileURLToPath(new URL('../../../../bin', import.meta.url));
 
 /** Prints a remark for the user. */
 export type Note = (text: string) => void;
 
-/** The image to begin with: the official one of this version of Node, on the Debian with whose servers Momus is tested. */
+/** The base image: the official one for this major version of Node, on the Debian release whose servers Momus is tested with. */
 export function nodeImageName({ image }: ImageSettings): string {
   return image ?? `node:${Number.parseInt(process.versions.node, 10)}-bookworm-slim`;
 }
 
-/** Finds the image of Node, and pulls it if need be. Rejects with a `UsageError`. */
+/** Finds the Node image, pulling it if necessary. Rejects with a `UsageError`. */
 export async function nodeImage(engine: Engine, name: string, note: Note): Promise<HeldImage> {
   const held = await engine.find(name);
   if (held !== undefined) return held;
@@ -40,7 +40,7 @@ export async function nodeImage(engine: Engine, name: string, note: Note): Promi
   return pulled;
 }
 
-/** The name of the image with these Debian packages, which is made unless the engine has it. Rejects with a `UsageError`. */
+/** Returns the name of an image with these Debian packages, building it if necessary. Rejects with a `UsageError`. */
 export async function imageWith(
   engine: Engine,
   node: HeldImage,
@@ -60,7 +60,7 @@ export async function imageWith(
   return name;
 }
 
-/** An image without apt-get stays as it is: it is the user's own, with the programs that the tests need. */
+/** The Dockerfile. It installs nothing in an image without apt-get, which must already have the programs that tests need. */
 function dockerfile(from: string, packages: readonly string[]): string {
   const install = [
     `apt-get update -qq`,

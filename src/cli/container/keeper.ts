@@ -1,19 +1,19 @@
 import type { EngineAnswer, EngineRequest } from '../../worlds/compose/images/engines/outside.ts';
 import type { User } from './computer.ts';
 
-/** Settings of the keeper. All paths are those of the container. */
+/** Settings of the keeper. All paths are inside the container. */
 export interface KeeperTask {
-  /** Files whose text it reports first. */
+  /** Files whose contents the keeper reports at startup. */
   readonly reads: readonly string[];
-  /** File in which the command notes its process number. */
+  /** The file to which the main command writes its PID. */
   readonly pidFile: string;
-  /** Where Momus in the container asks for the engine outside. */
+  /** The socket on which Momus in the container sends requests for the engine outside. */
   readonly socket: string;
-  /** Files and folders in which what root has made goes to the user at the end. */
+  /** Paths under which files created by root are chowned to the user at the end. */
   readonly handsBack?: { readonly paths: readonly string[]; readonly to: User } | undefined;
 }
 
-/** Lines from the keeper. `texts`: null for a file that is missing. `began`: whether a command was started. */
+/** A message from the keeper. `texts` has null for a missing file. `began` says whether a command was started. */
 export type FromKeeper =
   | { readonly texts: readonly (string | null)[] }
   | { readonly id: number; readonly request: EngineRequest }
@@ -24,10 +24,11 @@ export type ToKeeper =
   | { readonly id: number; readonly answer: EngineAnswer };
 
 /**
- * The program with which a container lives. It ends with its standard input, a pipe from Momus outside: so the container ends, and is removed, however
- * Momus does, by SIGKILL too. Engines pass no signal to a command that they `exec`, so it does that as well.
+ * The keeper: the program that keeps a container alive. It exits when its standard input, a pipe from Momus outside,
+ * closes. So the container is removed however Momus ends, even by SIGKILL. The keeper also forwards signals, because
+ * engines do not pass them to commands started with `exec`.
  *
- * Its source is an argument of `node`, since it runs before anything is installed there: it may use nothing but its parameters.
+ * It runs before anything is installed, so its source is passed to `node -e` and may refer only to its parameters.
  */
 export function keep(load: NodeJS.Require, { reads, pidFile, socket, handsBack }: KeeperTask): void {
   const fs: typeof import('node:fs') = load('node:fs');

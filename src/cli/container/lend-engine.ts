@@ -8,8 +8,8 @@ import type { Container } from './container.ts';
 import { withDriveLetters } from './paths.ts';
 
 /**
- * Finds, pulls, builds and saves the images of compose files for Momus in the container. With the engine's own socket the container could start others,
- * and be root of the engine's machine; and the user's logins at registries stay outside.
+ * Finds, pulls, builds and saves compose images on behalf of Momus in the container. Mounting the engine's socket instead
+ * would give the container root on the engine's machine. This also keeps the user's registry logins outside.
  */
 export async function lendEngine(
   engine: Engine,

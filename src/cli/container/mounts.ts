@@ -2,16 +2,17 @@ import { realpathSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { inside, isWithin } from './paths.ts';
 
-/** A file or folder of the computer that the container sees. */
+/** A host file or directory that is mounted in the container. */
 export interface Shared {
   readonly path: string;
   readonly isWritable: boolean;
 }
 
-/** Folders without which nothing runs in the container, so that none of the computer's may hide them. */
-const OF_THE_IMAGE = /^\/(|bin|dev|etc|lib|lib64|proc|sbin|sys|var|usr(\/local)?(\/bin|\/sbin|\/lib)?)$/;
+/** System directories of the image, which a bind mount must not hide. */
+const SYSTEM_DIRECTORIES =
+  /^\/(|bin|dev|etc|lib|lib64|proc|sbin|sys|var|usr(\/local)?(\/bin|\/sbin|\/lib)?)$/;
 
-/** Flags that mount each of these, unless it lies in another that gives as much. Throws a `UsageError` for a folder of the system. */
+/** Bind-mount flags for these paths, omitting any that another mount covers. Throws a `UsageError` for a system directory. */
 export function bindFlags(shared: readonly Shared[], platform: NodeJS.Platform): string[] {
   const needed: Shared[] = [];
   // Outer and writable ones first.
@@ -25,7 +26,7 @@ export function bindFlags(shared: readonly Shared[], platform: NodeJS.Platform):
   }
   return needed.flatMap((one) => {
     const target = inside(one.path, platform);
-    if (OF_THE_IMAGE.test(target))
+    if (SYSTEM_DIRECTORIES.test(target))
       throw new UsageError(
         `${one.path}: this path is reserved in the container; move the project and the output of Momus to another directory`,
       );
@@ -33,7 +34,7 @@ export function bindFlags(shared: readonly Shared[], platform: NodeJS.Platform):
   });
 }
 
-/** The flag that mounts a file or folder at `target`. */
+/** The flag that bind-mounts a file or directory at `target`. */
 export function bindFlag({ path, isWritable }: Shared, target: string): string[] {
   return mountFlag(
     'type=bind',
@@ -43,23 +44,23 @@ export function bindFlag({ path, isWritable }: Shared, target: string): string[]
   );
 }
 
-/** The flag that mounts a volume of the engine, which makes it if need be. */
+/** The flag that mounts a named volume, which the engine creates if necessary. */
 export function volumeFlag(name: string, target: string): string[] {
   return mountFlag('type=volume', `source=${name}`, `target=${target}`);
 }
 
-/** Engines read the fields as a line of CSV, and a path may have commas and quotes. */
+/** Builds a `--mount` flag. Engines parse it as CSV, so fields with commas or quotes are quoted. */
 function mountFlag(...fields: readonly string[]): string[] {
   const quoted = fields.map((field) => (/[",]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field));
   return ['--mount', quoted.join(',')];
 }
 
-/** The engine's virtual machine doesn't know the links of the computer: on macOS `/tmp` is one. */
+/** Resolves symbolic links, which the engine's virtual machine cannot follow. On macOS, `/tmp` is one. */
 function realPath(path: string): string {
   try {
     return realpathSync(path);
   } catch {
-    // The engine says that it is missing.
+    // Let the engine report the missing path.
     return path;
   }
 }

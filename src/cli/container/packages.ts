@@ -19,12 +19,12 @@ export interface Site {
   readonly computer: Computer;
   readonly client: string;
   readonly image: string;
-  /** Identifies the image of Node, and the tools that were added to it: native code is built for them. */
+  /** Identifies the Node image and the tools added to it, on which native builds depend. */
   readonly builtFor: string;
   readonly owner: User;
 }
 
-/** The home of the installation, with the user's settings of npm; and npm's cache. */
+/** The home directory during installation, which holds the user's `.npmrc`, and the location of npm's cache. */
 const HOME = '/tmp';
 const NPM_CACHE = '/momus/npm';
 
@@ -40,22 +40,22 @@ const VARIABLES = {
 
 const LAST_LINES = 12;
 
-/** Pause between two looks at a lock, ms. */
-const LOOKS_EVERY = 200;
+/** Polling interval for the lock, in ms. */
+const POLL_INTERVAL = 200;
 
 /**
- * Flags that hide each `node_modules` of a project behind a volume with packages for Linux. A volume, since the project's mount would hide what an image
- * has in that place; and one for each place, so that a new lockfile leaves no old packages behind.
+ * Flags that mount a volume with Linux packages over each `node_modules` of a project. Packages in the image would be
+ * hidden by the project's mount. Volumes are named by path, not by lockfile, so a new lockfile leaves no stale volume.
  */
 export function packageFlags({ places }: Project, { computer, owner }: Site): string[] {
   return places.flatMap((place) => {
-    // Else the engine would make it, as root.
+    // Otherwise the engine would create the mount point, owned by root.
     mkdirSync(place, { recursive: true });
     return volumeFlag(`${OUR_NAME}-packages-${hashOf(place, owner)}`, inside(place, computer.platform));
   });
 }
 
-/** The file in the volume that says what it was made of, written last; and the text that it has when the packages are up to date. */
+/** The stamp file, written last in an installation, and the text that it has if the packages are up to date. */
 export function stampOf(
   { places, hash }: Project,
   { computer, builtFor }: Site,
@@ -63,27 +63,27 @@ export function stampOf(
   return { file: `${inside(places[0]!, computer.platform)}/.momus-made-of`, text: hashOf(hash, builtFor) };
 }
 
-/** Installs the packages of a project into its volumes, unless another process just has. Rejects with a `UsageError`. */
+/** Installs a project's packages into its volumes, unless another process has just done so. Rejects with a `UsageError`. */
 export async function installPackages(project: Project, site: Site, note: Note): Promise<void> {
   const lock = await locked(project, site, note);
   try {
-    // Package managers make the commands of workspaces and linked folders executable, where these lie.
+    // The project must be writable, as package managers chmod the commands of workspaces and linked directories in place.
     const isNew = await inContainer(project, site, true, (shell) => install(shell, project, site, note));
-    // Scripts must not build for Linux over what is built for the computer.
+    // Install scripts get a read-only project, so that Linux builds cannot overwrite the host's.
     if (isNew) await inContainer(project, site, false, (shell) => runScripts(shell, project, site, note));
   } finally {
     lock.release();
   }
 }
 
-/** Commands in the container of an installation. They give the end of their output if they fail. */
+/** Runs commands in the installation container. On failure they return the last lines of output. */
 interface Shell {
   readonly isUpToDate: boolean;
   run(command: readonly string[]): Promise<string[] | undefined>;
   asRoot(command: readonly string[]): Promise<string[] | undefined>;
 }
 
-/** Says whether anything had to be installed. */
+/** Installs the packages if they are out of date. Returns whether it did. */
 async function install(shell: Shell, project: Project, site: Site, note: Note): Promise<boolean> {
   if (shell.isUpToDate) return false;
   const { root, places } = project;
@@ -101,7 +101,7 @@ async function install(shell: Shell, project: Project, site: Site, note: Note): 
   ]);
 }
 
-/** A script that fails is no error: most tests never load its package. */
+/** Runs the install scripts. A failure is only a warning, because most tests never load the affected package. */
 async function runScripts(shell: Shell, project: Project, site: Site, note: Note): Promise<void> {
   const failure = await shell.run(project.rebuild);
   if (failure !== undefined) {
@@ -115,7 +115,7 @@ async function runScripts(shell: Shell, project: Project, site: Site, note: Note
   await shell.run(['sh', '-c', 'printf %s "$0" >"$1"', text, file]);
 }
 
-/** Does something in a container that has a network, the project, and the user's settings of npm. */
+/** Calls `act` with a container that has network access, the project and the user's npm settings. */
 async function inContainer<T>(
   project: Project,
   site: Site,
@@ -153,7 +153,7 @@ async function inContainer<T>(
   }
 }
 
-/** Mounts npm's cache, so that only packages for Linux are fetched, and the user's settings, for private registries. No test sees either. */
+/** Mounts npm's cache, so that only Linux packages are downloaded, and `.npmrc`, for private registries. Tests see neither. */
 function npmFlags({ platform, env, home }: Computer): string[] {
   const paths = pathsOf(platform);
   const usual =
@@ -166,20 +166,20 @@ function npmFlags({ platform, env, home }: Computer): string[] {
   ];
 }
 
-/** Variables that say where the registry is, and those to which settings of npm usually refer. */
+/** The variables that configure the registry, and the tokens that `.npmrc` files commonly refer to. */
 function npmVariables({ env }: Computer): string[] {
   return Object.keys(env).filter((name) =>
     /^(npm_config_(registry|offline)|NPM_TOKEN|NODE_AUTH_TOKEN)$/i.test(name),
   );
 }
 
-/** Two installations into one volume would spoil each other. */
+/** Waits for the project's lock, because concurrent installations would corrupt the volume. */
 async function locked({ root }: Project, { owner }: Site, note: Note): Promise<FileLock> {
   const file = join(tmpdir(), `${OUR_NAME}-${hashOf(root, owner)}.lock`);
-  for (let looks = 0; ; looks++) {
+  for (let attempts = 0; ; attempts++) {
     const lock = lockFile(file, String(process.pid));
     if (lock !== undefined) return lock;
-    if (looks === 0) note(`waiting for another Momus process to install the packages of ${root}`);
-    await setTimeout(LOOKS_EVERY);
+    if (attempts === 0) note(`waiting for another Momus process to install the packages of ${root}`);
+    await setTimeout(POLL_INTERVAL);
   }
 }

@@ -1,17 +1,17 @@
 import { posix, win32 } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 
-/** Folder of the container under which the drives of Windows lie, each by its letter. */
+/** The container directory under which Windows drives are mounted, by letter. */
 const DRIVES = '/momus/drives';
 
-/** Node's functions for the paths of a system. */
+/** The `node:path` implementation for a platform. */
 export function pathsOf(platform: NodeJS.Platform): typeof posix {
   return platform === 'win32' ? win32 : posix;
 }
 
 /**
- * Where a file of the computer lies in the container. On macOS and Linux that is the same path, so whatever Momus prints or stores is right on both sides.
- * Throws a `UsageError` for a path of Windows that is on no drive.
+ * The container path of a host file. On macOS and Linux it is unchanged, so printed and stored paths are valid on both
+ * sides. Throws a `UsageError` for a Windows network path.
  */
 export function inside(path: string, platform: NodeJS.Platform): string {
   if (platform !== 'win32') return path;
@@ -25,7 +25,7 @@ export function inside(path: string, platform: NodeJS.Platform): string {
 
 const ON_A_DRIVE = new RegExp(`(file://)?${DRIVES}/([a-z])/`, 'g');
 
-/** Rewrites the paths of the container in a text for Windows, which takes forward slashes too: `C:/Users/ann`, `file:///C:/Users/ann`. */
+/** Rewrites container paths in a text to Windows paths, with forward slashes: `C:/Users/ann`, `file:///C:/Users/ann`. */
 export function withDriveLetters(text: string): string {
   return text.replace(
     ON_A_DRIVE,
@@ -33,9 +33,9 @@ export function withDriveLetters(text: string): string {
   );
 }
 
-/** Whether a path is a folder itself, or lies in it. Both are absolute. */
+/** Whether a path is `folder` or is inside it. Both must be absolute. */
 export function isWithin(path: string, folder: string, platform: NodeJS.Platform): boolean {
   const { relative, isAbsolute, sep } = pathsOf(platform);
-  const way = relative(folder, path);
-  return way !== '..' && !way.startsWith(`..${sep}`) && !isAbsolute(way);
+  const relativePath = relative(folder, path);
+  return relativePath !== '..' && !relativePath.startsWith(`..${sep}`) && !isAbsolute(relativePath);
 }

@@ -11,30 +11,30 @@ import { type Abilities, ownerIn, privilegeFlags, userFor } from './privileges.t
 import { hashOf, type ImageSettings, momusItself, type Project, projectAround } from './projects.ts';
 import type { Runner } from './runner.ts';
 
-/** The container that a command needs. */
+/** A command's requirements for its container. */
 export interface Wanted extends Abilities {
   /** Debian packages. */
   readonly packages: readonly string[];
-  /** Folders of its tests, whose projects it needs besides that of the current folder. */
+  /** The directories of its tests. Their projects are needed in addition to the current directory's. */
   readonly folders: readonly string[];
-  /** Files and folders that it reads or writes, wherever they lie. */
+  /** Other files and directories that it reads or writes. */
   readonly shared: readonly Shared[];
-  /** Files and folders that it may make. */
+  /** Files and directories that it may create. */
   readonly outputs: readonly string[];
 }
 
-/** A container that is ready for Momus, and the program `momus` in it. */
+/** A ready container, and the path of the `momus` program in it. */
 export interface Prepared {
   readonly container: Container;
   readonly program: string;
 }
 
-/** The settings of the project in whose folder the command runs. */
+/** The settings of the project that contains the current directory. */
 export function settingsFor({ cwd }: Computer): ImageSettings {
   return projectAround(cwd)?.settings ?? {};
 }
 
-/** Starts the container, after making its image and installing its packages where those are missing or out of date. Rejects with a `UsageError`. */
+/** Starts the container, first building its image and installing its packages if necessary. Rejects with a `UsageError`. */
 export async function prepareContainer(
   wanted: Wanted,
   runner: Runner,
@@ -68,7 +68,7 @@ export async function prepareContainer(
   const stamps = installed.map((project) => stampOf(project, site));
   const folder = inside(momus.folder, platform);
   const caches = installed.map(({ places }) => `${places[0]}/.cache`);
-  // The virtual machines of macOS and Windows give all files in shared folders to the user by themselves.
+  // On macOS and Windows, the engine's virtual machine already gives the user ownership of files in shared directories.
   const made = [...caches, ...(platform === 'linux' ? [...roots, ...wanted.outputs] : [])];
   const start = () =>
     Container.start({

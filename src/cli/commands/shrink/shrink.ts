@@ -50,7 +50,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const file = flags.to ?? `${basename(run).replace(/\.ya?ml$/, '')}-small.yaml`;
   const smallest = new SmallestFile(file, flags.to !== undefined, momus);
   const page = flags.report && reportFile(flags.report, file.replace(/(\.ya?ml)?$/, '.html'));
-  // This thread owns the workers with the snapshots, so that the last run finds one warm.
+  // This thread owns the workers that hold the snapshots, so the final run gets a warm worker.
   const snapshots = snapshotUseOf(resolved, true) && 'none';
   const pool = poolOf(flags.threads, snapshots !== undefined);
   const failed =
@@ -88,7 +88,7 @@ interface Smallest {
   readonly confirmed?: ConfirmedRun | undefined;
 }
 
-/** Result of a search, with a line for each of its steps below their header. */
+/** The result of a search. `rows` has a header, and then one row per step. */
 interface Search extends Smallest {
   readonly rows: readonly Row[];
   readonly interrupted: boolean;
@@ -96,7 +96,7 @@ interface Search extends Smallest {
   readonly isLate: boolean;
 }
 
-/** Looks for the smallest test, shows how far it is, and keeps each that is smaller. */
+/** Runs the search with a progress display, and saves each smaller test as it is found. */
 async function searchWatched(
   failed: ReplayedFailure | StoredFailure,
   {
@@ -159,7 +159,7 @@ async function searchWatched(
   }
 }
 
-/** The test, and beside it the same without its last fault: mostly it passes, since the test is as small as can be. */
+/** The test and, for comparison, the same test without its last fault. That one usually passes, as the test is minimal. */
 function withAndWithout(spec: TestSpec): PageRun[] {
   const { faults = [] } = spec.script ?? {};
   if (faults.length === 0) return [{ spec, title: 'the smallest test' }];

@@ -4,17 +4,17 @@ import { formatDuration } from '../../../core/world/nanos.ts';
 import type { ScriptedSpec } from '../../../run/shrink/scripted-spec.ts';
 import type { SmallRun } from '../../../run/shrink/shrink-function-test.ts';
 
-/** Cells of a line: a step of the search, the size of the smallest test after it, and the runs that it took. */
+/** A table row: a step of the search, the size of the smallest test after it, and the runs tried so far. */
 export type Row = readonly string[];
 
-/** Names of these cells; for a test that is a function its parameters are among them. */
+/** The header row. For a function test it includes the test's parameters. */
 export function headerOf(spec: TestSpec): Row {
   return isFunctionTest(spec)
     ? ['', 'faults', ...Object.keys(spec.systemParameters), 'operations', 'hosts', 'time', 'runs tried']
     : ['', 'operations', 'faults', 'nodes', 'clients', 'time', 'runs tried'];
 }
 
-/** A line by itself, as it comes while the search goes on: `faults: 12 operations, 1 fault, 12.7s`. */
+/** A row as a standalone progress line: `faults: operations 12 · faults 1 · ...`. */
 export function rowInWords(header: Row, [what = '', ...sizes]: Row): string {
   const parts = sizes.map((size, i) => `${header[i + 1]} ${size}`);
   return `${what}: ${parts.join(' · ')}`;

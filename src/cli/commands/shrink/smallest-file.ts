@@ -12,16 +12,16 @@ import { writing } from '../../reports/report-file.ts';
 const UNFINISHED = '# not yet the smallest test: ';
 
 /**
- * The file of the smallest test. It holds the smallest so far from the moment at which one is found, so that whatever ends the search, a closed
- * terminal or SIGKILL, costs nothing but the time since then.
+ * The output file of `momus shrink`. It is rewritten whenever a smaller test is found, so a search that is killed loses
+ * only the work since then.
  */
 export class SmallestFile {
   readonly file: string;
-  /** The command that goes on from there. */
+  /** The command that resumes the search from this file. */
   readonly goOn: string;
   isWritten = false;
 
-  /** Throws a `UsageError` for a file that is there, unless the user has named it: `isNamed`. */
+  /** Throws a `UsageError` if the file exists, unless the user named it explicitly (`isNamed`). */
   constructor(file: string, isNamed: boolean, momus: string) {
     this.file = file;
     this.goOn = `${ofRun('shrink', { momus, run: file })} --to ${quoted(file)}`;
@@ -32,7 +32,7 @@ export class SmallestFile {
     );
   }
 
-  /** Keeps a test that fails by `anomalies`. `isLast`: whether nothing more can be left out. */
+  /** Writes a test that fails with `anomalies`. `isLast` means that the search has finished. */
   keep(spec: TestSpec, anomalies: readonly string[], isLast: boolean): void {
     const text = formatSpec(spec, { anomalies });
     writing('--to', this.file, () =>

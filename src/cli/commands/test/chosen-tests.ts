@@ -15,12 +15,12 @@ import type { Terminal } from '../../terminal/terminal.ts';
 
 /** A function test, and the seeds with which it is to run. */
 export interface ChosenTest {
-  /** With the first of its seeds. */
+  /** The spec, with the first of the seeds. */
   readonly resolved: ResolvedSpec;
   readonly seeds: readonly Seed[];
 }
 
-/** The tests of a file that a command line asks for, with their own seeds unless it names others. */
+/** The tests of a file that the flags select. Each uses its declared seeds unless the flags give others. */
 export function chosenTests(
   { spec, file }: FunctionTest,
   flags: Omit<TestFlags, 'store'>,
@@ -37,7 +37,7 @@ export function chosenTests(
     throw new UsageError(`${spec.system}: none of its tests runs: they are all skipped`);
   const chosen = (one: DeclaredTest): ChosenTest => {
     const all = seedsOf(one, seed === undefined ? undefined : spec.seed, runs);
-    // The many seeds of such a test serve to vary the moment of its crash.
+    // A crash-point search replaces the test's many seeds, which only vary the moment of the crash.
     const isSearched = flags.crashPoints !== undefined && one.crashPoints === undefined && runs === undefined;
     const seeds = isSearched ? all.slice(0, 1) : all;
     const asked = {
@@ -67,7 +67,7 @@ export function warnOfSkipped(
   if (skipped.length > 0) err(paintErr.yellow(`\nskipped: ${skipped.join(', ')}`));
 }
 
-/** The test with this very name, though it is skipped, or else those of `running` that have it in theirs. */
+/** The test with exactly this name, even if it is skipped, or else the tests in `running` whose names contain it. */
 function byName(
   tests: readonly DeclaredTest[],
   running: readonly DeclaredTest[],

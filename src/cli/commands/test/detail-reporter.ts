@@ -12,7 +12,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import type { Reporter, RunFlags } from './run-tests.ts';
 
-/** Lines that are shown of the output of a single run. */
+/** Maximum number of lines of program output shown for a single run. */
 const MAX_PRINTED = 1_000;
 
 /** Reports one test: a header with its settings, then the whole run or a summary of all seeds. */

@@ -9,10 +9,10 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import type { FinishedTest, Reporter, RunFlags } from './run-tests.ts';
 
-/** Lines that are shown of what a test printed. */
+/** Maximum number of lines of program output shown per test. */
 const MAX_PRINTED = 10;
 
-const isOfSearch = ({ checker }: Verdict): boolean => checker === CRASH_POINTS;
+const isCrashPointVerdict = ({ checker }: Verdict): boolean => checker === CRASH_POINTS;
 
 /** Reports the function tests of a file: one line for each test, then the failures. */
 export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, terminal: Terminal): Reporter {
@@ -22,7 +22,8 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
     onTestEnd({ resolved, seeds, results, descriptions }) {
       terminal.out(testLine(resolved.spec.workload, results, seeds.length, column, terminal));
       for (const result of results) {
-        const verdict = result.state === 'judged' ? result.outcome.verdicts.find(isOfSearch) : undefined;
+        const verdict =
+          result.state === 'judged' ? result.outcome.verdicts.find(isCrashPointVerdict) : undefined;
         const seed = results.length === 1 ? '' : `seed ${result.seed}: `;
         if (verdict?.valid === true) terminal.out(`    ${terminal.paint.dim(`${seed}${verdict.notes![0]}`)}`);
       }
@@ -44,7 +45,7 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
 /** Prints why a test failed and how to repeat it, or why its pass proves little. */
 function explain({ resolved, seeds, results, descriptions }: FinishedTest, terminal: Terminal): void {
   const blindSpots = blindSpotList(results, terminal);
-  // That a test was stopped stands in its line.
+  // The test's summary line already says that it was stopped.
   const ended = results.filter(({ state }) => state !== 'stopped');
   const isValid = ended.every((result) => result.state === 'judged' && result.outcome.valid === true);
   if (isValid && blindSpots === '') return;

@@ -39,8 +39,8 @@ interface Session extends Runner {
 }
 
 /**
- * `momus test --mutate`: runs the mutants of each test that passes. `runAsUsual` runs and reports the other tests. Returns their exit code; if all
- * pass, 0, or 2 in strict mode where a mutant survived, none was noticed, or the test has a blind spot.
+ * `momus test --mutate`: runs the mutants of each passing test. Failing tests go to `runAsUsual`, whose exit code is
+ * returned. Otherwise returns 0, or 2 in strict mode if a mutant survived, none was noticed, or there is a blind spot.
  */
 export async function mutateTests(
   tests: readonly ChosenTest[],

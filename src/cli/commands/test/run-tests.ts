@@ -153,7 +153,7 @@ function refuseExploring({ spec }: ResolvedSpec, runs: number): void {
     );
 }
 
-/** Warns where no checker can detect a violation before the end: what is missing now may come with the final reads. */
+/** Warns that `--fail-fast` has no effect if no checker can detect a violation before the final reads. */
 function warnOfLateVerdict(resolved: ResolvedSpec, terminal: Terminal): void {
   if (!resolved.spec.failFast || resolved.kind === 'function') return;
   const { workload, workloadOptions } = resolved;

@@ -10,7 +10,7 @@ import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { type TestFlags, typedBehind } from '../../flags/test-flags.ts';
 import { freshSeed } from './seeds.ts';
 
-/** The nemesis for which crash points stand in a spec test. The system model must permit it. */
+/** The nemesis that crash points imply in a spec test. The system model must permit it. */
 const POWER_LOSS = [{ name: 'disk', parameters: { kinds: 'lose-unsynced' } }];
 
 /** The test that a command line asks for; throws a `UsageError` that names every mistake in it. */
@@ -44,12 +44,12 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
       seed: input.seed ?? freshSeed(),
     },
     registry,
-    // Flags need no place: what is wrong with them says which they are.
+    // Errors in flags need no file location, because their messages name the flag.
     (path) => (String(path[0]) in given ? undefined : file?.locate(path)),
   );
 }
 
-/** The settings that flags name, in the shape of a spec file. */
+/** The settings given by flags, in the shape of a spec file. */
 function settingsOf(system: string | undefined, flags: TestFlags): Record<string, unknown> {
   const given: Record<string, unknown> = system === undefined ? {} : { system };
   for (const [path, { flag, read = (typed: unknown) => typed }] of ALL_SETTINGS) {
@@ -62,7 +62,7 @@ function settingsOf(system: string | undefined, flags: TestFlags): Record<string
   return given;
 }
 
-/** The flag that names a setting, for what is wrong with its value. */
+/** The flag for a setting, for use in error messages. */
 function flagOf(path: readonly PropertyKey[]): string {
   const [first, second] = path.map(String);
   const setting = own<Setting>(SETTINGS, `${first}.${second}`) ?? own<Setting>(SETTINGS, first!);

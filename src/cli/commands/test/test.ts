@@ -23,7 +23,7 @@ export async function test(
   flags: TestFlags,
   terminal: Terminal,
 ): Promise<number> {
-  // Runs take place in other threads and processes, which get the environment.
+  // Pass these through the environment, which the runs' threads and processes inherit.
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';
   if (flags.crashPoints !== undefined || flags.explore) expectSearch();
@@ -54,7 +54,7 @@ export async function test(
   return code;
 }
 
-/** Refuses `--dry-run` where the tests would run for all that, and inject their faults. */
+/** Rejects `--dry-run` outside the running world, where the tests would ignore it and inject their faults. */
 function refuseDryRun(tests: readonly ResolvedSpec[], { dryRun }: TestFlags): void {
   if (dryRun && tests.some(({ spec }) => spec.world !== 'running'))
     throw new UsageError('--dry-run: only in the running world');

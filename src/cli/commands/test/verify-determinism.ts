@@ -8,22 +8,22 @@ import { runSpec } from '../../../run/perform/run-spec.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Where a run that differs from the first took place, and what that means. */
+/** Explanations of a difference, depending on which process the differing run used. */
 const HERE = 'both ran in this process: a module may keep state between runs';
 const ELSEWHERE =
   'the second ran in another process, with another time zone, language and date: the program depends on one of these, or on the process itself';
 
 /** How a run differs from the first. */
 interface Difference {
-  /** Position of the first event of the simulator that differs; undefined where only the values of operations do. */
+  /** The index of the first simulator event that differs. Undefined if only the values of operations differ. */
   readonly index: number | undefined;
   readonly first: string;
   readonly other: string;
 }
 
 /**
- * Runs a test three times, the last time in another process, and compares every event of the simulator, far more than the
- * history has. Returns the exit code.
+ * Runs a test three times, the last time in another process, and compares every simulator event, not just the history.
+ * Returns the exit code.
  */
 export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Terminal): Promise<number> {
   const { spec } = resolved;
@@ -46,7 +46,7 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
   if (difference === undefined) {
     const agreed = `three runs of seed ${spec.seed} agree in all ${grouped(first.length)} events`;
     terminal.out(`${paint.green('✓ deterministic')}: ${agreed} · fingerprint ${outcome.fingerprint}`);
-    // Programs of a function test have the zone and the language that the test gives them.
+    // A function test sets the time zone and language of its programs itself.
     const elsewhere = resolved.kind === 'function' ? '' : ', with another time zone, language and date';
     terminal.out(`  ${paint.dim(`one was in another process${elsewhere}`)}`);
     if (outcome.valid !== true) {
