@@ -25,12 +25,12 @@ Examples:
 
 Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 crash, 130 interrupted.`;
 
-/** Ways to ask for the version, in this program and in others. */
+/** The accepted ways to ask for the version, including those that other programs use. */
 const VERSION_FLAGS: readonly string[] = ['-v', '-V', '--version', 'version'];
 
 type AddCommand = (program: Command, terminal: Terminal, finish: Finish) => void;
 
-/** Each command's file is loaded when it is needed: to load all takes longer than some of them run. */
+/** Commands are loaded on demand, because loading all of them takes longer than some take to run. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   init: async () => (await import('./usage/init.ts')).initCommand,
   test: async () => (await import('./usage/test.ts')).testCommand,
@@ -57,26 +57,26 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   worker: async () => (await import('./usage/worker.ts')).workerCommand,
 };
 
-/** The command that a line begins with; all of them where it begins with none, for help and for hints. */
+/** Loads the command that the line starts with, or else all commands, for help and suggestions. */
 function commandsFor([first = '']: readonly string[]): Promise<AddCommand[]> {
   const named = own(COMMANDS, first);
   return Promise.all((named === undefined ? Object.values(COMMANDS) : [named]).map((load) => load()));
 }
 
-/** Runs a command somewhere else once its line is parsed, and gives its exit code; undefined: it is to run here. */
+/** Runs a parsed command elsewhere and returns its exit code, or returns undefined to run it here. */
 export type Delegate = (
   command: Command,
   line: readonly string[],
   terminal: Terminal,
 ) => Promise<number | undefined>;
 
-/** Thrown to keep a command from running here, since it has run somewhere else. */
+/** Thrown to stop a command from running here after it was delegated. */
 class Delegated extends Error {}
 
 /** Runs one command line and returns the exit code. */
 export async function run(line: readonly string[], output: Terminal, delegate?: Delegate): Promise<number> {
   const terminal = guarded(output);
-  // The flag may stand before any command, as it does in those that Momus prints in a container.
+  // The flag may precede any command, as it does in the commands that Momus prints from a container.
   const argv = line[0] === IN_CONTAINER_FLAG ? line.slice(1) : line;
   if (argv.length === 1 && VERSION_FLAGS.includes(argv[0]!)) {
     terminal.out(VERSION);
@@ -113,7 +113,7 @@ export async function run(line: readonly string[], output: Terminal, delegate?: 
   }
 }
 
-/** The program with the command that a line begins with; with all of its commands where it begins with none. */
+/** Builds the commander program with the command that the line starts with, or else with all commands. */
 export async function programFor(
   argv: readonly string[],
   terminal: Terminal,
@@ -136,7 +136,7 @@ export async function programFor(
   return program;
 }
 
-/** Says what went wrong in as few lines as it takes, and gives the exit code for it. */
+/** Prints a concise message for an error, and returns its exit code. */
 function explain(error: unknown, program: Command, argv: readonly string[], terminal: Terminal): number {
   const momus = terminal.paintErr.red('momus:');
   if (error instanceof CommanderError) {

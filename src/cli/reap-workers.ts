@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { processStat } from '../core/runtime/process-stat.ts';
 import { loadWaitpid } from '../core/runtime/waitpid.ts';
 
-/** The end of the command line of a worker for virtual time. Workers for real time must undo their faults, so they are left alone. */
+/** The end of a virtual-time worker's command line. Real-time workers must undo their faults, so they are not killed. */
 const WORKER = '/worker-process/serve.js\0';
 
 /** A flag of /proc/PID/stat. */
@@ -30,7 +30,7 @@ function children(): number[] {
   );
 }
 
-/** A child that is exiting has no command line any more, but waiting for it takes no time either. */
+/** Whether a child is a worker. An exiting child has no command line, but is included because waiting for it is instant. */
 function isWorker(pid: number): boolean {
   const flags = processStat(pid)?.flags ?? 0;
   return (flags & PF_EXITING) !== 0 || read(`/proc/${pid}/cmdline`).endsWith(WORKER);

@@ -1,7 +1,7 @@
 import { type Computer, ROOT_USER, type User, userFlag } from './computer.ts';
 import type { Runner } from './runner.ts';
 
-/** The abilities that a command needs of its container. */
+/** The features that a command needs from its container. */
 export interface Abilities {
   /** Whether it runs programs in virtual time. */
   readonly traces: boolean;
@@ -9,13 +9,25 @@ export interface Abilities {
   readonly makesNodes: boolean;
 }
 
-/** For namespaces and mounts, the switch, clocks, servers under users of their own, and the roots of compose services. */
-const OF_NODES = [
-  ...['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE', 'KILL', 'SETUID', 'SETGID', 'SETPCAP'],
-  ...['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'SYS_CHROOT', 'MKNOD', 'NET_BIND_SERVICE'],
+/** The capabilities that the linux world needs: for namespaces, mounts, the switch, clocks, server accounts and chroots. */
+const LINUX_WORLD_CAPABILITIES = [
+  'SYS_ADMIN',
+  'NET_ADMIN',
+  'SYS_PTRACE',
+  'KILL',
+  'SETUID',
+  'SETGID',
+  'SETPCAP',
+  'CHOWN',
+  'DAC_OVERRIDE',
+  'FOWNER',
+  'FSETID',
+  'SYS_CHROOT',
+  'MKNOD',
+  'NET_BIND_SERVICE',
 ];
 
-/** Flags of every container: it has no capability but those that are added. SELinux would keep it from the project. */
+/** Flags for every container. They drop all capabilities, and disable SELinux labels, which would block access to the project. */
 export const BARE = [
   '--cap-drop',
   'ALL',
@@ -25,7 +37,7 @@ export const BARE = [
   'label=disable',
 ];
 
-/** The user of the container whose files are those of the computer's user. */
+/** The container user whose files belong to the user on the host. */
 export function ownerIn({ isRootless }: Runner, { user }: Computer): User {
   return isRootless ? ROOT_USER : user;
 }
@@ -35,23 +47,23 @@ export function userFor({ makesNodes }: Abilities, owner: User): User {
   return makesNodes ? ROOT_USER : owner;
 }
 
-/** Flags of `docker run` that give what is needed, and no more. No world needs a network beyond the container. */
+/** The least-privilege flags for `docker run`. No world needs a network outside the container. */
 export function privilegeFlags(abilities: Abilities, owner: User): string[] {
   const { traces, makesNodes } = abilities;
   return [
     ...BARE,
     ...['--network', 'none', '--user', userFlag(userFor(abilities, owner))],
-    // Disks of nodes lie there, and 64 MB is the default. Memory is taken only as it is used.
+    // Node disks are in /dev/shm, whose default size is 64 MB. Memory is allocated only as it is used.
     ...['--shm-size', '4g'],
-    // The engines' filter refuses personality(ADDR_NO_RANDOMIZE), without which no run repeats, and it can't be amended, only replaced.
+    // The default seccomp profile blocks personality(ADDR_NO_RANDOMIZE), which determinism needs, and cannot be amended.
     ...(traces ? ['--security-opt', 'seccomp=unconfined'] : []),
     ...(makesNodes
       ? [
-          ...OF_NODES.flatMap((name) => ['--cap-add', name]),
+          ...LINUX_WORLD_CAPABILITIES.flatMap((name) => ['--cap-add', name]),
           ...['--device', '/dev/net/tun', '--device', '/dev/fuse'],
-          // The engines' profile refuses every mount.
+          // The default AppArmor profile denies all mounts.
           ...['--security-opt', 'apparmor=unconfined'],
-          // The settings of the nodes' networks lie in /proc/sys, which is read-only by default.
+          // Node networks are configured through /proc/sys, which is read-only by default.
           ...['--security-opt', 'systempaths=unconfined'],
         ]
       : []),

@@ -3,26 +3,29 @@ import { dirname, resolve } from 'node:path';
 import { own } from '../../core/world/own.ts';
 import { isFile } from '../../store/plain-file.ts';
 
-/** Debian packages by the commands that they bring. */
+/** Maps each command to the Debian package that provides it. */
 export type PackageTable = Readonly<Record<string, string>>;
 
 /** Languages and tools that tests often start. */
 export const USUAL_PROGRAMS: PackageTable = {
-  ...{ python3: 'python3', python: 'python-is-python3', ruby: 'ruby', perl: 'perl', php: 'php-cli' },
-  ...{
-    java: 'default-jre-headless',
-    curl: 'curl',
-    nginx: 'nginx-light',
-    haproxy: 'haproxy',
-    sqlite3: 'sqlite3',
-  },
-  ...{ 'redis-cli': 'redis-tools', psql: 'postgresql-client' },
+  python3: 'python3',
+  python: 'python-is-python3',
+  ruby: 'ruby',
+  perl: 'perl',
+  php: 'php-cli',
+  java: 'default-jre-headless',
+  curl: 'curl',
+  nginx: 'nginx-light',
+  haproxy: 'haproxy',
+  sqlite3: 'sqlite3',
+  'redis-cli': 'redis-tools',
+  psql: 'postgresql-client',
 };
 
-/** A program that the simulator can't run as it is. */
+/** A program that the simulator cannot run natively, and must trace. */
 export interface RealProgram {
   readonly name: string;
-  /** The Debian package that it needs; undefined: none, or an unknown one. */
+  /** The Debian package that it needs. Undefined if there is none or it is unknown. */
   readonly package: string | undefined;
 }
 
@@ -30,12 +33,12 @@ const STARTED = /\.(?:start|run)\(\s*(['"`])([^'"`\n]+)\1/g;
 const IMPORTED = /\b(?:from|import|import\(|require\()\s*(['"])(\.{1,2}\/[^'"\n]+)\1/g;
 const WITH_IMAGES = /(?<![\w.])compose\(|\bhost\([^)]*\broot:/;
 
-/** Bytes of a file that say what kind of program it is. */
+/** The number of leading bytes to read, to detect an ELF header or a shebang. */
 const BEGINNING = 128;
 
 /**
- * The real programs that a file of tests starts, or the files that it imports, as far as their text shows it. The image is made before the test runs, so a
- * name that the test computes is not seen.
+ * The real programs that a test file or its relative imports start, found by a text search. The image is built before the
+ * test runs, so computed names are missed.
  */
 export function programsIn(testFile: string, known: PackageTable): RealProgram[] {
   const found = new Map<string, RealProgram>();
@@ -57,7 +60,7 @@ export function programsIn(testFile: string, known: PackageTable): RealProgram[]
   return [...found.values()];
 }
 
-/** The program behind a command, or a path from `folder`; undefined for one of Node's, and for what is no program. */
+/** The program for a command name or a path relative to `folder`. Undefined for Node.js programs and non-programs. */
 export function realProgram(name: string, folder: string, known: PackageTable): RealProgram | undefined {
   const its = own(known, name);
   if (its !== undefined) return { name, package: its };

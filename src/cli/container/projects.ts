@@ -5,17 +5,17 @@ import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { UsageError } from '../../core/errors/usage-error.ts';
 
-/** A folder with a `package.json`, whose packages are installed anew for Linux: those of the computer may hold native code for another system. */
+/** A directory with a `package.json`. Its packages are reinstalled for Linux, since the host's may contain native code. */
 export interface Project {
   readonly root: string;
-  /** Its `node_modules` and those of its workspaces; none where it has no dependencies. */
+  /** The `node_modules` directories of the project and its workspaces. Empty if it has no dependencies. */
   readonly places: readonly string[];
-  /** Commands that install its packages without running their scripts, and that run those. */
+  /** `install` installs the packages without running their scripts, and `rebuild` runs the scripts. */
   readonly install: readonly string[];
   readonly rebuild: readonly string[];
-  /** Files and folders on which it depends by `file:`. */
+  /** The targets of its `file:` and `link:` dependencies. */
   readonly local: readonly string[];
-  /** Hash of all that decides which packages it has. */
+  /** A hash of everything that determines its packages. */
   readonly hash: string;
   readonly settings: ImageSettings;
 }
@@ -30,7 +30,7 @@ const SETTINGS = z.strictObject({
     .optional(),
 });
 
-/** `momus.container` in `package.json`: another image of Node to begin with, and more Debian packages. */
+/** `momus.container` in `package.json`: a different Node base image, and extra Debian packages. */
 export type ImageSettings = z.infer<typeof SETTINGS>;
 
 type Dependencies = Readonly<Record<string, string>>;
@@ -46,10 +46,10 @@ interface Manifest {
 
 const LOCKFILES = ['package-lock.json', 'npm-shrinkwrap.json', 'pnpm-lock.yaml', 'yarn.lock'];
 
-/** Levels of folders in which workspaces are looked for. */
+/** Maximum directory depth at which workspaces are found. */
 const DEEPEST_WORKSPACE = 4;
 
-/** The project to which a folder belongs, with its workspaces; undefined: none. Throws a `UsageError` where its `package.json` has a mistake. */
+/** The project, or workspace root, that contains a directory, if any. Throws a `UsageError` for an invalid `package.json`. */
 export function projectAround(folder: string): Project | undefined {
   const roots = upFrom(folder).filter((one) => existsSync(join(one, 'package.json')));
   const [nearest] = roots;
@@ -58,17 +58,17 @@ export function projectAround(folder: string): Project | undefined {
   return projectAt(locked !== undefined && hasWorkspaces(locked) ? locked : nearest);
 }
 
-/** The project that has installed this Momus, or else Momus's own folder; and the folder of the package in it. */
+/** The project that installed this Momus (or else Momus's own directory), and the directory of the Momus package. */
 export function momusItself(folder = fileURLToPath(new URL('../../../..', import.meta.url))): {
   readonly project: Project;
   readonly folder: string;
 } {
   const own = resolve(folder);
   const [above = own] = own.split(`${sep}node_modules${sep}`);
-  // It is in its checkout, or installed for all projects.
+  // Momus runs from its checkout or from a global installation.
   if (above === own || !existsSync(join(above, 'package.json')))
     return { project: projectAt(own, above === own ? [] : ['--omit=dev']), folder: own };
-  // pnpm keeps it in a folder whose name depends on the system.
+  // Prefer the symlink, because pnpm's real directory name depends on the platform.
   const link = join(above, 'node_modules', 'momus');
   return {
     project: projectAround(above)!,
@@ -110,7 +110,7 @@ function commandsFor(
   lockfile: string | undefined,
   { packageManager = '' }: Manifest,
 ): Pick<Project, 'install' | 'rebuild'> {
-  // The image has npm alone, which fetches the others.
+  // The image has only npm, so other package managers are fetched with npx.
   const fetched = (name: string, usual: string) => {
     const [, version = usual] = new RegExp(`^${name}@([\\w.-]+)`).exec(packageManager) ?? [];
     return ['npx', '--yes', `${name}@${version}`];
@@ -151,7 +151,7 @@ function settingsOf(root: string, { momus }: Manifest): ImageSettings {
 function manifestOf(root: string): Manifest {
   const file = join(root, 'package.json');
   try {
-    // Editors of Windows may put a byte order mark first.
+    // `trimStart` removes the byte order mark that Windows editors may add.
     return { ...JSON.parse(readFileSync(file, 'utf8').trimStart()) };
   } catch (cause) {
     throw new UsageError(`${file}: can't be read: ${(cause as Error).message}`, { cause });
@@ -166,7 +166,7 @@ function hasWorkspaces(root: string): boolean {
   return manifestOf(root).workspaces !== undefined || existsSync(join(root, 'pnpm-workspace.yaml'));
 }
 
-/** Each `node_modules` below a folder, but for those of projects with a lockfile of their own. */
+/** Every `node_modules` below a directory, except in projects that have their own lockfile. */
 function workspacePlaces(folder: string, depth: number): string[] {
   if (depth === 0) return [];
   return readdirSync(folder, { withFileTypes: true })

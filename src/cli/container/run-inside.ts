@@ -8,15 +8,15 @@ import type { Prepared } from './prepare.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** A command line of Momus for the container. */
+/** A Momus command line to run in the container. */
 export interface InnerCommand {
   readonly args: readonly string[];
-  /** Variables besides the user's. */
+  /** Environment variables in addition to the user's. */
   readonly variables: Readonly<Record<string, string>>;
   readonly readsInput: boolean;
 }
 
-/** How a command in the container has ended. `code`: undefined where the engine failed, whose own exit codes would pass for verdicts. */
+/** How a command in the container ended. `code` is undefined if the engine failed, since its exit codes look like verdicts. */
 export interface Ending {
   readonly code: number | undefined;
   readonly wasSignalled: boolean;
@@ -29,7 +29,7 @@ export async function runInside(
   computer: Computer,
 ): Promise<Ending> {
   const { stdin, stdout, stderr } = process;
-  // A terminal in the container has one output for both, so it is only for those who have all three on theirs.
+  // A TTY merges stdout and stderr, so use one only if all three streams are terminals here.
   const hasTerminal = [stdin, stdout, stderr].every(({ isTTY }) => isTTY);
   const variables = {
     HOME: '/tmp',
@@ -53,7 +53,7 @@ export async function runInside(
   };
   for (const signal of SIGNALS) process.on(signal, pass);
   try {
-    // With a terminal Ctrl-C is a character that the client passes on. Without one it is a signal, which must not end the client.
+    // With a TTY, the client forwards Ctrl-C as a character. Without one it is a signal, which must not end the client.
     const exec = hasTerminal
       ? container.exec(flags, line, { env, stdio: 'inherit', cleanup: false })
       : container.exec(flags, line, {
@@ -73,7 +73,7 @@ export async function runInside(
   }
 }
 
-/** Goes on reading when the reader has seen enough (`| head`): the command still ends, and its exit code is true. */
+/** Copies output, and keeps draining it if the reader exits (`| head`), so that the command ends with its real exit code. */
 function copy(from: Readable | null, to: Writable): void {
   from?.on('data', (chunk) => to.write(chunk));
 }

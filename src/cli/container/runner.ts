@@ -4,18 +4,18 @@ import { findEngine } from '../../worlds/compose/images/engines/find-engine.ts';
 import type { Computer } from './computer.ts';
 import { pathsOf } from './paths.ts';
 
-/** An engine that can run Linux containers, with what decides how they are started. */
+/** An engine that can run Linux containers, with the properties that affect how they are started. */
 export interface Runner {
   readonly engine: Engine;
-  /** For people: `docker 27.4.0 (OrbStack)`. */
+  /** The display name: `docker 27.4.0 (OrbStack)`. */
   readonly name: string;
-  /** Its processor, as Node names them: `x64`, `arm64`. */
+  /** The CPU architecture, in Node's terms: `x64`, `arm64`. */
   readonly arch: string;
   /** Whether the engine runs as an ordinary user, who is root in its containers. */
   readonly isRootless: boolean;
 }
 
-/** The fields of `info` that count: Docker's and nerdctl's, and Podman's `host`. */
+/** The relevant fields of `info`: those of Docker and nerdctl, and Podman's `host`. */
 interface Info {
   readonly Architecture?: string;
   readonly OSType?: string;
@@ -25,7 +25,7 @@ interface Info {
   readonly host?: { readonly arch?: string; readonly security?: { readonly rootless?: boolean } };
 }
 
-/** Finds the engine that answers; or says why there is none, and what to do. OrbStack and Colima are reached through Docker's client. */
+/** Finds a running engine, or returns why there is none and what to do. OrbStack and Colima use Docker's client. */
 export async function findRunner(computer: Computer): Promise<Runner | string> {
   const engine = await findEngine();
   if (typeof engine === 'string') return `${engine.replace(/[.?]$/, '')}; ${adviceFor(computer)}`;
@@ -49,7 +49,7 @@ export async function findRunner(computer: Computer): Promise<Runner | string> {
   };
 }
 
-/** Programs that bring the virtual machine of an engine, and how that is started. */
+/** Programs that provide an engine's virtual machine, with the command that starts it. */
 const STARTS = { orb: 'orb start', colima: 'colima start', podman: 'podman machine start' } as const;
 
 /** How to start an engine that is installed, or else how to get one. */

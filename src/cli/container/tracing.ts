@@ -7,8 +7,8 @@ import { ownerIn, privilegeFlags } from './privileges.ts';
 import { momusItself } from './projects.ts';
 import type { Runner } from './runner.ts';
 
-/** Prints the answer of `virtualSupport`. That a native package is missing says nothing: the container will have its own. */
-const ASKS = `
+/** A script that prints the result of `virtualSupport`. It ignores a missing native package, which the container installs later. */
+const PROBE_SCRIPT = `
 const at = (path) => require('node:url').pathToFileURL(process.argv[1] + path);
 Promise.all([import(at('/virtual/support.js')), import(at('/world/koffi.js'))]).then(async ([{ virtualSupport }, { KOFFI }]) => {
   const answer = await virtualSupport();
@@ -16,8 +16,8 @@ Promise.all([import(at('/virtual/support.js')), import(at('/world/koffi.js'))]).
 });`;
 
 /**
- * Whether containers of this engine can have virtual time; if not, why. The tracer's own check says it, in the bare image of Node: so the answer comes before
- * anything is built or installed, and nothing here knows which processors the tracer supports.
+ * Returns true if this engine's containers support virtual time, and otherwise the reason. It runs the tracer's own check
+ * in the plain Node image, so nothing is built or installed first, and the list of supported CPUs is not duplicated here.
  */
 export async function tracingSupport(
   runner: Runner,
@@ -31,7 +31,7 @@ export async function tracingSupport(
     ...bindFlags([{ path: project.root, isWritable: false }], platform),
   ];
   const sources = inside(join(folder, 'dist', 'src'), platform);
-  const args = ['run', '--rm', ...flags, '--entrypoint', 'node', nodeImage, '-e', ASKS, sources];
+  const args = ['run', '--rm', ...flags, '--entrypoint', 'node', nodeImage, '-e', PROBE_SCRIPT, sources];
   return runClient(runner.engine.client, args)
     .then(JSON.parse)
     .catch(({ message }: Error) => `the check did not run in ${nodeImage}: ${message.replace(/\s+/g, ' ')}`);

@@ -5,15 +5,15 @@ import type { Container } from './container.ts';
 
 const LOOPBACK = '127.0.0.1';
 
-/** Joins its input and output to a port of the container's loopback interface. */
+/** A script that connects its standard input and output to a port on the container's loopback interface. */
 const RELAY = `
 const socket = require('node:net').connect(Number(process.argv[1]), '${LOOPBACK}');
 process.stdin.pipe(socket).pipe(process.stdout);
 socket.on('error', () => {}).on('close', () => process.stdin.destroy());`;
 
 /**
- * A port of the computer's loopback interface that leads to the same port in a container. Each connection goes through the engine's `exec`: a published
- * port would need a network, in which other containers could reach a debugger, and so run any code.
+ * Forwards a loopback port of the host to the same port in a container, through one `exec` per connection. Publishing the
+ * port would need a network, on which other containers could reach the debugger and run arbitrary code.
  */
 export class Tunnel {
   private readonly server = createServer({ allowHalfOpen: true }, (socket) => this.relay(socket));

@@ -2,7 +2,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { inQuotes } from '../../core/text/in-quotes.ts';
 
-/** Finds the name that a flag gives among the known ones. Throws a `UsageError` that begins with the flag for any other. */
+/** Returns `name` if it is one of `known`. Otherwise throws a `UsageError` that starts with `flag`. */
 export function choose<T extends string>(name: string, known: readonly T[], flag: string): T {
   const found = known.find((other) => other === name);
   if (found !== undefined) return found;

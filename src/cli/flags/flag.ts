@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 
-/** Flags of a command, written as commander has them (`--runs <n>`), each with its text for `--help`. */
+/** A command's flags in commander's syntax (`--runs <n>`), each with its text for `--help`. */
 export type Flags = Readonly<Record<string, string | Flag>>;
 
 export interface Flag {
@@ -9,13 +9,13 @@ export interface Flag {
   readonly required?: true;
   /** Whether it may be given several times. */
   readonly repeated?: boolean;
-  /** Name of a flag that can't stand beside it. */
+  /** The name of a flag that cannot be combined with this one. */
   readonly conflicts?: string;
-  /** Whether its value is written after `=` only: what follows a space is an argument of the command. */
+  /** Whether its value must follow `=`. A word after a space is then an argument of the command. */
   readonly joined?: true;
 }
 
-/** Values behind the flags of a command, as typed: `timeLimit` for `--time-limit <time>`. */
+/** The parsed values of a command's flags, by camel-case name: `timeLimit` for `--time-limit <time>`. */
 export type Typed<All extends Flags> = {
   readonly [F in keyof All as All[F] extends Given ? NameOf<F> : never]: ValueOf<F, All[F]>;
 } & { readonly [F in keyof All as All[F] extends Given ? never : NameOf<F>]?: ValueOf<F, All[F]> };
@@ -41,7 +41,7 @@ type ValueOf<F, About> = F extends `${string} [${string}`
       : string
     : boolean;
 
-/** Reads a flag that stands alone as one with an empty value. */
+/** Rewrites a bare `--flag` to `--flag=`, so that it does not consume the next argument. */
 function keepJoined(command: Command, flag: string): void {
   const parse = command.parseOptions.bind(command);
   command.parseOptions = (args) => parse(args.map((arg) => (arg === flag ? `${flag}=` : arg)));

@@ -31,7 +31,7 @@ export function knownFindingsOf(
   return [];
 }
 
-/** Adds findings to the file, and returns how many were new. A crashed run is never a known finding, and a documented weakness need not be. */
+/** Adds findings to the file and returns how many were new. Crashed runs and documented weaknesses are not added. */
 export function updateKnownFindings(file: string, findings: readonly Finding[]): number {
   const listed = findings.filter(({ status, valid }) => status !== 'documented' && valid !== 'crashed');
   const entries = listed.map((finding): KnownFinding => {

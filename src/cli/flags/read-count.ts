@@ -1,7 +1,7 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { inQuotes } from '../../core/text/in-quotes.ts';
 
-/** Reads a whole number from 1 to `most`, for flags that are no settings of a spec; `flag` begins the message of the `UsageError`. */
+/** Parses an integer from 1 to `most`, for flags that are not spec settings. Throws a `UsageError` that starts with `flag`. */
 export function readCount(text: string, flag: string, most = Number.MAX_SAFE_INTEGER): number {
   const n = Number(text);
   if (n > most) throw new UsageError(`${flag}: ${inQuotes(text)} is more than ${most}, the most that can be`);

@@ -3,7 +3,7 @@ import { ALL_SETTINGS, plainValue, type Settings } from '../../core/spec/setting
 import type { Flag, Typed } from './flag.ts';
 import { IN_CONTAINER, STORE, THREADS } from './flags.ts';
 
-/** Flags of those settings that have one. */
+/** The flags of the spec settings that have one. */
 type SettingFlags = {
   readonly [Path in keyof Settings as Settings[Path] extends {
     readonly flag: infer F extends string;
@@ -40,7 +40,7 @@ export const TEST = {
 } as const;
 export type TestFlags = Typed<typeof TEST>;
 
-/** The text, or texts, behind a flag of these; undefined where it wasn't typed. */
+/** The value given for a flag, or undefined if it was not given. */
 export function typedBehind(flag: string | undefined, flags: Partial<TestFlags>): unknown {
   return flag === undefined ? undefined : flags[new Option(flag).attributeName() as keyof TestFlags];
 }

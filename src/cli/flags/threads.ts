@@ -6,22 +6,22 @@ import { undoOwn } from '../../worlds/local/undo.ts';
 import { becomeRoot } from '../terminal/need-root.ts';
 import { readCount } from './read-count.ts';
 
-/** Largest number of worker threads: each has a V8 of its own, and its memory. */
+/** Maximum number of worker threads. Each has its own V8 isolate and heap. */
 const MAX_THREADS = 1_000;
 
-/** The worker threads that `--threads` asks for, for runs of the simulator; without it one for each core. */
+/** A pool for simulated runs, with `--threads` threads or else one per core. */
 export function poolOf(threads: string | undefined, usesOwnWorkers = false): RunPool {
   return new RunPool({ ...given(threads), usesOwnWorkers });
 }
 
-/** The pool for runs that continue from the snapshots of a run of this thread. One worker process has these, so by default it performs all runs. */
+/** A pool for runs that resume this thread's snapshots. It defaults to one thread, since one worker process holds them. */
 export function snapshotPoolOf(threads: string | undefined): RunPool {
   return new RunPool({ threads: 1, ...given(threads), usesOwnWorkers: true });
 }
 
 /**
- * Worker threads for runs of these specs. Runs in real time disturb each other, so they come one after another unless the user
- * says otherwise, and their changes to the machine are undone when this process ends.
+ * A pool for runs of these specs. Real-time runs interfere with each other, so by default they run one at a time. Their
+ * changes to the machine are undone when this process exits.
  */
 export function poolFor(specs: readonly Pick<TestSpec, 'world'>[], threads: string | undefined): RunPool {
   if (specs.every(({ world }) => isSimulated(world))) return poolOf(threads);

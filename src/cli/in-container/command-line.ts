@@ -8,30 +8,30 @@ import { IN_CONTAINER_FLAG } from '../flags/flags.ts';
 /** A path in a command line, as it was typed. */
 export interface TypedPath {
   readonly typed: string;
-  /** Whether the command reads it, makes it as a file, or writes into it as a folder. */
+  /** Whether the command reads the path, creates it as a file, or writes into it as a directory. */
   readonly use: 'reads' | 'makes' | 'fills';
 }
 
-/** Flags that name a file to read; all others with a file write it. */
+/** The flags that name an input file. All other file flags name an output. */
 const READ = ['spec', 'bin'];
 
 /** The paths among the flags and arguments of a command, known by their placeholders: `<dir>`, `<file.xml>`. */
 export function pathsIn(command: Command): TypedPath[] {
-  const ofFlags = command.options.flatMap((option): TypedPath[] => {
+  const flagPaths = command.options.flatMap((option): TypedPath[] => {
     const typed: unknown = command.getOptionValue(option.attributeName());
     const [, kind] = /[<[](dir|file)\b/.exec(option.flags) ?? [];
     if (typeof typed !== 'string' || kind === undefined) return [];
     return [{ typed, use: kind === 'dir' ? 'fills' : READ.includes(option.name()) ? 'reads' : 'makes' }];
   });
-  const ofArguments = command.registeredArguments.flatMap((argument, i): TypedPath[] => {
+  const argumentPaths = command.registeredArguments.flatMap((argument, i): TypedPath[] => {
     const typed = command.args[i];
     if (typed === undefined || argument.variadic) return [];
     return [{ typed, use: command.name() === 'save' && argument.name() === 'dir' ? 'fills' : 'reads' }];
   });
-  return [...ofFlags, ...ofArguments];
+  return [...flagPaths, ...argumentPaths];
 }
 
-/** The files and folders that the container has to see for these paths; of what is still to be made, the nearest folder that exists. */
+/** The mounts that the container needs for these paths. For a path that does not exist yet, its nearest existing ancestor. */
 export function sharedFor(
   paths: readonly TypedPath[],
   { platform, cwd }: Computer,
@@ -42,13 +42,13 @@ export function sharedFor(
     exists(path) || dirname(path) === path ? path : nearest(dirname(path));
   return paths.flatMap(({ typed, use }): Shared[] => {
     const path = resolve(cwd, typed);
-    // An argument may be the name of a system or a run. Pages are written into the folder of a run.
+    // An argument may be a name and not a path. Inputs are writable because reports go into a run's directory.
     if (use === 'reads') return exists(path) ? [{ path, isWritable: true }] : [];
     return [{ path: nearest(use === 'makes' ? dirname(path) : path), isWritable: true }];
   });
 }
 
-/** The command line for Momus in the container: without `--in-container`, with `more` flags that win over those typed, and with its own paths. */
+/** The command line inside the container: without `--in-container`, with translated paths, and with `more` as overrides. */
 export function innerArgs(
   argv: readonly string[],
   paths: readonly TypedPath[],

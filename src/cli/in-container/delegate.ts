@@ -26,8 +26,8 @@ const MODES = ['as-needed', 'never'];
 const BISECT_SKIPS = 125;
 
 /**
- * Runs a command line in a container where it asks for that, or needs Linux on a computer that has none. Gives its exit code; undefined where it is to run
- * here. Rejects with a `UsageError`.
+ * Runs a command line in a container if it asks for one, or needs Linux on another platform. Returns its exit code, or
+ * undefined if it should run locally. Rejects with a `UsageError`.
  */
 export async function delegate(
   command: Command,
@@ -67,17 +67,17 @@ export async function delegate(
     terminal.err(terminal.paintErr.yellow(`${[...obstacle.slice(0, 2), instead].join('\n')}\n`));
     if (!needs.simulatesNode) return undefined;
   }
-  // Commands that it prints have to lead into the container again.
+  // The commands that Momus prints must also run in the container.
   const momus = isAsked ? `${terminal.momus} ${IN_CONTAINER_FLAG}` : terminal.momus;
-  return runThere(command, argv, place!, { ...terminal, momus });
+  return runInContainer(command, argv, place!, { ...terminal, momus });
 }
 
-/** Lines that say why the engine can't give the virtual time that is needed, and what works instead; undefined where it can. */
+/** If the engine cannot provide the required virtual time, returns lines with the reason and the alternatives. */
 async function withoutTracing(
   what: string,
   { needs, runner, computer, note }: Place,
 ): Promise<string[] | undefined> {
-  // On x86-64 the answer is nearly always yes, and Momus in the container checks for itself. On arm64 the image may be one for x86-64.
+  // x86-64 nearly always works, and Momus in the container checks again. On arm64, the image may be an emulated x86-64 one.
   if (!needs.traces || needs.reasons.length === 0 || runner.arch === 'x64') return undefined;
   const node = await nodeImage(runner.engine, nodeImageName(settingsFor(computer)), note);
   const support = await tracingSupport(runner, computer, node.name);
@@ -96,14 +96,14 @@ interface Place {
   readonly note: Note;
 }
 
-async function runThere(
+async function runInContainer(
   command: Command,
   argv: readonly string[],
   { needs, runner, computer, note }: Place,
   terminal: Terminal,
 ): Promise<number> {
   const { store = DEFAULT_STORE, bisect } = command.opts<ReplayFlags>();
-  // Else all of the folder above it would be shared.
+  // Create the store first, or its whole parent directory would be mounted.
   if (store !== DEFAULT_STORE && ['test', 'campaign', 'regress'].includes(command.name()))
     new Store(store).prepare();
   const summary = computer.env.GITHUB_STEP_SUMMARY;
@@ -129,7 +129,7 @@ async function runThere(
       { args, variables, readsInput: command.name() === 'at' },
       computer,
     );
-    // `momus at` ends as its command does.
+    // `momus at` passes on the exit code of an arbitrary command.
     const isOwn = command.name() === 'at' || [...Object.values(EXIT), BISECT_SKIPS].includes(code!);
     if (code !== undefined && isOwn) return code;
     if (wasSignalled) return EXIT.interrupted;
@@ -142,7 +142,7 @@ async function runThere(
   }
 }
 
-/** Opens the port of `serve` or of the debugger here, and gives the flag for the same port in the container. */
+/** Opens a tunnel for the port of `serve` or the debugger, and returns the flag for the same port in the container. */
 async function portOf(command: Command): Promise<{ tunnel: Tunnel; flag: string } | undefined> {
   const { port, inspect } = command.opts<ServeFlags & ReplayFlags>();
   if (command.name() === 'serve') {

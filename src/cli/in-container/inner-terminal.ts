@@ -1,7 +1,7 @@
 import { withDriveLetters } from '../container/paths.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** The terminal of Momus in its container, which prints commands and paths that work outside. `momus`: how the user calls it there. */
+/** The terminal inside the container, which prints commands and paths that work outside. `momus` is the outside command. */
 export function innerTerminal(terminal: Terminal, momus: string): Terminal {
   return {
     ...terminal,

@@ -22,39 +22,45 @@ import {
 import type { AtFlags, ConfirmFlags, MaelstromFlags } from '../flags/flags.ts';
 import { type NamedTest, namedTests, resolvedTests, worldsIn } from './tests-of.ts';
 
-/** The needs of a command that only Linux meets. */
+/** The requirements of a command that only Linux meets. */
 export interface Needs extends Abilities {
-  /** Worlds and real programs, for people: `the virtual world`, `postgres`. */
+  /** The worlds and real programs that need Linux, for messages: `the virtual world`, `postgres`. */
   readonly reasons: readonly string[];
-  /** Whether it has stand-ins for all of that, and may run with those. */
+  /** Whether all of those have emulators that the command may fall back to. */
   readonly hasStandIns: boolean;
   /** Whether it injects faults into hosts that only this computer reaches. */
   readonly usesHosts: boolean;
-  /** Whether it needs the container for the simulator too: on Windows that runs no unmodified programs. */
+  /** Whether even the simulator needs the container, because it cannot run unmodified programs on Windows. */
   readonly simulatesNode: boolean;
   readonly packages: readonly string[];
-  /** Folders of the user's files that it tests. */
+  /** The directories of the user files under test. */
   readonly folders: readonly string[];
 }
 
 const NONE: Needs = {
-  ...{ traces: false, makesNodes: false, hasStandIns: true, usesHosts: false, simulatesNode: false },
-  ...{ reasons: [], packages: [], folders: [] },
+  traces: false,
+  makesNodes: false,
+  hasStandIns: true,
+  usesHosts: false,
+  simulatesNode: false,
+  reasons: [],
+  packages: [],
+  folders: [],
 };
 
 const ON_WINDOWS: Partial<Needs> = { simulatesNode: true };
 
-/** Finds out from the tests that a command would run what they need. None where they can't be read: the command will say why. */
+/** The requirements of a command and its tests. Unreadable tests are ignored here, and the command reports them. */
 export async function needsOf(command: Command, platform: NodeJS.Platform): Promise<Needs> {
   try {
-    return together([ofCommand(command), ...(await ofTests(command, platform))]);
+    return combine([ofCommand(command), ...(await ofTests(command, platform))]);
   } catch (error) {
     if (!isUsage(error)) throw error;
-    return together([ofWorld(command.opts().world)]);
+    return combine([ofWorld(command.opts().world)]);
   }
 }
 
-/** The needs that a command has whatever its tests are. */
+/** The requirements of the command itself, regardless of its tests. */
 function ofCommand(command: Command): Partial<Needs> {
   if (command.parent?.name() === 'maelstrom') {
     const { world, bin } = command.opts<MaelstromFlags>();
@@ -62,13 +68,13 @@ function ofCommand(command: Command): Partial<Needs> {
   }
   if (command.name() === 'confirm' && command.opts<ConfirmFlags>().script === undefined)
     return ofWorld('linux');
-  // Any program may be started there, even where all of the run were simulated.
+  // `momus at` may start any program, even in a fully simulated run.
   return { traces: command.name() === 'at' && command.opts<AtFlags>().eval === undefined };
 }
 
 async function ofTests(command: Command, platform: NodeJS.Platform): Promise<Partial<Needs>[]> {
   if (platform !== 'win32') return (await resolvedTests(command)).flatMap(ofTest);
-  // Simulated processes know only the paths of Linux, so on Windows a file of function tests can't even be loaded.
+  // Simulated processes support only Linux paths, so on Windows a file of function tests cannot even be loaded.
   const functions = (await namedTests(command)).filter(
     ({ system }) => system !== undefined && hasFunctionTests(system),
   );
@@ -85,7 +91,7 @@ function ofTest(resolved: ResolvedSpec): Partial<Needs>[] {
   return [ofWorld(world), { packages, folders: isPath(system) ? [dirname(resolve(system))] : [] }];
 }
 
-/** The needs of function tests by the text of their file, with each world that it names. */
+/** The requirements of function tests, inferred from the text of their file, for every world that it mentions. */
 function ofUnloaded({ system, world, traced }: NamedTest): Partial<Needs>[] {
   const file = resolve(system!);
   if (world !== undefined && world !== AUTO) return ofFunction(file, world, traced);
@@ -109,7 +115,7 @@ function ofFunction(file: string, world: string, traced: NamedTest['traced']): P
     const hasStandIns = reasons.every((name) => Object.hasOwn(SERVER_PROGRAMS, name));
     return [...common, { traces: true, packages, reasons, hasStandIns }];
   }
-  // A stored run names the programs that were real, and repeats only with those.
+  // A stored run lists the programs that were traced, and replays only if they are traced again.
   const reasons = Array.isArray(traced) ? (traced as readonly string[]) : [];
   if (reasons.length === 0) return common;
   const more = packagesOf(reasons.map((name) => realProgram(name, folder, known)));
@@ -126,7 +132,7 @@ function ofWorld(world: string | undefined): Partial<Needs> {
   };
 }
 
-function together(parts: readonly Partial<Needs>[]): Needs {
+function combine(parts: readonly Partial<Needs>[]): Needs {
   const all = parts.map((part) => ({ ...NONE, ...part }));
   const each = (field: 'reasons' | 'packages' | 'folders') => [...new Set(all.flatMap((one) => one[field]))];
   return {
@@ -135,7 +141,9 @@ function together(parts: readonly Partial<Needs>[]): Needs {
     simulatesNode: all.some(({ simulatesNode }) => simulatesNode),
     usesHosts: all.some(({ usesHosts }) => usesHosts),
     hasStandIns: all.every(({ hasStandIns }) => hasStandIns),
-    ...{ reasons: each('reasons'), packages: each('packages'), folders: each('folders') },
+    reasons: each('reasons'),
+    packages: each('packages'),
+    folders: each('folders'),
   };
 }
 
@@ -150,7 +158,7 @@ function packagesOf(programs: readonly (RealProgram | undefined)[]): string[] {
 
 let known: PackageTable | undefined;
 
-/** The programs whose packages Momus knows: those of its systems too. */
+/** The programs with a known Debian package, including those of the built-in systems. */
 function knownPrograms(): PackageTable {
   known ??= Object.fromEntries([
     ...Object.values(registry.systems)

@@ -17,7 +17,7 @@ import { readTest } from '../commands/test/test-input.ts';
 import { namesServer, readGeneralCampaign } from '../flags/general-campaign.ts';
 import type { TestFlags } from '../flags/test-flags.ts';
 
-/** A test as a command line or a file names it, before any code of the user's is loaded. */
+/** A test as a command line or file names it, before any user code is loaded. */
 export interface NamedTest extends Pick<SpecInput, 'system' | 'traced'> {
   readonly world?: string | undefined;
 }
@@ -58,7 +58,7 @@ export function worldsIn(text: string): string[] {
 
 async function namedInCampaign(file: string): Promise<NamedTest[]> {
   let named: readonly NamedTest[] = [];
-  // It asks for the files that it names, and then fails without them.
+  // Capture the tests when the reader asks for their registry. The reader then fails, because the registry is empty.
   await readCampaignFile(file, async (tests) => {
     named = tests;
     return { ...registry, functionTests: {} };
@@ -72,7 +72,7 @@ function isTest(command: Command): boolean {
   return command.name() === 'test' && command.parent?.name() !== 'maelstrom';
 }
 
-/** With a queue the workers perform the runs. */
+/** The campaign that the command runs locally. With `--queue` there is none, because workers perform the runs. */
 function campaignOf(command: Command): string | undefined {
   return command.name() === 'campaign' && command.opts().queue === undefined ? command.args[0] : undefined;
 }
@@ -84,7 +84,7 @@ function specFilesOf(command: Command): string[] {
   return [isFile(first) ? first : join(new Store(command.opts().store).find(first), SPEC_FILE)];
 }
 
-/** A broken spec keeps none of the others from running. */
+/** Reads the files and skips those that fail, so that one broken spec does not block the others. */
 async function readable<T>(files: readonly string[], read: (file: string) => Promise<T>): Promise<T[]> {
   const all = await Promise.allSettled(files.map(read));
   return all.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
