@@ -54,43 +54,43 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   let format = options.format;
   let decoder: Decoder | undefined;
   let characters = 0;
-  /** Why the format was chosen, where name and content do not both show it. */
-  let doubt: string | undefined;
-  const orNameGuess = <T>(decode: () => T): T => {
+  /** Why the format was chosen, if the name and the content do not agree on it. It is added to error messages. */
+  let guessReason: string | undefined;
+  const withFormatHint = <T>(decode: () => T): T => {
     try {
       return decode();
     } catch (error) {
-      if (doubt === undefined || !(error instanceof HistoryFileError)) throw error;
-      const guess = `${doubt}; if it is another format, name that with --format`;
+      if (guessReason === undefined || !(error instanceof HistoryFileError)) throw error;
+      const guess = `${guessReason}; if it is another format, name that with --format`;
       throw new HistoryFileError(name, error.line, `${error.problem} (${guess})`, { cause: error });
     }
   };
   const copied = new CopiedText();
-  const take = (piece: string) => {
-    characters += piece.length;
+  const take = (chunk: string) => {
+    characters += chunk.length;
     if (heapIsFull()) throw new HistoryTooLarge(name, Math.round(characters / 1e6));
-    const text = copied.take(piece, format === undefined);
+    const text = copied.take(chunk, format === undefined);
     if (decoder === undefined) {
       if (text.trim() === '') return;
-      if (format === undefined) doubt = doubtAbout(path, text);
+      if (format === undefined) guessReason = explainGuess(path, text);
       format ??= formatOf(path, text);
       if (format === undefined) throw unknownFormat(name);
       decoder = decoderOf(format, name, calls);
     }
-    orNameGuess(() => decoder!.push(text));
+    withFormatHint(() => decoder!.push(text));
   };
   const { cutShort } = await readText(path, take, name);
   format ??= formatByName(path);
   if (format === undefined) throw unknownFormat(name);
   decoder ??= decoderOf(format, name, calls);
-  const read = orNameGuess(() => decoder!.end(cutShort));
-  // Of Porcupine's logs the values are no tuples, though some look so.
+  const read = withFormatHint(() => decoder!.end(cutShort));
+  // Values in Porcupine's logs are never key-value tuples, although some look like them.
   const { history, warnings } = withMeaning(read, format === 'porcupine-kv' ? false : tuples);
   const message = 'the gzip data ends early, so the events after the last one are missing';
   return { format, history, warnings: [...copied.warnings, ...warnings, ...(cutShort ? [{ message }] : [])] };
 }
 
-function doubtAbout(path: string, beginning: string): string | undefined {
+function explainGuess(path: string, beginning: string): string | undefined {
   const [byName, byContent] = [formatByName(path), formatByContent(beginning)];
   const format = formatOf(path, beginning);
   if (format !== byName) return `its content looks like ${format}`;

@@ -1,21 +1,21 @@
 /**
- * The versions of what Momus stores, sends and prints. A format gets the next number when a release that knows the one before
- * would misread it; a field that such a release may overlook needs none. What names no version is of the first.
+ * The versions of the formats that Momus stores, sends and prints. Increment a version when older releases would misread the new
+ * data; a field that they can safely ignore needs no increment. Data without a version is version 1.
  */
 export const STORED_VERSIONS = {
-  /** `history.jsonl`, and whatever `momus convert` writes; in the first event. */
+  /** `history.jsonl` and the output of `momus convert`. Recorded in the first event. */
   history: 1,
-  /** Spec files, as in runs and among saved regressions; in the first line, a comment, since older releases refuse other settings. */
+  /** Spec files of runs and saved regressions. Recorded in a comment on the first line, since older releases reject unknown settings. */
   spec: 1,
   /** `run.json` and `verdict.json`. */
   run: 1,
-  /** `index.jsonl`; in each line, since several releases may add to it. */
+  /** `index.jsonl`. Recorded in each line, since several releases may append to the file. */
   index: 1,
   /** `campaign.json` and `runs.jsonl`. */
   campaign: 1,
   /** Messages between campaigns and workers. */
   message: 1,
-  /** Output of commands with `--json`, where it is no list. */
+  /** The output of commands with `--json`, unless it is a list. */
   output: 1,
 } as const satisfies Readonly<Record<string, number>>;
 
@@ -26,7 +26,7 @@ export function versionOf(format: StoredFormat): { readonly formatVersion: numbe
   return { formatVersion: STORED_VERSIONS[format] };
 }
 
-/** Why data can't be read that a newer release wrote; undefined for all others, whatever else is wrong with them. */
+/** Returns an error message if the data has a newer format version than this release supports. Checks nothing else. */
 export function whyTooNew(format: StoredFormat, data: unknown): string | undefined {
   const version = (data as { readonly formatVersion?: unknown } | null | undefined)?.formatVersion;
   const known = STORED_VERSIONS[format];

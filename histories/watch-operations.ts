@@ -1,5 +1,5 @@
 /**
- * The operations of a key-value store in which every change has a revision of its own.
+ * The operations of a key-value store in which every change has its own revision.
  *
  * | function | key | argument | result |
  * |---|---|---|---|
@@ -17,7 +17,7 @@
 
 /** A transaction. All of its changes have the same revision. */
 export interface BatchRequest {
-  /** It writes only if this key was last modified at this revision; 0 means that the key is absent. */
+  /** The batch writes only if this key was last modified at this revision; 0 means that the key is absent. */
   readonly guard?: readonly [key: string, modified: number];
   /** Each key at most once. A null value deletes the key. */
   readonly writes: readonly (readonly [key: string, value: unknown])[];
@@ -51,7 +51,7 @@ export interface ScanResult {
 export interface WatchRequest {
   /** A number that is unique in the history. */
   readonly stream: number;
-  /** Each from a revision on (null: from now), of one key (null: of all keys). */
+  /** Each watch starts at revision `from` (null: now) and covers `key` (null: all keys). */
   readonly watches: readonly { readonly from: number | null; readonly key: string | null }[];
   /** Whether the client reads only a little at each poll, so that the server has to wait for it. */
   readonly slow?: boolean;
@@ -85,7 +85,7 @@ export interface PollResult {
   readonly closed?: true;
 }
 
-/** A change as a watch reports it; the value of a deletion is null. `isCreation`: the key was absent before. */
+/** A change as a watch reports it. The value of a deletion is null. `isCreation` is true if the key was absent before. */
 export type WatchEvent = readonly [
   revision: number,
   key: string,

@@ -6,8 +6,8 @@ import { HistoryFileError } from './history-file-error.ts';
 import { LineWriter } from './text/line-writer.ts';
 
 /**
- * Writes a whole history: as JSON Lines to `.jsonl`, as Jepsen's EDN to `.edn`, gzipped if `.gz` follows. Throws a
- * `HistoryFileError` when the name says neither or the file can't be written.
+ * Writes a history as JSON Lines (`.jsonl`) or as Jepsen's EDN (`.edn`), gzipped if the name ends in `.gz`. Throws a
+ * `HistoryFileError` if the extension is unknown or the file cannot be written.
  */
 export function writeHistory(path: string, history: History): void {
   const format = formatByName(path);

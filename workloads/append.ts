@@ -33,10 +33,10 @@ const PARAMETERS = {
   skew: SKEW,
 } as const satisfies Parameters;
 
-/** A part of a transaction: reads a whole list (null → the array), or appends a value that the list never got before. */
+/** A step of a transaction. It reads a whole list (the result replaces the null), or appends a value that is new to the list. */
 type MicroOperation = readonly ['r', Key, null] | readonly ['append', Key, number];
 
-/** Transactions over lists (Kingsbury and Alvaro, Elle, 2020). `txn`: an array of micro-operations, with what they read. */
+/** List-append transactions (Kingsbury and Alvaro, Elle, 2020). The value of a `txn` is an array of micro-operations. */
 export const append: Workload = {
   name: 'append',
   about: 'transactions that read lists and append unique values to them',

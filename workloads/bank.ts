@@ -14,21 +14,26 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Accounts between which money is moved (Jepsen's `bank`). Account 0 has 100 at first, the others nothing. `transfer`:
- * `{ from, to, amount }`, fails with `insufficient` where the account holds less; `read`, in one transaction: null → an
- * object with the balance of every account, of which those that never had anything may be absent.
+ * Transfers between accounts (Jepsen's `bank`). Account 0 starts with 100, and the others are empty.
+ *
+ * - `transfer` takes `{ from, to, amount }`, and fails with `insufficient` if the balance is too low.
+ * - `read` returns all balances from one transaction, as an object. Accounts that never held money may be absent.
  */
 export const bank: Workload = {
   name: 'bank',
   about: 'moves money between accounts and reads all balances at once',
   parameters: PARAMETERS,
   generator({ parameters }) {
-    const { accounts: count, 'max-amount': most, reads } = parameters as ParameterValues<typeof PARAMETERS>;
+    const {
+      accounts: count,
+      'max-amount': maxAmount,
+      reads,
+    } = parameters as ParameterValues<typeof PARAMETERS>;
     return operations(({ random }) => {
       if (random.chance(reads)) return { f: 'read', value: null };
       const from = random.int(count);
       const to = (from + random.between(1, count - 1)) % count;
-      return { f: 'transfer', value: { from, to, amount: random.between(1, most) } };
+      return { f: 'transfer', value: { from, to, amount: random.between(1, maxAmount) } };
     });
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),

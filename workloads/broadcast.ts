@@ -16,8 +16,10 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Every node broadcasts. `broadcast`: a message, which nobody else ever broadcasts; `log`: null → all that the node has
- * broadcast and delivered, in its own order, as `["broadcast", m]` and `["deliver", m]`. In the end every node's log is read.
+ * Every node broadcasts messages. At the end, every node's log is read.
+ *
+ * - `broadcast` takes a unique message.
+ * - `log` returns the node's broadcasts and deliveries in local order, as `["broadcast", m]` and `["deliver", m]`.
  */
 export const broadcast: Workload = {
   name: 'broadcast',

@@ -14,8 +14,8 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Reads and writes of one register, judged by what the CAP theorem (Gilbert and Lynch 2002) is about: whether it is
- * linearizable, and whether it answers on each side of a partition. What a system doesn't promise is measured.
+ * Reads and writes of one register, checked for the two properties of the CAP theorem (Gilbert and Lynch 2002): linearizability,
+ * and availability on each side of a partition. A property that the system does not guarantee is only measured.
  */
 export const cap: Workload = {
   name: 'cap',

@@ -17,8 +17,10 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Clocks of nodes. `read`: null → `{ time, error, life, steps }`, see checker clock. `elapsed`: for how long to wait, ns →
- * how long that took, ns. In the end each clock is read.
+ * Queries the nodes' clocks. At the end, each clock is read.
+ *
+ * - `read` returns `{ time, error, life, steps }`; see the `clock` checker.
+ * - `elapsed` takes a time to wait, and returns the duration that the node measured. Both are in ns.
  */
 export const clock: Workload = {
   name: 'clock',

@@ -1,7 +1,7 @@
 import type { Key } from '../op.ts';
 import { lowered, type Moment, type Recorded } from './moments.ts';
 
-/** A recorded operation in the words of a history. */
+/** A Porcupine operation, translated to the terms of a history. */
 export interface Call {
   readonly process: number;
   readonly f: string;
@@ -14,12 +14,12 @@ export interface Call {
   readonly to: number | undefined;
 }
 
-/** Operations by their numbers in Porcupine's examples: of a store, and of etcd's registers, which have `arg1` and `arg2`. */
-const OF_STORES = ['get', 'put', 'append'];
-const OF_REGISTERS = ['read', 'write', 'cas'];
-const KNOWN = [...OF_STORES, ...OF_REGISTERS, 'add'];
+/** Operation names by their numeric codes in Porcupine's examples: for a key-value store, and for etcd's registers (with `arg1` and `arg2`). */
+const STORE_OPERATIONS = ['get', 'put', 'append'];
+const REGISTER_OPERATIONS = ['read', 'write', 'cas'];
+const KNOWN = [...STORE_OPERATIONS, ...REGISTER_OPERATIONS, 'add'];
 
-/** Each recorded operation in the words of a history. Throws an `Error` for an input of no known kind. */
+/** Translates each recorded operation. Throws an `Error` for an input of an unknown kind. */
 export function withNames(moments: readonly Moment[]): ReadonlyMap<Recorded, Call> {
   const processes = processesOf(moments);
   const isSet = moments.some(({ call: { output } }) => isObject(output) && 'values' in lowered(output));
@@ -27,24 +27,24 @@ export function withNames(moments: readonly Moment[]): ReadonlyMap<Recorded, Cal
     ([recorded, process]) => [recorded, callOf(recorded, process, isSet)] as const,
   );
   const isRegister = !isSet && !calls.some(([, { f }]) => f === 'append');
-  // Go has no null: what a register or a key held at first is its zero or "", unless answers say whether there was anything.
-  const saysWhether = moments.some(({ call: { output } }) => 'exists' in answerOf(output));
-  const held = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(held);
-    return !saysWhether && (value === 0 || value === '') ? null : value;
+  // Go has no null, so 0 or "" means an unset register, unless the outputs have an `exists` field.
+  const hasExistsField = moments.some(({ call: { output } }) => 'exists' in answerOf(output));
+  const zeroToNull = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(zeroToNull);
+    return !hasExistsField && (value === 0 || value === '') ? null : value;
   };
   return new Map(
     calls.map(([recorded, call]) => {
       if (!isRegister) return [recorded, call];
       const f = REGISTER_NAMES[call.f] ?? call.f;
-      return [recorded, { ...call, f, argument: held(call.argument), result: held(call.result) }];
+      return [recorded, { ...call, f, argument: zeroToNull(call.argument), result: zeroToNull(call.result) }];
     }),
   );
 }
 
 const REGISTER_NAMES: Readonly<Record<string, string>> = { get: 'read', put: 'write' };
 
-/** A process for each operation: its client, or a new one while that has another open, as clients need not be named. */
+/** Assigns a process to each operation: its client ID, or a new process if that client is busy, since client IDs are optional. */
 function processesOf(moments: readonly Moment[]): Map<Recorded, number> {
   const processes = new Map<Recorded, number>();
   const busy = new Set<number>();
@@ -71,7 +71,11 @@ function callOf({ input, output, from, to }: Recorded, process: number, isSet: b
   const isRefused = f === 'cas' && answer.ok === false;
   const isOpen = output === undefined || answer.unknown === true;
   return {
-    ...{ process, f, argument, from, to },
+    process,
+    f,
+    argument,
+    from,
+    to,
     key: typeof key === 'string' || typeof key === 'number' ? key : undefined,
     result: argument === null ? (answer.exists === false ? null : answer.value) : argument,
     outcome: isOpen ? 'info' : isRefused ? 'fail' : 'ok',
@@ -79,7 +83,7 @@ function callOf({ input, output, from, to }: Recorded, process: number, isSet: b
   };
 }
 
-/** The answer's fields; a plain value is its `value`. */
+/** Returns the fields of an output. A primitive output becomes the field `value`. */
 function answerOf(output: unknown): Readonly<Record<string, unknown>> {
   if (!isObject(output)) return { value: output ?? null };
   const { values = null, ...rest } = lowered(output);
@@ -92,14 +96,14 @@ function isObject(value: unknown): value is object {
 
 function functionOf(asked: Readonly<Record<string, unknown>>, isSet: boolean): string {
   const { op = asked.type ?? asked.f } = asked;
-  const names = 'arg1' in asked ? OF_REGISTERS : OF_STORES;
-  // Of a register `true` is a read, of a set an addition.
-  const ofBoolean = isSet ? ['read', 'add'] : ['write', 'read'];
+  const names = 'arg1' in asked ? REGISTER_OPERATIONS : STORE_OPERATIONS;
+  // `true` means a read for a register, and an add for a set.
+  const booleanOperations = isSet ? ['read', 'add'] : ['write', 'read'];
   const f =
     typeof op === 'number'
       ? names[op]
       : typeof op === 'boolean'
-        ? ofBoolean[Number(op)]
+        ? booleanOperations[Number(op)]
         : String(op).toLowerCase();
   if (f !== undefined && KNOWN.includes(f)) return f;
   throw new Error(

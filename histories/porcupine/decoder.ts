@@ -6,18 +6,19 @@ import { type Call, withNames } from './calls.ts';
 import { momentsOf } from './moments.ts';
 import { readPrinted } from './printed.ts';
 
-/** Names of fields without quotes. */
+/** Matches Go's `%+v` output, whose field names have no quotes. */
 const PRINTED = /^[[\s]*&?\{\s*\w+:/;
 
 /**
- * Porcupine's operations (`ClientId`, `Input`, `Call`, `Output`, `Return`) or events (`ClientId`, `Kind`, `Value`, `Id`) as Go writes them in
- * JSON, in one list or one a line, or prints them (`%+v`). Inputs and outputs are those of its examples: registers, key-value stores, sets.
+ * Parses Porcupine's operations (`ClientId`, `Input`, `Call`, `Output`, `Return`) or events (`ClientId`, `Kind`, `Value`, `Id`),
+ * as a JSON list, JSON lines or Go's `%+v` output. Inputs and outputs must follow Porcupine's examples: registers, key-value
+ * stores or sets.
  */
 export class PorcupineDecoder implements Decoder {
   private readonly path: string;
   private readonly pieces: string[] = [];
 
-  /** `path` is for messages. */
+  /** `path` is used in error messages. */
   constructor(path: string) {
     this.path = path;
   }
@@ -29,13 +30,13 @@ export class PorcupineDecoder implements Decoder {
   end(): Decoded {
     const text = this.pieces.join('');
     const records = PRINTED.test(text)
-      ? this.within(() => readPrinted(text))
+      ? this.withFileErrors(() => readPrinted(text))
       : text.trimStart().startsWith('[')
         ? this.parsed(text, 1)
         : this.lines(text);
     if (!Array.isArray(records)) throw this.error(1, 'the operations must be a list');
-    const moments = this.within(() => momentsOf(records));
-    const calls = this.within(() => withNames(moments));
+    const moments = this.withFileErrors(() => momentsOf(records));
+    const calls = this.withFileErrors(() => withNames(moments));
     const collector = new Collector(this.path);
     for (const { call, isCall } of moments) collector.add(eventOf(calls.get(call)!, isCall), 1);
     return collector.finish();
@@ -51,7 +52,7 @@ export class PorcupineDecoder implements Decoder {
     return value;
   }
 
-  private within<T>(work: () => T): T {
+  private withFileErrors<T>(work: () => T): T {
     try {
       return work();
     } catch (error) {

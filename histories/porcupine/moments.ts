@@ -1,14 +1,14 @@
-/** An operation as it is recorded. */
+/** An operation as Porcupine records it. */
 export interface Recorded {
   readonly client: number;
   readonly input: unknown;
-  /** Undefined where no answer was recorded. */
+  /** Undefined if no response was recorded. */
   readonly output: unknown;
   readonly from: number | undefined;
   readonly to: number | undefined;
 }
 
-/** The beginning or the end of an operation. */
+/** The invocation or the return of an operation. */
 export interface Moment {
   readonly call: Recorded;
   readonly isCall: boolean;
@@ -16,22 +16,22 @@ export interface Moment {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Beginnings and ends of the recorded operations in their order. Throws an `Error` for what is neither an operation nor an event. */
+/** Returns the invocations and returns in chronological order. Throws an `Error` for a record that is neither an operation nor an event. */
 export function momentsOf(records: readonly unknown[]): Moment[] {
   const all = records.map(lowered);
   return all.some((record) => 'kind' in record) ? ofEvents(all) : ofOperations(all);
 }
 
-/** The fields by their names in small letters: Go's `ClientId` is `clientId` or `client_id` for others. */
+/** Normalizes field names to lowercase without underscores, so that `ClientId`, `clientId` and `client_id` are equal. */
 export function lowered(record: unknown): Fields {
   if (typeof record !== 'object' || record === null || Array.isArray(record))
     throw new Error(`an operation must be an object, not ${JSON.stringify(record)}`);
   return Object.fromEntries(
-    Object.entries(record).map(([name, held]) => [name.replaceAll('_', '').toLowerCase(), held]),
+    Object.entries(record).map(([name, value]) => [name.replaceAll('_', '').toLowerCase(), value]),
   );
 }
 
-/** Operations that touch are concurrent, so calls come before returns of the same time. */
+/** Operations that share an instant are concurrent, so invocations sort before returns with the same time. */
 function ofOperations(records: readonly Fields[]): Moment[] {
   const moments = records.flatMap((record, i) => {
     const [from, to] = [instant(record.call), instant(record.return)];
@@ -73,7 +73,7 @@ function clientOf({ clientid }: Fields): number {
   return typeof clientid === 'number' && Number.isInteger(clientid) && clientid >= 0 ? clientid : 0;
 }
 
-/** Unix nanoseconds are more than a number holds exactly, and their order decides. */
+/** Parses a time. Unix nanoseconds become a bigint, since rounding them could change the order. */
 function instant(time: unknown): bigint | number | undefined {
   if (typeof time === 'number') return time;
   return typeof time === 'string' && /^-?\d+$/.test(time) ? BigInt(time) : undefined;

@@ -1,9 +1,10 @@
-/** The name of a field and its colon; before it a space, or nothing at the beginning of a struct. */
+/** Matches a field name and its colon, after optional whitespace. */
 const FIELD = /\s*([A-Za-z_]\w*):/y;
 
 /**
- * Reads structs as Go's `%+v` prints them, `{ClientId:0 Input:{op:1 key:x value:a} Call:0 Output:{value:} Return:100}`, one after another or in
- * brackets. Texts have no quotes there, so one ends at the next field or bracket. Throws an `Error` for anything else.
+ * Parses structs as Go's `%+v` prints them, either in sequence or in brackets:
+ * `{ClientId:0 Input:{op:1 key:x value:a} Call:0 Output:{value:} Return:100}`. Strings are unquoted, so each ends at the next
+ * field or bracket. Throws an `Error` for invalid input.
  */
 export function readPrinted(text: string): unknown[] {
   const reader = new Reader(text.trim());
@@ -19,7 +20,7 @@ class Reader {
     this.text = text;
   }
 
-  /** All values up to the end or a bracket that closes them. */
+  /** Reads values until the end of the text or a closing bracket. */
   all(): unknown[] {
     const values: unknown[] = [];
     for (;;) {
@@ -29,9 +30,9 @@ class Reader {
     }
   }
 
-  /** The next value; a text ends before what `end` finds. */
+  /** Reads the next value. An unquoted string ends at the first match of `end`. */
   private value(end: RegExp): unknown {
-    // A pointer is printed as what it leads to, with `&` before it.
+    // A pointer is printed as `&` followed by its target.
     if (this.text[this.at] === '&') this.at++;
     if (this.text[this.at] === '{') return this.struct();
     if (this.text[this.at] === '[') {

@@ -2,7 +2,7 @@ import { type Micro, type RecordedTransaction, SessionsError } from './decoder.t
 
 const LINE = /^([rw])\s+(\d+)\s+(\d+)$/;
 
-/** AWDIT's text for tests: lines `r key value` and `w key value`, dashes between transactions, `===` between sessions. */
+/** Parses AWDIT's test format: lines `r key value` and `w key value`, with dashes between transactions and `===` between sessions. */
 export function parseAwdit(text: string): RecordedTransaction[] {
   const transactions: RecordedTransaction[] = [];
   let session = 0;

@@ -3,7 +3,7 @@ import { type Micro, type RecordedTransaction, SessionsError } from './decoder.t
 const TRANSACTION = /\[([^\]]*)\](!?)/g;
 const EVENT = /^([A-Za-z_]\w*)(:=|==)(\d+|\?)$/;
 
-/** dbcop's text: `[x:=1 y==2]` for a transaction that writes x and reads y, `!` after an aborted one, `---` between sessions. */
+/** Parses dbcop's text format. `[x:=1 y==2]` is a transaction that writes x and reads y, `!` marks an abort, and `---` separates sessions. */
 export function parseDbcopText(text: string): RecordedTransaction[] {
   const transactions: RecordedTransaction[] = [];
   let session = 0;

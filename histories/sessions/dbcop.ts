@@ -2,8 +2,8 @@ import { ExactJson, whyNotJson } from '../json/exact-json.ts';
 import { type Micro, type RecordedTransaction, SessionsError } from './decoder.ts';
 
 /**
- * dbcop's JSON: a list of sessions, alone or as `data` of an object; each a list of transactions with their `events`. Both the
- * events of today, `{"Write":{"variable":0,"version":1}}` or `["w",0,1]`, and those of 2019 are read.
+ * Parses dbcop's JSON: a list of sessions, optionally in a `data` field, where each session is a list of transactions with `events`.
+ * Supports the current event formats, `{"Write":{"variable":0,"version":1}}` and `["w",0,1]`, and the format of 2019.
  */
 export function parseDbcop(text: string): RecordedTransaction[] {
   const parsed = new ExactJson().parse(text);
@@ -22,7 +22,7 @@ export function parseDbcop(text: string): RecordedTransaction[] {
   );
 }
 
-/** A read or write; undefined when it was never answered. */
+/** Parses a read or a write. Returns undefined for a failed read. */
 function microOf(event: unknown, of: string): Micro | undefined {
   const wrong = () =>
     new SessionsError(
@@ -32,8 +32,8 @@ function microOf(event: unknown, of: string): Micro | undefined {
   if (Array.isArray(event)) return micro(event[0], event[1], event[2], wrong);
   const kind = ['Read', 'Write'].find((each) => fieldOf(event, each) !== undefined);
   if (kind !== undefined) {
-    const held = fieldOf(event, kind);
-    return micro(kind === 'Read' ? 'r' : 'w', fieldOf(held, 'variable'), fieldOf(held, 'version'), wrong);
+    const fields = fieldOf(event, kind);
+    return micro(kind === 'Read' ? 'r' : 'w', fieldOf(fields, 'variable'), fieldOf(fields, 'version'), wrong);
   }
   const write = fieldOf(event, 'write');
   if (write === false && fieldOf(event, 'success') === false) return undefined;

@@ -3,10 +3,10 @@ import type { Decoded, Decoder } from '../decoder.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { LineEnds, TORN } from '../text/torn-end.ts';
 
-/** A read or a write of a key; what was there before all writes is read as null. */
+/** A micro-operation: a read or a write of a key. A read of the initial state has the value null. */
 export type Micro = readonly [f: 'r' | 'w', key: string | number, value: unknown];
 
-/** A transaction of which only its end is known. */
+/** A transaction with a known outcome, but no times. */
 export interface RecordedTransaction {
   readonly session: number;
   readonly committed: boolean;
@@ -26,15 +26,15 @@ export class SessionsError extends Error {
 }
 
 /**
- * Files of checkers of isolation levels, which list the transactions of each session and not when they ran. In some of them
- * 0 stands for what a key held at first.
+ * Decodes the input files of isolation checkers, which list each session's transactions without times. In some of these
+ * formats, 0 is the initial value of a key, so a read of 0 becomes null unless 0 was written.
  */
 export class SessionsDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly parse: (text: string) => readonly RecordedTransaction[];
   private readonly pieces: string[] = [];
 
-  /** `path` is for messages; `parse` throws a `SessionsError` for what it can't read. */
+  /** `path` is used in error messages. `parse` throws a `SessionsError` for invalid input. */
   constructor(path: string, parse: (text: string) => readonly RecordedTransaction[]) {
     this.collector = new Collector(path);
     this.parse = parse;
@@ -59,7 +59,7 @@ export class SessionsDecoder implements Decoder {
     return this.collector.finish();
   }
 
-  /** A last line without its end is left out with a warning, as in the other formats. */
+  /** Parses the text. A truncated last line is dropped with a warning, as in the other formats. */
   private transactions(): readonly RecordedTransaction[] {
     const text = this.pieces.join('');
     const whole = text.slice(0, text.lastIndexOf('\n') + 1);
@@ -69,7 +69,7 @@ export class SessionsDecoder implements Decoder {
     const isTorn = (error: unknown) => error instanceof SessionsError && error.line === line && whole !== '';
     const ends = new LineEnds();
     for (const row of rows) ends.add(row.trimEnd());
-    // A write that is left out may be missed by others' reads, a read by nobody.
+    // Drop a possibly truncated line only if it is a read. Dropping a write could make other reads look invalid.
     const why = last.startsWith('r') ? ends.whyCut(last) : undefined;
     try {
       if (why === undefined) return this.parse(text);

@@ -2,10 +2,10 @@ import { type Micro, type RecordedTransaction, SessionsError } from './decoder.t
 
 const LINE = /^([rw])\(\s*(\d+)\s*,\s*(\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*\)$/;
 
-/** In place of a transaction's number: it was aborted. */
+/** The transaction number that marks an abort. */
 const ABORTED = -1;
 
-/** Plume's and PolySI's text: a line `r(key,value,session,transaction)` or `w(...)` for each read and write. */
+/** Parses the format of Plume and PolySI: one line `r(key,value,session,transaction)` or `w(...)` per read or write. */
 export function parsePlume(text: string): RecordedTransaction[] {
   const transactions = new Map<string, RecordedTransaction & { readonly micros: Micro[] }>();
   text.split('\n').forEach((row, i) => {

@@ -2,7 +2,7 @@ import type { Decoded } from '../decoder.ts';
 import { History } from '../history.ts';
 import { NEMESIS } from '../op.ts';
 
-/** Other names of functions, for each kind of object; a history has names of one kind only. */
+/** Synonyms of the standard function names, by kind of object. Only one of these tables is applied to a history. */
 const SYNONYMS: readonly Readonly<Record<string, string>>[] = [
   { r: 'read', w: 'write' },
   { get: 'read', set: 'write', 'compare-and-set': 'cas', 'compare-and-swap': 'cas', compareandset: 'cas' },
@@ -10,7 +10,7 @@ const SYNONYMS: readonly Readonly<Record<string, string>>[] = [
   { push_back: 'enqueue', pop_front: 'dequeue' },
 ];
 
-/** Usual names, by kind of object. */
+/** The standard function names, by kind of object. */
 const USUAL: readonly (readonly string[])[] = [
   ['read', 'write', 'cas'],
   ['get', 'put', 'append'],
@@ -22,7 +22,7 @@ const USUAL: readonly (readonly string[])[] = [
   ['txn'],
 ];
 
-/** The history with the usual names of functions, where its clients call them otherwise: `GET` and `SET`, or `lock`. */
+/** Renames the clients' functions to their standard names, for example `GET` and `SET` to `read` and `write`. */
 export function withUsualNames(read: Decoded): Decoded {
   const { history, warnings } = read;
   const own = clientFunctions(history);
@@ -45,7 +45,7 @@ function clientFunctions({ fNames, f, process }: History): string[] {
   return fNames.filter((_, id) => isClients[id]);
 }
 
-/** The usual name of each function; undefined where they are not all of one kind of object. */
+/** Maps each function to its standard name. Returns undefined unless they all belong to one kind of object. */
 function usualNames(own: readonly string[]): ReadonlyMap<string, string> | undefined {
   const inKind = (names: ReadonlyMap<string, string>) =>
     USUAL.some((kind) => [...names.values()].every((name) => kind.includes(name)));

@@ -4,51 +4,52 @@ import { History } from '../history.ts';
 import { INFO, INVOKE, type Key, NEMESIS } from '../op.ts';
 import { namesLocks } from './lock-names.ts';
 
-/** A value that also says which object it is about. */
+/** A value split into its key and the remainder. */
 type Keyed = readonly [key: Key, value: unknown];
 
-/** Ways in which values say it. */
-const SAYINGS = {
+/** The ways in which values can contain keys, each with its warning. */
+const KEY_STYLES = {
   tuple: 'values look like independent tuples [key value] and are read as such',
   fields: 'values have a field "key" or "lock" which is used as the key of the operation',
   locks: 'acquire and release are called with names, each of which is read as a lock of its own',
 } as const;
 
 /**
- * The history with the keys that stand in its values, where they do, as in Jepsen's `independent`. This is decided here for all formats.
- * `tuples`: whether values are pairs `[key value]`; found out where absent.
+ * Moves keys out of the values, for histories such as those of Jepsen's `independent`, in any file format. `tuples` says whether
+ * values are `[key value]` pairs; by default this is detected.
  */
 export function withKeys(read: Decoded, tuples?: boolean): Decoded {
   const { history, warnings } = read;
   if (tuples !== undefined) return tuples ? { ...read, history: liftKeys(history, tupleOrLockOf) } : read;
-  const saying = sayingOf(history);
-  if (saying === undefined) return read;
-  const lifted = liftKeys(history, saying === 'fields' ? fieldsOf : tupleOrLockOf);
-  return { ...read, history: lifted, warnings: [...warnings, { message: SAYINGS[saying] }] };
+  const style = detectKeyStyle(history);
+  if (style === undefined) return read;
+  const lifted = liftKeys(history, style === 'fields' ? fieldsOf : tupleOrLockOf);
+  return { ...read, history: lifted, warnings: [...warnings, { message: KEY_STYLES[style] }] };
 }
 
-/** The history with a key for each lock that `acquire` and `release` are called with. */
+/** Uses the argument of each `acquire` and `release` as its key. */
 export function withKeysOfLocks(history: History): History {
   return liftKeys(history, tupleOrLockOf);
 }
 
-function sayingOf(history: History): keyof typeof SAYINGS | undefined {
+function detectKeyStyle(history: History): keyof typeof KEY_STYLES | undefined {
   const locks = namesLocks(history);
   if (locks !== false) return locks === true ? 'locks' : undefined;
-  if (saysKeys(history, tupleOf)) return 'tuple';
-  return saysKeys(history, fieldsOf) ? 'fields' : undefined;
+  if (containsKeys(history, tupleOf)) return 'tuple';
+  return containsKeys(history, fieldsOf) ? 'fields' : undefined;
 }
 
-/** `isCall`: whether it is the value of an invocation, which may name the key alone. */
-type Reading = (value: unknown, f: string, isCall: boolean) => Keyed | undefined;
+/** Extracts a key from a value. `isCall` is true for an invocation, whose value may be only the key. */
+type KeyExtractor = (value: unknown, f: string, isCall: boolean) => Keyed | undefined;
 
 /**
- * Whether all calls of clients name their key, and some say nothing else, as a read does (`[key nil]`). That distinguishes them from
- * the `[old new]` of a cas and from registers that hold pairs, whose reads ask for nothing. Answers name the same key, or none of them does.
+ * Whether every client invocation contains a key, and some contain nothing else, as a read does (`[key nil]`). That
+ * distinguishes keys from the `[old new]` of a cas, and from registers that hold pairs, whose reads have no argument.
+ * Completions must either repeat the key of their invocation, or all omit it.
  */
-function saysKeys(history: History, reading: Reading): boolean {
+function containsKeys(history: History, extract: KeyExtractor): boolean {
   const { process, type, pair, key } = history.columns;
-  let asks = false;
+  let hasKeyOnlyCall = false;
   let repeated = 0;
   let bare = 0;
   for (let i = 0; i < history.length; i++) {
@@ -56,25 +57,25 @@ function saysKeys(history: History, reading: Reading): boolean {
     const value = history.value(i);
     const f = history.fName(i);
     const isCall = type[i] === INVOKE;
-    const keyed = reading(value, f, isCall);
+    const keyed = extract(value, f, isCall);
     if (isCall || pair[i]! < 0) {
       if (key[i] !== -1 || keyed === undefined) return false;
-      asks ||= isCall && (lacksPart(keyed[1]) || !Array.isArray(value) || value.length === 3);
+      hasKeyOnlyCall ||= isCall && (hasPlaceholder(keyed[1]) || !Array.isArray(value) || value.length === 3);
     } else if (keyed !== undefined) {
-      const [key, asked] = reading(history.value(pair[i]!), f, true) ?? [];
+      const [key, asked] = extract(history.value(pair[i]!), f, true) ?? [];
       if (key !== keyed[0]) return false;
       if (asked === null) repeated++;
     } else if (value !== null) bare++;
   }
-  return asks && (repeated === 0 || bare === 0);
+  return hasKeyOnlyCall && (repeated === 0 || bare === 0);
 }
 
-/** Whether something is to be filled in: all, one of two ids (`[nil 7]`, as in Jepsen's test of G2), or a read (`[[:r :x nil]]`). */
-function lacksPart(value: unknown): boolean {
-  return value === null || (Array.isArray(value) && value.some(lacksPart));
+/** Whether a value has a null placeholder: the whole value, one of two IDs (`[nil 7]`, in Jepsen's G2 test), or a read (`[[:r :x nil]]`). */
+function hasPlaceholder(value: unknown): boolean {
+  return value === null || (Array.isArray(value) && value.some(hasPlaceholder));
 }
 
-/** `[key value]`, of a cas also `[key old new]`; a read may name the key alone. */
+/** Extracts the key from `[key value]`, or from `[key old new]` for a cas. A read may give only the key. */
 function tupleOf(value: unknown, f: string, isCall: boolean): Keyed | undefined {
   const namesKey = isCall && (f === 'read' || f === 'get');
   if (!Array.isArray(value)) return namesKey && isKey(value) ? [value, null] : undefined;
@@ -85,7 +86,7 @@ function tupleOf(value: unknown, f: string, isCall: boolean): Keyed | undefined 
   return rest.length === 0 && namesKey ? [key, null] : undefined;
 }
 
-/** A tuple like the others; a call for a lock may name that alone, too. */
+/** Like `tupleOf`, but a lock invocation may also give only the key. */
 function tupleOrLockOf(value: unknown, f: string, isCall: boolean): Keyed | undefined {
   return isCall && isOfLock(f) && isKey(value) ? [value, null] : tupleOf(value, f, isCall);
 }
@@ -94,11 +95,11 @@ function isOfLock(f: string): boolean {
   return f === 'acquire' || f === 'release';
 }
 
-/** Names of the two values of a cas, as tools have them. */
+/** Field names that tools use for the two values of a cas. */
 const OLD = ['from', 'old', 'expected'];
 const NEW = ['to', 'new', 'value'];
 
-/** `{ key, value }`, of a cas `{ key, from, to }`, of a read `{ key }`, of a lock `{ key, ... }` or `{ lock, ... }`. */
+/** Extracts the key from `{ key, value }`, `{ key, from, to }` (cas), `{ key }` (read), or `{ key, ... }` or `{ lock, ... }` (lock). */
 function fieldsOf(value: unknown, f: string, isCall: boolean): Keyed | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const fields = value as Readonly<Record<string, unknown>>;
@@ -117,8 +118,8 @@ function isKey(value: unknown): value is Key {
   return typeof value === 'string' || typeof value === 'number';
 }
 
-/** The history with the keys beside the values; an answer that names none has that of its call. */
-function liftKeys(history: History, reading: Reading): History {
+/** Moves the keys from the values to the key column. A completion without a key belongs to the key of its invocation. */
+function liftKeys(history: History, extract: KeyExtractor): History {
   const { columns } = history;
   const values = columns.values.slice();
   const key = columns.key.slice();
@@ -126,7 +127,7 @@ function liftKeys(history: History, reading: Reading): History {
   const ids = new Map<Key, number>();
   for (let i = 0; i < history.length; i++) {
     if (columns.process[i] === NEMESIS) continue;
-    const keyed = reading(values[i], history.fName(i), columns.type[i] === INVOKE);
+    const keyed = extract(values[i], history.fName(i), columns.type[i] === INVOKE);
     if (keyed === undefined) continue;
     let id = ids.get(keyed[0]);
     if (id === undefined) {

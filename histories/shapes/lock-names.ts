@@ -1,25 +1,27 @@
 import type { History } from '../history.ts';
 import { INFO, INVOKE, type Key, NEMESIS, OK } from '../op.ts';
 
-/** Calls for one name: by which processes, and how many got it. */
-interface Wanted {
+/** The acquires with one value: the processes that invoked them, and how many succeeded. */
+interface Acquires {
   readonly by: Set<number>;
   granted: number;
 }
 
 /** Indices of the first and the last event of each process. */
-type Lives = ReadonlyMap<number, { readonly first: number; readonly last: number }>;
+type Lifetimes = ReadonlyMap<number, { readonly first: number; readonly last: number }>;
 
 /**
- * Whether the values of `acquire` and `release` name one of several locks. They surely do where two clients want the same one, or where one client
- * gets the same one again after another. No lock is named where each call has an id of its own, as in Jepsen's tests of Hazelcast. Otherwise a value may
- * as well stand for the client or for one grant, and a number for permits: `maybe`.
+ * Whether the values of `acquire` and `release` are the names of several locks.
+ *
+ * - True if two concurrent clients request the same value, or if a value is granted repeatedly and one of its clients also uses others.
+ * - False if each call has its own ID, as in Jepsen's Hazelcast tests.
+ * - Otherwise `maybe`: a value could also identify the client or the grant, and a number could count permits.
  */
 export function namesLocks(history: History): boolean | 'maybe' {
   const { process, type, pair, key } = history.columns;
-  const wanted = new Map<Key, Wanted>();
+  const wanted = new Map<Key, Acquires>();
   const released = new Set<Key>();
-  const lives = new Map<number, { first: number; last: number }>();
+  const lifetimes = new Map<number, { first: number; last: number }>();
   const namesOf = new Map<number, Set<Key>>();
   for (let i = 0; i < history.length; i++) {
     const client = process[i]!;
@@ -28,9 +30,9 @@ export function namesLocks(history: History): boolean | 'maybe' {
     const name = type[i] === INVOKE ? history.value(i) : pair[i]! < 0 ? null : history.value(pair[i]!);
     const isName = typeof name === 'string' || typeof name === 'number';
     if ((f !== 'acquire' && f !== 'release') || !isName || key[i] !== -1) return false;
-    const life = lives.get(client);
-    if (life === undefined) lives.set(client, { first: i, last: i });
-    else life.last = i;
+    const lifetime = lifetimes.get(client);
+    if (lifetime === undefined) lifetimes.set(client, { first: i, last: i });
+    else lifetime.last = i;
     if (f === 'release') {
       released.add(name);
       continue;
@@ -47,13 +49,13 @@ export function namesLocks(history: History): boolean | 'maybe' {
   if ([...names].every((name) => Number.isInteger(name) && Number(name) > 0)) return 'maybe';
   const isNamed = [...wanted].some(
     ([, { by, granted }]) =>
-      liveTogether(by, lives) || (granted > 1 && [...by].some((client) => namesOf.get(client)!.size > 1)),
+      anyOverlap(by, lifetimes) || (granted > 1 && [...by].some((client) => namesOf.get(client)!.size > 1)),
   );
   return isNamed || 'maybe';
 }
 
-/** Whether two of these processes were there at the same time: one that takes the place of a crashed one may go by its name. */
-function liveTogether(processes: ReadonlySet<number>, lives: Lives): boolean {
-  const spans = [...processes].map((process) => lives.get(process)!).sort((a, b) => a.first - b.first);
+/** Whether the lifetimes of any two of these processes overlap. A process that replaces a crashed one may reuse its name. */
+function anyOverlap(processes: ReadonlySet<number>, lifetimes: Lifetimes): boolean {
+  const spans = [...processes].map((process) => lifetimes.get(process)!).sort((a, b) => a.first - b.first);
   return spans.some(({ first }, i) => i > 0 && first < spans[i - 1]!.last);
 }

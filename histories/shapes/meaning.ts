@@ -6,11 +6,11 @@ import { withNumbers } from './numbers.ts';
 import { withRefusals } from './refusals.ts';
 
 /**
- * The history with the meaning that its values have, whichever format they were read from: functions have their
- * usual names, keys stand beside values, what did nothing has failed, and numbers are numbers. `tuples`: whether values are pairs `[key value]`; found out where absent.
+ * Normalizes another tool's history, in any format. It renames functions, moves keys out of values, marks calls that returned
+ * `false` as failed, and normalizes empty-queue markers and numeric strings. `tuples` is as in `withKeys`.
  */
 export function withMeaning(read: Decoded, tuples?: boolean): Decoded {
-  // In what Momus wrote nothing is guessed; keys stand in its values only if the user says so.
+  // Nothing is guessed in a file that Momus wrote. Keys are extracted only on request.
   if (read.byMomus) return tuples ? withKeys(read, tuples) : read;
   return withNumbers(withEmptyQueues(withRefusals(withKeys(withUsualNames(read), tuples))));
 }

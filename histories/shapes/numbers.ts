@@ -5,8 +5,8 @@ import { INVOKE, NEMESIS, OK } from '../op.ts';
 const NUMBER = /^-?(0|[1-9]\d{0,14})$/;
 
 /**
- * The history with numbers where clients got text in return for the numbers that they had written, as from Redis: otherwise no
- * value that was read would ever have been written. Transactions stay as they are.
+ * Converts numeric strings in results to numbers if the clients wrote numbers, as happens with Redis. Otherwise no read would
+ * match any write. Transactions are left unchanged.
  */
 export function withNumbers(read: Decoded): Decoded {
   const { history, warnings } = read;
@@ -23,7 +23,7 @@ export function withNumbers(read: Decoded): Decoded {
   };
 }
 
-/** Whether all that was written are numbers, and all that was read texts of numbers. Mostly the first answer decides. */
+/** Whether all written values are numbers and all read values are numeric strings. The first read usually settles it. */
 function answersWithText(history: History): boolean {
   const { type, pair, process } = history.columns;
   let answers = 0;
@@ -47,7 +47,7 @@ function answersWithText(history: History): boolean {
   return numbers > 0;
 }
 
-/** The value, or the elements of a list, without null. */
+/** Returns the elements of a list, or the value itself, omitting nulls. */
 function leavesOf(value: unknown): readonly unknown[] {
   return (Array.isArray(value) ? value : [value]).filter((leaf) => leaf !== null);
 }

@@ -2,14 +2,14 @@ import type { Decoded } from '../decoder.ts';
 import { History } from '../history.ts';
 import { FAIL, NEMESIS, OK } from '../op.ts';
 
-/** Functions that answer whether they did something, each with the reason why they did not. */
+/** Functions that return whether they took effect, each with the error to record if they did not. */
 const REFUSALS: Readonly<Record<string, string>> = {
   cas: 'mismatch',
   acquire: 'taken',
   release: 'not held',
 };
 
-/** The history with a failure wherever a client was answered `false`: the call did nothing, though it returned. */
+/** Turns `ok` completions with the result `false` into `fail`, since those calls returned but had no effect. */
 export function withRefusals(read: Decoded): Decoded {
   const { history, warnings } = read;
   const { columns } = history;

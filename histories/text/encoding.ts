@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 
 const LINE_FEED = 10;
-/** Bytes of the longest character. As many of a file are read before its encoding is decided. */
-const LONGEST_CHARACTER = 4;
+/** Maximum size of a character in bytes. The encoding is detected once this many bytes have been read. */
+const MAX_CHARACTER_BYTES = 4;
 
-/** Bytes that are no text in the encoding that their beginning shows. */
+/** Thrown for bytes that are invalid in the detected encoding. */
 export class NotText extends Error {
-  /** Line breaks before the line that is broken, in the piece of text at hand. */
+  /** The number of line breaks before the invalid line, within the current chunk. */
   readonly lines: number;
 
   constructor(lines: number) {
@@ -16,28 +16,26 @@ export class NotText extends Error {
 }
 
 /**
- * Turns the bytes of a text file, piece by piece, into text: UTF-8, or UTF-16 as Windows writes it, with a byte order mark or
- * without. `push` throws a `NotText` for a legacy code page, in which two values could come to look the same.
+ * A streaming text decoder for UTF-8, and for UTF-16 as Windows writes it, with or without a byte order mark. `push` throws
+ * `NotText` for a legacy code page, since replacing its characters could make different values equal.
  */
 export class Decoding {
   private rest: Uint8Array = new Uint8Array();
   private utf16: InstanceType<typeof TextDecoder> | undefined;
   private begun = false;
 
-  push(piece: Uint8Array): string {
-    const bytes = this.rest.length === 0 ? piece : Buffer.concat([this.rest, piece]);
-    if (!this.begun && bytes.length < LONGEST_CHARACTER) {
+  push(chunk: Uint8Array): string {
+    const bytes = this.rest.length === 0 ? chunk : Buffer.concat([this.rest, chunk]);
+    if (!this.begun && bytes.length < MAX_CHARACTER_BYTES) {
       this.rest = bytes;
       return '';
     }
     return this.decoded(bytes, wholeCharacters(bytes));
   }
 
-  /** The rest of the last piece: nothing, or a character that is cut off, as when the writer of the file was killed. */
+  /** Flushes the remaining bytes, which may be a truncated character if the file's writer was killed. */
   end(): string {
-    return this.utf16 === undefined
-      ? withoutMark(Buffer.from(this.rest).toString('utf8'))
-      : this.utf16.decode();
+    return this.utf16 === undefined ? stripBom(Buffer.from(this.rest).toString('utf8')) : this.utf16.decode();
   }
 
   private decoded(bytes: Uint8Array, end: number): string {
@@ -48,13 +46,13 @@ export class Decoding {
       if (encoding !== undefined) this.utf16 = new TextDecoder(encoding, { ignoreBOM: true });
     }
     const text = this.utf16 === undefined ? this.utf8(bytes, end) : this.pairs(bytes);
-    return first ? withoutMark(text) : text;
+    return first ? stripBom(text) : text;
   }
 
   private utf8(bytes: Uint8Array, end: number): string {
     const whole = bytes.subarray(0, end);
     this.rest = bytes.subarray(end);
-    if (!isUtf8(whole)) throw new NotText(linesBeforeFault(whole));
+    if (!isUtf8(whole)) throw new NotText(linesBeforeInvalid(whole));
     return Buffer.from(whole.buffer, whole.byteOffset, whole.length).toString('utf8');
   }
 
@@ -64,11 +62,11 @@ export class Decoding {
   }
 }
 
-function withoutMark(text: string): string {
+function stripBom(text: string): string {
   return text.startsWith('\uFEFF') ? text.slice(1) : text;
 }
 
-/** A byte order mark, or else that one byte of the first character is zero: no UTF-8 text begins so. */
+/** Detects UTF-16 by its byte order mark, or by a zero byte in the first character, which UTF-8 text does not have. */
 function utf16Of([first, second]: Uint8Array): string | undefined {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
@@ -76,7 +74,7 @@ function utf16Of([first, second]: Uint8Array): string | undefined {
   return second === 0 && first !== 0 ? 'utf-16le' : undefined;
 }
 
-/** Where the last character that is whole ends, in UTF-8. */
+/** Returns the offset at which the last complete UTF-8 character ends. */
 function wholeCharacters(bytes: Uint8Array): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back]!;
@@ -87,7 +85,7 @@ function wholeCharacters(bytes: Uint8Array): number {
   return bytes.length;
 }
 
-function linesBeforeFault(bytes: Uint8Array): number {
+function linesBeforeInvalid(bytes: Uint8Array): number {
   let lines = 0;
   for (let from = 0; ; lines++) {
     const end = bytes.indexOf(LINE_FEED, from);

@@ -9,9 +9,9 @@ import { Decoding, NotText } from './encoding.ts';
 const CHUNK = 1 << 18;
 
 /**
- * Reads a text file in chunks, so that its size doesn't matter; unzips it if it begins as gzip does, whatever its
- * name; takes UTF-16 too, and leaves a byte order mark out. `onText` gets each piece of text, cut anywhere but inside a character. Answers whether the gzip data ends
- * early, as it does when its writer was killed: then everything before that has been handed over. Errors call the file `name`.
+ * Streams a text file to `onText` in chunks that never split a character. Detects gzip by content, decodes UTF-8 or UTF-16, and
+ * strips a byte order mark. `cutShort` is true if the gzip data is truncated, as when its writer was killed; all text before that
+ * point has then been delivered. Error messages refer to the file as `name`.
  */
 export async function readText(
   path: string,
@@ -23,7 +23,7 @@ export async function readText(
   } catch (error) {
     if (error instanceof HistoryFileError) throw error;
     if (error instanceof NotText)
-      throw new HistoryFileError(name, await lineOfFault(path), error.message, { cause: error });
+      throw new HistoryFileError(name, await lineOfInvalidText(path), error.message, { cause: error });
     throw fileError(name, 'read', error);
   }
 }
@@ -42,8 +42,8 @@ async function decode(path: string, onText: (text: string) => void, name = path)
   return cutShort;
 }
 
-/** Reads once more and counts, which would cost too much where nothing is wrong. */
-async function lineOfFault(path: string): Promise<number> {
+/** Finds the line of an encoding error in a second pass, so that the normal path need not count lines. */
+async function lineOfInvalidText(path: string): Promise<number> {
   let line = 1;
   try {
     await decode(path, (text) => {

@@ -1,49 +1,49 @@
 import { printable } from './printable.ts';
 
-/** Columns that lines are meant to take. */
+/** The target line width, in columns. */
 const WIDTH = 90;
-/** Shorter texts stay on the line on which they are spoken of. */
-const SHORT = 100;
-/** Entries as short as numbers share lines. */
-const TINY = 12;
+/** Texts up to this length are kept on one line. */
+const MAX_INLINE_LENGTH = 100;
+/** Entries up to this length, such as numbers, are packed several to a line. */
+const MAX_PACKED_LENGTH = 12;
 
 /** The beginning of an object that `util.inspect` has written, up to its bracket: `Map(2) `, `<ref *1> `, `[Shop: null prototype] `. */
 const OBJECT = /^(?:<ref \*\d+> )?(?:[\w$.]+(?:\(\d+\))? |\[.*?\] )?[{[]/;
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']', '(': ')' };
 
 /**
- * Text, or a value as `util.inspect` writes it, in lines for people: its own line breaks are real ones, a long object has a line for each
- * entry, and a string in it one for each of its lines. Nothing in a line is obeyed by a terminal.
+ * Splits a text, or the output of `util.inspect`, into lines for display. A long object gets one line per entry, and a
+ * multi-line string in it is split at its line breaks. Control characters are escaped.
  */
 export function laidOut(text: string): string[] {
-  if (text.length <= SHORT && !/\n|\\n/.test(text)) return [printable(text)];
+  if (text.length <= MAX_INLINE_LENGTH && !/\n|\\n/.test(text)) return [printable(text)];
   const whole = text.trimEnd();
   const isObject = OBJECT.test(whole) && outermost(whole)?.[1] === whole.length - 1;
   return whole
     .split(/\r?\n/)
     .flatMap((line) => {
       const indent = /^ */.exec(line)![0];
-      return isObject ? broken(line.slice(indent.length), indent) : [line];
+      return isObject ? wrapEntry(line.slice(indent.length), indent) : [line];
     })
     .map(printable);
 }
 
-/** An entry in as many lines as it takes. */
-function broken(entry: string, indent: string): string[] {
+/** Wraps an entry, recursively, into as many lines as it needs. */
+function wrapEntry(entry: string, indent: string): string[] {
   if (entry.length + indent.length <= WIDTH && !entry.includes('\\n')) return [indent + entry];
   const outer = outermost(entry);
-  if (outer === undefined) return brokenString(entry, indent);
+  if (outer === undefined) return wrapString(entry, indent);
   const [from, to, commas] = outer;
   const starts = [from + 1, ...commas.map((comma) => comma + 1)];
   const inner = starts.map((start, i) => entry.slice(start, (commas[i] ?? to - 1) + 1).trim());
   const deeper = `${indent}  `;
-  const lines = inner.every((one) => one.length <= TINY)
-    ? filled(inner, deeper)
-    : inner.flatMap((one) => broken(one, deeper));
+  const lines = inner.every((one) => one.length <= MAX_PACKED_LENGTH)
+    ? fillLines(inner, deeper)
+    : inner.flatMap((one) => wrapEntry(one, deeper));
   return [indent + entry.slice(0, from + 1), ...lines, indent + entry.slice(to)];
 }
 
-/** The first bracket outside of strings, the one that closes it, and the commas between its entries; undefined where there is none. */
+/** Finds the first bracket outside strings, its closing bracket, and the commas between its entries. Returns undefined if there is none. */
 function outermost(text: string): readonly [from: number, to: number, commas: readonly number[]] | undefined {
   const open: string[] = [];
   const commas: number[] = [];
@@ -70,8 +70,8 @@ function endOfString(text: string, from: number): number {
   return i;
 }
 
-/** `text: 'one\ntwo'` as Node breaks it: `text: 'one\n' +`, `'two'`. */
-function brokenString(entry: string, indent: string): string[] {
+/** Splits a string at its line breaks as Node does: `text: 'one\ntwo'` becomes `text: 'one\n' +` and `'two'`. */
+function wrapString(entry: string, indent: string): string[] {
   const [, before, quote, inner, after] = /^(.*?)(['"`])(.*)\2(,?)$/.exec(entry) ?? [];
   const lines = inner?.split(/(?<=(?<!\\)(?:\\\\)*\\n)(?=.)/) ?? [];
   if (lines.length < 2) return [indent + entry];
@@ -81,8 +81,8 @@ function brokenString(entry: string, indent: string): string[] {
   });
 }
 
-/** Entries that share lines. */
-function filled(entries: readonly string[], indent: string): string[] {
+/** Packs short entries into as few lines as possible. */
+function fillLines(entries: readonly string[], indent: string): string[] {
   const lines: string[] = [];
   for (const entry of entries) {
     const longer = `${lines.at(-1)} ${entry}`;

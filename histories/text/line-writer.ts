@@ -9,26 +9,25 @@ export interface LineWriterOptions {
 }
 
 /**
- * Writes lines to a file as they come, gzipped when its name ends in `.gz`.
+ * Streams lines to a file, gzipped if its name ends in `.gz`.
  *
- * Only whole lines are handed to the operating system, so a process that is killed leaves a file that is whole but for
- * the batch that was still being gathered and, at worst, a torn last line, which the reader leaves out. A real run
- * that must lose nothing but the line being written sets `batch: 0`; or calls `flush` as often as it likes. In a gzipped
- * file each batch is a gzip member of its own (RFC 1952, 2.2), so all batches before the last are readable.
+ * Only whole lines are written. A killed process therefore loses the buffered batch and at worst leaves a truncated last
+ * line, which the reader drops. To lose less, set `batch: 0` or call `flush` more often. In a gzipped file each batch is a
+ * separate gzip member (RFC 1952, 2.2), so all batches before the last are readable.
  *
- * Every method throws a `HistoryFileError` when the file can't be written. What was not yet written is kept, and a
- * later `flush` goes on at the very byte where the disk was full.
+ * Every method throws a `HistoryFileError` if the file cannot be written. Unwritten data is kept, and a later `flush`
+ * resumes at the byte where the disk was full.
  */
 export class LineWriter {
   readonly path: string;
   private readonly fd: number;
   private readonly batch: number;
   private readonly gzip: boolean;
-  private gathered = '';
+  private buffered = '';
   private unwritten: Uint8Array = new Uint8Array(0);
   private closed = false;
 
-  /** Makes the file, or empties it if it exists. */
+  /** Creates the file, or truncates it if it exists. */
   constructor(path: string, options: LineWriterOptions = {}) {
     this.path = path;
     this.batch = options.batch ?? 1 << 16;
@@ -42,17 +41,17 @@ export class LineWriter {
 
   /** Adds a line, given without its line break. */
   appendLine(line: string): void {
-    this.gathered += `${line}\n`;
-    if (this.gathered.length >= this.batch) this.flush();
+    this.buffered += `${line}\n`;
+    if (this.buffered.length >= this.batch) this.flush();
   }
 
-  /** Hands everything to the operating system: it survives the end of this process, though not a power failure. */
+  /** Writes the buffer to the operating system, so that it survives the end of this process, but not a power failure. */
   flush(): void {
     this.writeOut();
-    if (this.gathered === '') return;
-    const bytes = Buffer.from(this.gathered);
+    if (this.buffered === '') return;
+    const bytes = Buffer.from(this.buffered);
     this.unwritten = this.gzip ? gzipSync(bytes) : bytes;
-    this.gathered = '';
+    this.buffered = '';
     this.writeOut();
   }
 

@@ -1,6 +1,6 @@
-/** Cuts text that comes in pieces into lines. */
+/** Splits a stream of text chunks into lines. */
 export class Lines {
-  /** How many lines `onLine` has had. */
+  /** The number of lines passed to `onLine` so far. */
   count = 0;
   private rest = '';
   private readonly onLine: (line: string) => void;
@@ -9,22 +9,22 @@ export class Lines {
     this.onLine = onLine;
   }
 
-  push(piece: string): void {
-    let end = piece.indexOf('\n');
+  push(chunk: string): void {
+    let end = chunk.indexOf('\n');
     if (end < 0) {
-      this.rest += piece;
+      this.rest += chunk;
       return;
     }
-    this.take(this.rest + piece.slice(0, end));
+    this.take(this.rest + chunk.slice(0, end));
     let from = end + 1;
-    while ((end = piece.indexOf('\n', from)) >= 0) {
-      this.take(piece.slice(from, end));
+    while ((end = chunk.indexOf('\n', from)) >= 0) {
+      this.take(chunk.slice(from, end));
       from = end + 1;
     }
-    this.rest = piece.slice(from);
+    this.rest = chunk.slice(from);
   }
 
-  /** The text after the last line break: a last line without one, a torn line, or nothing. */
+  /** The text after the last line break: an unterminated or truncated last line, or an empty string. */
   tail(): string {
     return this.rest;
   }

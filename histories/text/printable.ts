@@ -1,14 +1,14 @@
 /**
- * Characters that a terminal, a log or an editor obeys instead of showing them: control characters, those that turn the
- * direction of a text or break its line, byte order marks, and what is no character at all.
+ * Characters that a terminal, a log or an editor interprets instead of displaying: control characters, bidirectional controls,
+ * line separators, byte order marks, lone surrogates and noncharacters.
  */
-const OBEYED = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\uFEFF\uFFFE\uFFFF]/gu;
+const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\uFEFF\uFFFE\uFFFF]/gu;
 
-const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
-/** A text from outside on one line, as it can be shown anywhere: what would be obeyed stands there as in JSON, `\n` or `\u001b`. */
+/** Makes untrusted text safe to display on one line, by escaping special characters as in JSON: `\n`, `\u001b`. */
 export function printable(text: string): string {
-  return text.replace(OBEYED, escaped);
+  return text.replace(UNPRINTABLE, escaped);
 }
 
 /** Escapes as `printable` does, but keeps line breaks. */
@@ -16,15 +16,15 @@ export function printableLines(text: string): string {
   return text.split('\n').map(printable).join('\n');
 }
 
-/** A character as JSON may write it, so that JSON in which it is replaced still says the same. */
+/** Escapes a character in JSON syntax, so that escaping it inside JSON text preserves the meaning. */
 export function escaped(character: string): string {
-  return SHORT[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return SHORT_ESCAPES[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** A line of a log as it was before a terminal's colours were put in. */
+/** Strips ANSI colour codes from a line. */
 export function withoutColours(line: string): string {
   return line.includes('\u001b') ? line.replace(COLOUR, '') : line;
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with one
+// biome-ignore lint/suspicious/noControlCharactersInRegex: ANSI colour codes begin with ESC
 const COLOUR = /\u001b\[[\d;]*m/g;
