@@ -28,9 +28,8 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * One decision for each key, which several clients propose values for; no value is proposed twice. `propose`: the value
- * → the decided value, its own or another. In the end every node is asked for each decision, by a proposal that comes too
- * late: by then it must answer, so termination is demanded too.
+ * One consensus decision per key. `propose` takes a unique value and returns the decided value, which may be another client's.
+ * At the end, a late proposal asks every node for each decision. The nodes must respond, so termination is checked too.
  */
 export const consensus: Workload = {
   name: 'consensus',
@@ -58,7 +57,7 @@ function* keys(): Iterable<Key> {
   for (let i = 0; ; i++) yield `x${i}`;
 }
 
-/** Proposes a last value for each key that the run has touched, on every node: each must answer with the decision. */
+/** Proposes a last value for each used key on every node, which must respond with the decision. */
 function askEveryNode(options: WorkloadOptions): Generator {
   const touched = new Set<Key>();
   let asking: Generator | undefined;

@@ -14,16 +14,16 @@ const PARAMETERS = {
   'max-amount': { type: 'integer', default: 5, min: 1, about: 'the largest amount of an add' },
 } as const satisfies Parameters;
 
-/** One counter, 0 at first (Jepsen's `counter`, Maelstrom's `pn-counter`). `add`: by how much; `read`: null → the sum. */
+/** One counter, initially 0 (Jepsen's `counter`, Maelstrom's `pn-counter`). `add` takes an amount, and `read` returns the sum. */
 export const counter: Workload = {
   name: 'counter',
   about: 'adds to a counter and reads it, at the end on every node',
   parameters: PARAMETERS,
   generator({ parameters }) {
-    const { reads, decrements, 'max-amount': most } = parameters as ParameterValues<typeof PARAMETERS>;
+    const { reads, decrements, 'max-amount': maxAmount } = parameters as ParameterValues<typeof PARAMETERS>;
     return operations(({ random }) => {
       if (random.chance(reads)) return { f: 'read', value: null };
-      const amount = random.between(1, most);
+      const amount = random.between(1, maxAmount);
       return { f: 'add', value: decrements > 0 && random.chance(decrements) ? -amount : amount };
     });
   },

@@ -3,7 +3,7 @@ import { echo as unchanged } from '../checkers/echo.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Workload } from './shared/workload.ts';
 
-/** Texts that are to come back (Maelstrom's `echo`). `echo`: a text → the same text. */
+/** Maelstrom's `echo` workload: `echo` takes a string, and must return the same string. */
 export const echo: Workload = {
   name: 'echo',
   about: 'sends strings, which must come back unchanged',

@@ -11,9 +11,11 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Events on nodes that have logical clocks. `local`: null → its timestamp. `send`: the node that a message goes to → the
- * timestamp of the sending. `log`: null → the node's events so far, each as `[event, message, timestamp]`. In the end every
- * node gives its log.
+ * Events on nodes with logical clocks. At the end, every node's log is read.
+ *
+ * - `local` returns the timestamp of a local event.
+ * - `send` takes a target node, and returns the timestamp of the send event.
+ * - `log` returns the node's events so far, each as `[event, message, timestamp]`.
  */
 export const events: Workload = {
   name: 'events',

@@ -11,8 +11,10 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Orders, each of which all generals must decide on alike. `command`, to the general who gives it: `attack` or `retreat` →
- * `{ council, decision }`. In the end, `log` on each node: null → its decisions, as `[council, decision]`.
+ * The Byzantine generals problem: all loyal generals must reach the same decision on each order.
+ *
+ * - `command` has a general give the order `attack` or `retreat`, and returns `{ council, decision }`.
+ * - `log`, the final read on each node, returns the node's decisions, each as `[council, decision]`.
  */
 export const generals: Workload = {
   name: 'generals',

@@ -29,14 +29,17 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** A part of an operation: sends a value to a log, or polls its logs, each from an offset on. */
+/** A step of an operation. It sends a value to a log, or polls logs, each from a given offset. */
 type MicroOperation = readonly ['send', string, number] | readonly ['poll', Readonly<Record<string, number>>];
 
 /**
- * Append-only logs (Jepsen's and Maelstrom's `kafka`). `assign`: the logs that the client is to poll from now on. `send`:
- * `[["send", log, value]]` → `[["send", log, [offset, value]]]`, a value that is never sent again. `poll`:
- * `[["poll", { log: offset }]]` → `[["poll", { log: [[offset, value], ...] }]]`, what stands from each offset on, or the
- * beginning of that. `txn`, where it is served: several of both, all at once. In the end every log is polled to its end.
+ * Append-only logs (Jepsen's and Maelstrom's `kafka`). At the end, every log is polled to its end.
+ *
+ * - `assign` takes the logs that the client polls from now on.
+ * - `send` takes `[["send", log, value]]` with a unique value, and returns `[["send", log, [offset, value]]]`.
+ * - `poll` takes `[["poll", { log: offset }]]`, and returns `[["poll", { log: [[offset, value], ...] }]]` with the messages
+ *   from each offset on, or a prefix of them.
+ * - `txn`, if the system supports it, performs several sends and polls atomically.
  */
 export const kafka: Workload = {
   name: 'kafka',
@@ -50,11 +53,12 @@ export const kafka: Workload = {
     let sent = 0;
     const send = (random: RandomStream): MicroOperation => ['send', random.pick(names), ++sent];
     const ops = operations(({ random }, thread): Draft => {
-      const own = positions.of(thread);
-      if (own === undefined || random.chance(assigns)) return { f: 'assign', value: someOf(names, random) };
-      const poll: MicroOperation = ['poll', own];
+      const position = positions.of(thread);
+      if (position === undefined || random.chance(assigns))
+        return { f: 'assign', value: someOf(names, random) };
+      const poll: MicroOperation = ['poll', position];
       if (transactions && random.chance(0.5)) {
-        // One poll at most, as a second one couldn't know where the first will end; and before the sends, which it must not see.
+        // At most one poll, since a second would not know its start offset. It precedes the sends, which it must not see.
         const polls = random.chance(1 - sends) ? [poll] : [];
         const length = random.between(1, maxLength);
         return { f: 'txn', value: [...polls, ...Array.from({ length }, () => send(random))] };
@@ -75,23 +79,25 @@ function logNames(options: WorkloadOptions): string[] {
   return Array.from({ length: typed(options).logs }, (_, i) => `log${i}`);
 }
 
-/** Some of the logs, one at least. */
+/** Returns a random non-empty subset of the logs. */
 function someOf(names: readonly string[], random: RandomStream): readonly string[] {
   const some = names.filter(() => random.chance(0.5));
   return some.length > 0 ? some : [random.pick(names)];
 }
 
-/** Between the last polls, so that a system that is down isn't asked without end at one instant. */
-const BETWEEN_POLLS = 10 * MILLISECOND;
+/** Delay between the final polls, so that an unavailable system is not polled endlessly at one instant. */
+const POLL_DELAY = 10 * MILLISECOND;
 
-/** Clients poll all logs from the beginning, until one of them finds no more. */
+/** Polls all logs from the beginning, until one client's poll returns nothing. */
 function pollToTheEnd(names: readonly string[]): Generator {
   const positions = new Positions();
   const polls = delay(
-    BETWEEN_POLLS,
+    POLL_DELAY,
     operations((_, thread): Draft => {
-      const own = positions.of(thread);
-      return own === undefined ? { f: 'assign', value: names } : { f: 'poll', value: [['poll', own]] };
+      const position = positions.of(thread);
+      return position === undefined
+        ? { f: 'assign', value: names }
+        : { f: 'poll', value: [['poll', position]] };
     }),
   );
   let begun = false;

@@ -33,7 +33,7 @@ const KEPT = 0.2;
 
 type Values = ParameterValues<typeof PARAMETERS>;
 
-/** Leases, each under its number as the key. The values of the operations are described in `checkers/locks/lease.ts`. */
+/** Leases, keyed by their numbers. `checkers/locks/lease.ts` describes the values of the operations. */
 export const lease: Workload = {
   name: 'lease',
   about: 'grants, renews and revokes leases, lets others expire, and waits for a lock with them',
@@ -87,7 +87,7 @@ function leaseOperations({ parameters, functions, legacyOperations }: WorkloadOp
   /** A lease that is never revoked, and is renewed until it ends, so that faults strike between its renewals. */
   let kept: number | undefined;
   const granted: number[] = [];
-  /** The leases that have asked for the lock; each asks once. */
+  /** The leases that have requested the lock. Each requests it only once. */
   const contenders: number[] = [];
   let [requested, waiting] = [0, 0];
   const amongLast = (random: RandomStream, all: readonly number[], count: number): number =>

@@ -22,17 +22,19 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Users who like a post (Kleppmann's lecture notes, 5.1): a set, so that adding twice does no harm; but a retried `add` that
- * comes after a `remove` does. The key is the post, the value the user. `add` and `remove` → whether that changed
- * anything; `contains` → whether the user likes the post. The final reads ask `contains` for each user.
+ * Users who like posts (Kleppmann's lecture notes, 5.1). The likes form a set, so a duplicate `add` is harmless, unless the retry
+ * arrives after a `remove`. The key is the post, and the value is the user.
+ *
+ * - `add` and `remove` return whether they changed anything.
+ * - `contains` returns whether the user likes the post. The final reads call it for each user.
  */
 export const likes: Workload = {
   name: 'likes',
   about: 'users like and unlike posts, and read the likes',
   parameters: PARAMETERS,
   generator({ parameters }) {
-    const { posts, users, 'max-updates': most, reads } = typed(parameters);
-    const keys = new ActiveKeys(posts, most);
+    const { posts, users, 'max-updates': maxUpdates, reads } = typed(parameters);
+    const keys = new ActiveKeys(posts, maxUpdates);
     return operations(({ random }) => {
       const slot = random.int(posts);
       const value = random.between(1, users);
@@ -41,7 +43,7 @@ export const likes: Workload = {
       return { f: random.chance(0.5) ? 'add' : 'remove', key, value };
     });
   },
-  finale: askForEach,
+  finale: readAllLikes,
   checkers: ({ guarantees }) =>
     promisesLinearizability(guarantees) ? [linearizable({ model: 'set' }), stats()] : [stats()],
 };
@@ -51,16 +53,19 @@ function typed(parameters: WorkloadOptions['parameters']): ParameterValues<typeo
 }
 
 /**
- * Asks one node only: a linearizable system answers alike on all, and any other gives itself away by its answers to
- * updates.
+ * The final reads, on one node only. A linearizable system responds identically on all nodes, and any other system is already
+ * exposed by the results of its updates.
  */
-function askForEach({ nodes, concurrency, parameters }: WorkloadOptions): Generator {
+function readAllLikes({ nodes, concurrency, parameters }: WorkloadOptions): Generator {
   const posts = new Set<Key>();
   const { users } = typed(parameters);
   let asking: Generator | undefined;
   return {
     next(context) {
-      asking ??= readEverywhere({ nodes: nodes.slice(0, 1), concurrency }, questions([...posts], users));
+      asking ??= readEverywhere(
+        { nodes: nodes.slice(0, 1), concurrency },
+        containsOperations([...posts], users),
+      );
       return asking.next(context);
     },
     observe(event, context) {
@@ -70,7 +75,7 @@ function askForEach({ nodes, concurrency, parameters }: WorkloadOptions): Genera
   };
 }
 
-function questions(posts: readonly Key[], users: number): Draft[] {
+function containsOperations(posts: readonly Key[], users: number): Draft[] {
   return posts.flatMap((key) =>
     Array.from({ length: users }, (_, i) => ({ f: 'contains', key, value: i + 1 })),
   );

@@ -23,7 +23,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The next step of a process that holds a lock. */
+/** The state of a process that holds a lock. */
 interface Holding {
   readonly key: Key;
   readonly token: number;
@@ -31,11 +31,13 @@ interface Holding {
 }
 
 /**
- * Locks with leases and fencing tokens, the key being the lock's name. `acquire`: null → `{ token, lease }`: the holder
- * may rely on the lock for `lease` ns from the invocation on, or until it releases it; fails with `held`. `write`, to the
- * resource that the lock guards: `{ token, value }` → `{ after }`, the token of the write before;
- * fails with `fenced` where that is greater, with `lease-over` where the holder knows that its time is over. `release`:
- * the token; fails with `not-held`. No value is written twice. In the end each lock can be acquired.
+ * Locks with leases and fencing tokens. The key is the lock's name. At the end, each lock must be available.
+ *
+ * - `acquire` returns `{ token, lease }`, or fails with `held`. The holder may rely on the lock for `lease` ns from the
+ *   invocation, or until it releases the lock.
+ * - `write` takes `{ token, value }` with a unique value, and writes to the guarded resource. It returns `{ after }`, the
+ *   previous write's token. It fails with `fenced` if that token is greater, or `lease-over` if the holder knows its lease expired.
+ * - `release` takes the token, and fails with `not-held` if the lock was lost.
  */
 export const lock: Workload = {
   name: 'lock',
@@ -64,7 +66,7 @@ export const lock: Workload = {
           const { token } = value as { readonly token: number };
           holdings.set(thread, { key: key!, token, writesLeft: random.between(0, maxWrites) });
         }
-        // A new process takes the thread, and it knows of no lock.
+        // A new process takes over the thread, and it holds no lock.
         if (type === 'info') holdings.delete(thread);
       },
     };
@@ -86,7 +88,7 @@ function keyOf(i: number): Key {
   return `lock${i}`;
 }
 
-/** Acquires each lock once more: by now every lease is over. */
+/** Acquires each lock once more. All leases have expired by now. */
 function acquireEach(options: WorkloadOptions): Generator {
   const { nodes, concurrency } = options;
   const keys = Array.from({ length: typed(options).locks }, (_, i) => keyOf(i));

@@ -20,15 +20,15 @@ const PARAMETERS = {
   reads: { type: 'probability', default: 0.6, about: 'share of reads among the transactions' },
 } as const satisfies Parameters;
 
-/** Keys that are read together, and how many of them are written. */
+/** Keys that are read together, and how many of them have been written. */
 interface Group {
   readonly keys: readonly Key[];
   written: number;
 }
 
 /**
- * Transactions that write one key, each key once, or read all keys of a group (Jepsen's `long-fork`). `txn`: `["w", key, 1]`
- * alone, or `["r", key, null]` for each key of a group, answered with 1 or null.
+ * Transactions that write one key, each key only once, or read all keys of a group (Jepsen's `long-fork`). A `txn` is either a
+ * single `["w", key, 1]`, or `["r", key, null]` for each key of a group. Each read returns 1 or null.
  */
 export const longFork: Workload = {
   name: 'long-fork',
@@ -36,8 +36,11 @@ export const longFork: Workload = {
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { groups: count, 'group-size': size, reads } = parameters as ParameterValues<typeof PARAMETERS>;
-    let made = 0;
-    const newGroup = (): Group => ({ keys: Array.from({ length: size }, () => `x${made++}`), written: 0 });
+    let keyCount = 0;
+    const newGroup = (): Group => ({
+      keys: Array.from({ length: size }, () => `x${keyCount++}`),
+      written: 0,
+    });
     const groups = Array.from({ length: count }, newGroup);
     return operations(({ random }) => {
       const slot = random.int(count);

@@ -16,9 +16,11 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * One queue (Jepsen's `queue`). `enqueue`: an element, which nobody else ever enqueues; `dequeue`: null → the element at the
- * head, fails with `empty` where there is none; `drain`, where it is served: null → the array of all elements that are
- * left. In the end the queue is emptied.
+ * One queue (Jepsen's `queue`). At the end, the queue is emptied.
+ *
+ * - `enqueue` takes a unique element.
+ * - `dequeue` returns the element at the head, or fails with `empty`.
+ * - `drain`, if the system supports it, returns an array of all remaining elements.
  */
 export const queue: Workload = {
   name: 'queue',
@@ -41,12 +43,12 @@ export const queue: Workload = {
   },
 };
 
-/** Between the last dequeues, so that a system that is down isn't asked without end at one instant. */
-const BETWEEN_DEQUEUES = 10 * MILLISECOND;
+/** Delay between the final dequeues, so that an unavailable system is not polled endlessly at one instant. */
+const DEQUEUE_DELAY = 10 * MILLISECOND;
 
-/** Dequeues until one finds nothing. */
+/** Dequeues until the queue is empty. */
 function dequeueAll(): Generator {
-  const dequeues = delay(BETWEEN_DEQUEUES, repeat({ f: 'dequeue', value: null }));
+  const dequeues = delay(DEQUEUE_DELAY, repeat({ f: 'dequeue', value: null }));
   let begun = false;
   let empty = false;
   return timeLimit(FINALE_BOUND, {

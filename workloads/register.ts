@@ -27,9 +27,12 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Keyed registers. `read`: null → the value, null at first; `write`: the value, which nobody else ever writes;
- * `cas`: `[from, to]`, fails with `mismatch`, `from` being a value that was recently there; `delete`: null, after which
- * reads find null again.
+ * Keyed registers, initially null.
+ *
+ * - `read` returns the value.
+ * - `write` takes a unique value.
+ * - `cas` takes `[from, to]`, where `from` is a recently seen value, and fails with `mismatch`.
+ * - `delete` resets the register to null.
  */
 export const register: Workload = {
   name: 'register',
@@ -57,8 +60,8 @@ export const register: Workload = {
     };
   },
   /**
-   * After the healing clients turn to new registers: writes to the old ones would hide that an earlier write never
-   * reached some node.
+   * After healing, clients switch to new registers. Writes to the old ones would hide that an earlier write never reached
+   * some node.
    */
   afterHealing: ({ guarantees }) =>
     guarantees.includes('eventual') ? (op) => ({ ...op, key: laterKey(op.key) }) : undefined,
@@ -97,12 +100,12 @@ function keyOf(i: number): Key {
   return `x${i}`;
 }
 
-/** The register that takes the place of one after the healing. */
+/** Returns the key that replaces `key` after healing. */
 function laterKey(key: Key | undefined): Key {
   return String(key).replace('x', 'y');
 }
 
-/** Draws one of the served functions, each by its share. */
+/** Returns a function that draws one of the served functions, weighted by their shares. */
 function functionDrawer(
   served: readonly string[],
   parameters: AnyParameterValues,

@@ -31,10 +31,10 @@ const PARAMETERS = {
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the micro-operations' },
 } as const satisfies Parameters;
 
-/** A part of a transaction: reads a register (null → its value, null at first), or writes a value that it never held before. */
+/** A step of a transaction. It reads a register (the result replaces the null), or writes a value that is new to the register. */
 type MicroOperation = readonly ['r', Key, null] | readonly ['w', Key, number];
 
-/** Transactions over registers (Elle's and Maelstrom's `rw-register`). `txn`: an array of micro-operations, with what they read. */
+/** Transactions over registers (Elle's and Maelstrom's `rw-register`). The value of a `txn` is an array of micro-operations. */
 export const rwRegister: Workload = {
   name: 'rw-register',
   about: 'transactions that read registers and write unique values to them',

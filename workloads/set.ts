@@ -17,7 +17,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** One set. `add`: an element, which nobody else ever adds; `read`: null → the array of all elements. */
+/** One grow-only set. `add` takes a unique element, and `read` returns an array of all elements. */
 export const set: Workload = {
   name: 'set',
   about: 'adds unique elements to a set and reads it, at the end on every node',

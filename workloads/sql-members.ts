@@ -15,14 +15,14 @@ const DELETES = 0.4;
 /** Members per final read. */
 const KEYS_PER_READ = 20 * BATCH;
 
-/** Draws micro-operations that move rows into and out of predicates. Each row changes at most once. */
+/** Draws micro-operations on members, the rows that move into and out of predicates. Each row changes at most once. */
 export class MemberSource {
   private inserted = 0;
   /** The first key of the batch in use. */
   private first = 0;
   private changed = 0;
 
-  /** The insert of the next batch if it is due. It is one batch ahead, so that it has usually committed when its rows are used. */
+  /** Returns the insert of the next batch if it is due. Inserts run one batch ahead, so they have usually committed when their rows are used. */
   insertion(): MemberStep | undefined {
     if (this.inserted > this.first + BATCH) return undefined;
     const first = this.inserted;
@@ -48,7 +48,7 @@ function groupOf(key: number): number {
   return key % GROUPS.length;
 }
 
-/** Transactions that select the latest state of every group among so many members. */
+/** Returns transactions that select the latest state of every group, for the given number of members. */
 export function finalSelects(members: number): MemberStep[][] {
   return Array.from({ length: Math.ceil(members / KEYS_PER_READ) }, (_, i) =>
     GROUPS.map((group) => ['select', [i * KEYS_PER_READ, (i + 1) * KEYS_PER_READ - 1, group], null, LATEST]),

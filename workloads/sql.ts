@@ -73,7 +73,7 @@ const MIXED = 0.2;
 /** Keys per final read. */
 const KEYS_PER_READ = 32;
 
-/** Transactions on the rows of several tables. `txn`: an array of micro-operations; see `sqlTransactions`. */
+/** Transactions on the rows of several tables. The value of a `txn` is an array of micro-operations; see `sqlTransactions`. */
 export const sql: Workload = {
   name: 'sql',
   about: 'SQL transactions with upserts, secondary indexes, predicate reads and savepoints',
@@ -123,8 +123,11 @@ export function transactionSource(parameters: AnyParameterValues): (random: Rand
       return ['scan', [low, center + random.between(1, REACH)], null, random.pick(PATHS)];
     }
     if (row.written === 0) {
-      const most = values['max-writes'];
-      row.lifetime = random.between(1, random.chance(SHORT_LIVED) ? Math.min(SHORT_LIFE, most) : most);
+      const maxWrites = values['max-writes'];
+      row.lifetime = random.between(
+        1,
+        random.chance(SHORT_LIVED) ? Math.min(SHORT_LIFE, maxWrites) : maxWrites,
+      );
     }
     row.written++;
     if (row.written === row.lifetime) slots[slot] = { key: nextKey++, written: 0, lifetime: 0 };

@@ -22,13 +22,15 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The number of places that count as the beginning. */
+/** The number of positions that count as the start of the text. */
 const BEGINNING = 3;
 
 /**
- * A text of unique elements. `insert`: `{ element, at }`, the place counted from 0, behind the last if that is too far;
- * `delete`: `{ at }`, completes also with the `element`, fails with `empty` where there is nothing; `read`. Every completion
- * shows the `state` of the replica. Completions: see `replicatedObject`.
+ * A replicated text of unique elements. Every completion includes the replica's `state`; see `replicatedObject`.
+ *
+ * - `insert` takes `{ element, at }`. Positions count from 0, and a position past the end appends.
+ * - `delete` takes `{ at }` and also returns the `element`. It fails with `empty` if there is nothing to delete.
+ * - `read` returns the text.
  */
 export const text: Workload = {
   name: 'text',

@@ -17,9 +17,11 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * Money moves between accounts on different nodes, which must agree on each transfer. Account `n2:1` is node n2's.
- * `transfer`: `{ txn, participants, from, to, amount }` → done; fails when it was aborted. `read`: the names of all
- * accounts → an object with their balances. In the end `log` on each node: null → all its votes and decisions.
+ * Transfers between accounts on different nodes, which must agree on each transfer. Account `n2:1` belongs to node n2.
+ *
+ * - `transfer` takes `{ txn, participants, from, to, amount }`, and fails if it was aborted.
+ * - `read` takes the names of all accounts, and returns an object with their balances.
+ * - `log`, the final read on each node, returns all of the node's votes and decisions.
  */
 export const transfer: Workload = {
   name: 'transfer',
@@ -27,7 +29,7 @@ export const transfer: Workload = {
   parameters: PARAMETERS,
   generator(options) {
     const { functions, nodes } = options;
-    const { accounts, 'max-amount': most, reads } = typed(options);
+    const { accounts, 'max-amount': maxAmount, reads } = typed(options);
     const readable = functions.includes('read');
     let transfers = 0;
     const draw = (random: RandomStream): Draft => {
@@ -35,7 +37,7 @@ export const transfer: Workload = {
       const from = `${a}:${random.int(accounts)}`;
       const to = `${b ?? a}:${random.int(accounts)}`;
       const participants = b === undefined ? [a] : [a, b];
-      const value = { txn: ++transfers, participants, from, to, amount: random.between(1, most) };
+      const value = { txn: ++transfers, participants, from, to, amount: random.between(1, maxAmount) };
       return { f: 'transfer', value };
     };
     return operations(({ random }) =>
@@ -45,7 +47,7 @@ export const transfer: Workload = {
   finale(options) {
     const logs = readEverywhere(options, [{ f: 'log', value: null }]);
     if (!options.functions.includes('read')) return logs;
-    // The logs of nodes must be complete: nothing is voted on after a node's log was read.
+    // Read the logs last, so that they include the votes on every transaction.
     return phases(readEverywhere(options, [{ f: 'read', value: allAccounts(options) }]), logs);
   },
   checkers(options) {

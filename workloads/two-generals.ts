@@ -7,8 +7,10 @@ import { deadlineFor } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 /**
- * Battles, each with a key of its own. `plan`: null, to the general who proposes it → null. In the end, `log` on both:
- * null → the battles in which that general attacks, as `[battle, "attack"]`.
+ * The two generals problem, with one key per battle.
+ *
+ * - `plan` has a general propose a battle.
+ * - `log`, the final read on both nodes, returns the battles in which that general attacks, each as `[battle, "attack"]`.
  */
 export const twoGenerals: Workload = {
   name: 'two-generals',

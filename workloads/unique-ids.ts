@@ -3,7 +3,7 @@ import { uniqueIds as distinct } from '../checkers/unique-ids.ts';
 import { repeat } from '../src/core/generator/operations.ts';
 import type { Workload } from './shared/workload.ts';
 
-/** Ids that no two clients get (Jepsen's and Maelstrom's `unique-ids`). `generate`: null → the id. */
+/** Jepsen's and Maelstrom's `unique-ids` workload: `generate` must return an ID that no other call returns. */
 export const uniqueIds: Workload = {
   name: 'unique-ids',
   about: 'requests ids, which must all be unique',

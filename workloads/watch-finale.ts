@@ -23,7 +23,7 @@ const WAIT = 300 * MILLISECOND;
 interface Stream {
   readonly id: number;
   readonly node: string | undefined;
-  /** Each watch with the revision up to which it owes nothing. */
+  /** Each watch, with the revision up to which it has delivered all changes. */
   readonly watches: { readonly key: string | null; reached: number }[];
   finalPolls: number;
 }
@@ -60,7 +60,7 @@ export function catchingUp(
       }),
     );
 
-  /** The first watch may only reveal the oldest revision; then a second starts there. */
+  /** Replays the history from the oldest revision. If the first watch only reveals a compaction, a second starts after it. */
   const replay = (thread: Thread, node: string): Generator => {
     let [from, tries] = [0, 0];
     return chain(() => {
@@ -86,16 +86,16 @@ export function catchingUp(
   };
 }
 
-/** Follows the acknowledged changes and the open streams of a run. */
+/** Tracks the acknowledged changes and the open streams of a run. */
 class Feed {
   /** The oldest revision that is not known to be compacted. */
   oldest = 1;
-  /** The last revision that changed each key, and (null) any key. */
+  /** The last revision that changed each key. The entry for null covers all keys. */
   private readonly changed = new Map<string | null, number>();
   private readonly streams = new Map<Thread, Stream>();
   private readonly invocations = new Map<Thread, Op>();
 
-  /** The thread's stream, if it is open and owes a change. */
+  /** Returns the thread's stream if it is open and has yet to deliver a change. */
   behind(thread: Thread): Stream | undefined {
     const stream = this.streams.get(thread);
     return stream?.watches.some(({ key, reached }) => (this.changed.get(key) ?? 0) > reached)

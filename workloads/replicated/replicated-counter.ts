@@ -11,7 +11,7 @@ const PARAMETERS = {
   most: { type: 'integer', default: 100, min: 1, about: 'the largest increment or decrement' },
 } as const satisfies Parameters;
 
-/** One counter. `increment`, `decrement`: by how much; `read`. Completions: see `replicatedObject`. */
+/** One replicated counter, with `increment` and `decrement` by an amount, and `read`. See `replicatedObject` for the completions. */
 export const replicatedCounter: Workload = {
   name: 'replicated-counter',
   about:

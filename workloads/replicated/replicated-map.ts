@@ -19,8 +19,8 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * A map. `put`: a value, which nobody else ever puts, in place of all that is there; `delete`; `read`: the sorted array of
- * what is there, several values where puts were concurrent. Completions: see `replicatedObject`.
+ * A replicated multi-value map. `put` replaces a key's values with a unique value, and `delete` removes them. `read` returns
+ * them as a sorted array, which has several values after concurrent puts. See `replicatedObject` for the completions.
  */
 export const replicatedMap: Workload = {
   name: 'replicated-map',
@@ -29,11 +29,11 @@ export const replicatedMap: Workload = {
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { reads, deletes, keys } = parameters as ParameterValues<typeof PARAMETERS>;
-    let made = 0;
+    let written = 0;
     return operations(({ random }) => {
       const key = random.pick(keysOf(keys));
       if (random.chance(reads)) return { f: 'read', key, value: null };
-      return random.chance(deletes) ? { f: 'delete', key, value: null } : { f: 'put', key, value: ++made };
+      return random.chance(deletes) ? { f: 'delete', key, value: null } : { f: 'put', key, value: ++written };
     });
   },
   finale(options) {

@@ -11,7 +11,7 @@ const PARAMETERS = {
   keys: { type: 'integer', default: 3, min: 1, max: 10_000, about: 'registers; fewer means more contention' },
 } as const satisfies Parameters;
 
-/** Keyed registers. `write`: the value, which nobody else ever writes; `read`. Completions: see `replicatedObject`. */
+/** Keyed replicated registers, with `write` of a unique value, and `read`. See `replicatedObject` for the completions. */
 export const replicatedRegister: Workload = {
   name: 'replicated-register',
   about: 'clients write unique values to a few replicated registers and read them; the last writer wins',

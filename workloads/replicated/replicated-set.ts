@@ -23,8 +23,8 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * One set. `add`, `remove`: the element; `read`: the sorted array of all. Where nothing can be removed, each element is
- * added once. Completions: see `replicatedObject`.
+ * One replicated set. `add` and `remove` take an element, and `read` returns a sorted array. If the system has no `remove`,
+ * each element is added only once. See `replicatedObject` for the completions.
  */
 export const replicatedSet: Workload = {
   name: 'replicated-set',

@@ -4,11 +4,11 @@ import type { Draft } from '../../src/core/generator/operations.ts';
 import { readEverywhere } from './final-reads.ts';
 import type { WorkloadOptions } from './workload.ts';
 
-/** The keys in use, in slots: one that was written often enough gives its slot to a new one, so that no history of a key grows long. */
+/** A fixed number of slots with the keys in use. After `maxWrites` writes a key is replaced by a new one, which keeps per-key histories short. */
 export class ActiveKeys {
   private readonly slots: { key: Key; written: number }[];
   private readonly maxWrites: number;
-  private made = 0;
+  private keyCount = 0;
 
   constructor(slots: number, maxWrites: number) {
     this.slots = Array.from({ length: slots }, () => this.newKey());
@@ -19,7 +19,7 @@ export class ActiveKeys {
     return this.slots[slot]!.key;
   }
 
-  /** The key in a slot, and a value that was never written to it: 1, 2, 3 ... */
+  /** Returns the key in a slot, and its next unique value: 1, 2, 3 ... */
   write(slot: number): readonly [key: Key, value: number] {
     const used = this.slots[slot]!;
     used.written++;
@@ -28,12 +28,12 @@ export class ActiveKeys {
   }
 
   private newKey(): { key: Key; written: number } {
-    return { key: `x${this.made++}`, written: 0 };
+    return { key: `x${this.keyCount++}`, written: 0 };
   }
 }
 
-/** The most keys that one final transaction reads. */
-const KEYS_A_READ = 8;
+/** Maximum number of keys that one final transaction reads. */
+const KEYS_PER_READ = 8;
 
 /** Reads, on every node, each key that transactions have touched. */
 export function readTouchedKeys(options: WorkloadOptions): Generator {
@@ -54,7 +54,7 @@ export function readTouchedKeys(options: WorkloadOptions): Generator {
 
 function transactionsReading(keys: readonly Key[]): Draft[] {
   const out = [];
-  for (let i = 0; i < keys.length; i += KEYS_A_READ)
-    out.push({ f: 'txn', value: keys.slice(i, i + KEYS_A_READ).map((key) => ['r', key, null]) });
+  for (let i = 0; i < keys.length; i += KEYS_PER_READ)
+    out.push({ f: 'txn', value: keys.slice(i, i + KEYS_PER_READ).map((key) => ['r', key, null]) });
   return out;
 }

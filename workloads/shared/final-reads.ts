@@ -9,18 +9,18 @@ import { untilOk } from '../../src/core/generator/until-ok.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import type { WorkloadOptions } from './workload.ts';
 
-/** A system that is healed and settled should answer at once; one that needs an election may need a few tries. */
+/** A healed and settled system should respond at once, but one that needs an election may take a few tries. */
 const TRIES = 5;
-const BETWEEN_TRIES = 500 * MILLISECOND;
-/** After this long, what has not been read stays unread. */
+const RETRY_DELAY = 500 * MILLISECOND;
+/** Time limit for the final reads. */
 export const FINALE_BOUND = 60 * SECOND;
 
-/** Repeats the operation until it succeeds, within bounds. */
+/** Retries an operation until it succeeds, at most `TRIES` times. */
 export function persistent(operation: Draft): Generator {
-  return untilOk(limit(TRIES, delay(BETWEEN_TRIES, repeat(operation))));
+  return untilOk(limit(TRIES, delay(RETRY_DELAY, repeat(operation))));
 }
 
-/** For one thread: asks for each operation only after the previous one has completed, until there is none. */
+/** A generator for one thread. Calls `following` for each operation only after the previous one has completed, until it returns undefined. */
 export function stepwise(following: () => Draft | undefined): Generator {
   let current: Generator | undefined;
   return {
@@ -38,7 +38,7 @@ export function stepwise(following: () => Draft | undefined): Generator {
   };
 }
 
-/** Performs each of these reads on every node until it succeeds, within bounds; the threads share them out. */
+/** Performs each read on every node, with retries. The reads are distributed over the threads. */
 export function readEverywhere(
   { nodes, concurrency }: Pick<WorkloadOptions, 'nodes' | 'concurrency'>,
   reads: readonly Draft[],

@@ -2,7 +2,7 @@ import type { Op } from '../../histories/op.ts';
 import { threadOf } from '../../src/core/generator/context.ts';
 import type { GeneratorContext, Thread } from '../../src/core/generator/generator.ts';
 
-/** From each log that a client polls, the offset at which it goes on. */
+/** A client's next offset in each log that it polls. */
 export type Position = Readonly<Record<string, number>>;
 
 type Polled = readonly [
@@ -10,11 +10,11 @@ type Polled = readonly [
   logs: Readonly<Record<string, readonly (readonly [number, unknown])[]>>,
 ];
 
-/** Follows the clients through the logs that they are assigned, as the clients of Kafka do for themselves. */
+/** Tracks each client's offsets in its assigned logs, as Kafka consumers do. */
 export class Positions {
   private readonly byThread = new Map<Thread, Position>();
 
-  /** Undefined while the client has no logs. */
+  /** Returns undefined if the client has no assigned logs. */
   of(thread: Thread): Position | undefined {
     return this.byThread.get(thread);
   }
@@ -22,13 +22,13 @@ export class Positions {
   observe({ process, type, f, value }: Op, { concurrency }: GeneratorContext): void {
     if (process === 'nemesis' || type === 'invoke' || type === 'fail') return;
     const thread = threadOf(process, concurrency);
-    // A new client takes the thread, and it has no logs.
+    // A new client takes over the thread, and it has no assigned logs.
     if (type === 'info') this.byThread.delete(thread);
     else if (f === 'assign') this.byThread.set(thread, beginningOf(value as readonly string[]));
-    else this.goOn(thread, value as readonly Polled[]);
+    else this.advance(thread, value as readonly Polled[]);
   }
 
-  private goOn(thread: Thread, value: readonly Polled[]): void {
+  private advance(thread: Thread, value: readonly Polled[]): void {
     const moved = { ...this.byThread.get(thread) };
     for (const [kind, logs] of value) {
       if (kind !== 'poll') continue;
@@ -45,7 +45,7 @@ function beginningOf(logs: readonly string[]): Position {
   return Object.fromEntries(logs.map((log) => [log, 0]));
 }
 
-/** Whether the operation polled, and there was nothing. */
+/** Whether an event completes a poll that returned no messages. */
 export function polledNothing({ type, f, value }: Op): boolean {
   if (type !== 'ok' || f !== 'poll') return false;
   return (value as readonly Polled[]).every(([, logs]) =>

@@ -5,26 +5,26 @@ import type { LivenessProperty } from '../../src/core/world/liveness.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
 import type { WorkloadOptions } from './workload.ts';
 
-/** Whether single operations must look as if they took effect one by one, each between its call and its answer. */
+/** Whether the guarantees imply that single operations are linearizable. */
 export function promisesLinearizability(guarantees: readonly Guarantee[]): boolean {
   return guarantees.includes('linearizable') || guarantees.includes('strict-serializable');
 }
 
-/** The models of transactions that a system can promise, the strongest first. */
+/** The transactional consistency models that a system can guarantee, strongest first. */
 const MODELS = ['serializable', 'repeatable-read', 'snapshot-isolation', 'causal', 'read-committed'] as const;
 
-/** The strongest model of transactions that is promised; where none is, the weakest that there is. */
+/** Returns the strongest guaranteed consistency model, or `read-uncommitted` if there is none. */
 export function promisedModel(guarantees: readonly Guarantee[]): ConsistencyModel {
   if (promisesLinearizability(guarantees)) return 'strict-serializable';
   return MODELS.find((model) => guarantees.includes(model)) ?? 'read-uncommitted';
 }
 
-/** Whether a transaction sees every other one whole or not at all, and changes nothing that it hasn't seen. */
+/** Whether each transaction reads from a consistent snapshot, and overwrites only what it has seen. */
 export function promisesSnapshots(guarantees: readonly Guarantee[]): boolean {
   return !['causal', 'read-committed', 'read-uncommitted'].includes(promisedModel(guarantees));
 }
 
-/** The bound of a promise; undefined where it is not given. */
+/** Returns the bound of a liveness property, or undefined if the system does not guarantee it. */
 export function deadlineFor(
   { inTime }: Pick<WorkloadOptions, 'inTime'>,
   property: LivenessProperty,
@@ -33,8 +33,8 @@ export function deadlineFor(
 }
 
 /**
- * A checker of both safety and liveness as two, by the bound of a promise. Where there is no such promise, final
- * reads count at once.
+ * Splits a checker into a safety checker and a liveness checker, using the bound of `property`. If the system does not
+ * guarantee that property, the final reads are checked without a grace period.
  */
 export function judgedInTime(
   options: Pick<WorkloadOptions, 'inTime'>,

@@ -3,14 +3,14 @@ import type { RandomStream } from '../../src/core/world/random.ts';
 
 /** How many values of a key are remembered. */
 const REMEMBERED = 4;
-/** How often the latest is drawn, which is the likeliest to be there still. */
+/** Probability of choosing the latest value outright, since it is the most likely to be current. */
 const LATEST = 0.75;
 
-/** The values that each register was last seen to hold, for a compare-and-set that has a chance to succeed. */
+/** Tracks the values recently seen in each register, so that a compare-and-set has a chance to succeed. */
 export class RecentValues {
   private readonly seen = new Map<Key, unknown[]>();
 
-  /** Notes a value that the register held just now. */
+  /** Records a value that the register has just held. */
   note(key: Key, value: unknown): void {
     const values = this.seen.get(key);
     if (values === undefined) {
@@ -21,7 +21,7 @@ export class RecentValues {
     }
   }
 
-  /** Mostly the latest value, sometimes an older one; null, a register's first value, where nothing was seen. */
+  /** Usually returns the latest value, and sometimes an older one. Returns the initial value, null, if none was seen. */
   draw(key: Key, random: RandomStream): unknown {
     const values = this.seen.get(key) ?? [null];
     return random.chance(LATEST) ? values[0] : random.pick(values);

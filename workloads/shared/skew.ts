@@ -11,7 +11,7 @@ export const SKEW = {
   about: 'how strongly the first keys are preferred; 0: all keys are equally likely',
 } as const satisfies Parameter;
 
-/** An index below `count`: the least of `skew + 1` uniform draws. */
+/** Draws an index below `count`, as the minimum of `skew + 1` uniform draws. */
 export function drawSkewed(random: RandomStream, count: number, skew: number): number {
   let index = random.int(count);
   for (let i = 0; i < skew; i++) index = Math.min(index, random.int(count));
