@@ -17,12 +17,12 @@ const UNITS = [
   [SECOND, 's'],
 ] as const;
 
-/** Real time after which the rate says how long the rest will take, ms. */
+/** Real time after which the rate is stable enough to estimate the remaining time, in ms. */
 const SETTLED = 10_000;
 
 /** Failures that the live view has room for. */
 const MAX_FAILURES = 8;
-/** Columns for how often a failure was seen and its fastest seed. */
+/** The width reserved for a failure's count and fastest seed. */
 const ROOM_FOR_SEED = 22;
 
 /** `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3 failures, 2 findings · 1 min 23 s left`. */
@@ -34,7 +34,7 @@ function progress(run: CampaignRun, where: string): string[] {
   const { tally, total, cells, testsDone } = run;
   const { runs } = tally.total;
   const rate = (runs - run.resumed) / (run.elapsedNow / 1e3);
-  // The first runs say little: some are longer than others, and threads have only just begun.
+  // Early estimates are unreliable: runs vary in length, and the threads have only just started.
   const left = run.elapsedNow < SETTLED ? undefined : timeLeft(run, rate);
   return [
     ...(cells.size > 1 && !run.isEndless
@@ -48,7 +48,7 @@ function progress(run: CampaignRun, where: string): string[] {
   ];
 }
 
-/** The progress with a bar above it and the failures below, to be drawn again and again. */
+/** The lines of the live view: a progress bar, the progress figures and the failures. */
 export function liveView(run: CampaignRun, where: string, { paint, width }: Style): string[] {
   const { tally, total, campaign } = run;
   const { time } = campaign.stop;
@@ -60,11 +60,11 @@ export function liveView(run: CampaignRun, where: string, { paint, width }: Styl
   const bar = `${'█'.repeat(full)}${'░'.repeat(length - full)}`;
   const failures = tally.findings.all.filter(({ status }) => status !== 'known');
   const named = failures.slice(0, MAX_FAILURES).map((failure) => findingName(failure, width));
-  // Which bug it is says more than a seed does.
-  const roomy = Math.max(...named.map(widthOf)) + ROOM_FOR_SEED <= width;
+  // If the line is too narrow, drop the seed and keep the finding's name.
+  const showsSeeds = Math.max(...named.map(widthOf)) + ROOM_FOR_SEED <= width;
   const rows = named.map((name, i) => {
     const { count, fastest } = failures[i]!;
-    return [`  ${grouped(count)}`, ...(roomy ? [`seed ${fastest.seed}`] : []), name];
+    return [`  ${grouped(count)}`, ...(showsSeeds ? [`seed ${fastest.seed}`] : []), name];
   });
   const more = failures.length - rows.length;
   return [
@@ -95,7 +95,7 @@ export function failuresText({ total, findings: { all } }: Pick<Tally, 'total' |
   return `${counted(failed, 'failure')}, ${counted(all.length, 'finding')}${fresh < all.length ? `, ${grouped(fresh)} new` : ''}`;
 }
 
-/** Parts in lines as long as they fit, none of them torn unless it is longer than a line. */
+/** Packs parts into as few lines as fit the width. A part is wrapped only if it is longer than a line. */
 function packed(parts: readonly string[], width: number): string[] {
   const lines: string[] = [];
   for (const part of parts) {
@@ -106,7 +106,7 @@ function packed(parts: readonly string[], width: number): string[] {
   return lines;
 }
 
-/** The two largest units: `10 h 12 min`. */
+/** Formats a duration with its two largest units: `10 h 12 min`. */
 export function spokenTime(time: Nanos): string {
   const seconds = Math.round(time / SECOND) * SECOND;
   const first = UNITS.findIndex(([size]) => seconds >= size);

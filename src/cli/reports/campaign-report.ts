@@ -12,11 +12,11 @@ import type { RunLine } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
-/** Cells and blind spots that are listed; more of them would not be read in a terminal. */
+/** Maximum numbers of cells and blind spots listed in the terminal. */
 const MAX_CELLS = 80;
 const MAX_BLIND_SPOTS = 20;
 
-/** A campaign and what came of it. */
+/** A campaign and its results. */
 export interface CampaignResult {
   readonly campaign: Campaign;
   /** By cell id. */
@@ -24,7 +24,7 @@ export interface CampaignResult {
   readonly tally: Tally;
 }
 
-/** Whether what came of a test is what its campaign expects of it. */
+/** Whether a test's results match the campaign's expectation. */
 export function asExpected(
   { bugs, strict }: Pick<TestSpec, 'bugs' | 'strict'>,
   counts: CellCounts,
@@ -56,12 +56,12 @@ function cellTable(
     const counts = tally.cells.get(id)!;
     const good = asExpected(cell.resolved.spec, counts, campaign);
     const isDrawn = cell.draw !== undefined;
-    return { resolved: cell.resolved, counts, good, isDrawn, open: isOpen(cell, counts, interrupted) };
+    return { resolved: cell.resolved, counts, good, isDrawn, open: isUndecided(cell, counts, interrupted) };
   });
-  // A test that was interrupted has failed only if a run of it has.
+  // An interrupted test counts as failed only if one of its runs failed.
   const bad = rows.filter(({ good, counts }) => !good && (!interrupted || counts.valid < counts.runs));
   const shown = rows.length <= MAX_CELLS ? rows : bad.slice(0, MAX_CELLS);
-  // A system has the model that it assumes unless the campaign varies it.
+  // Show the model column only if some test differs from the model that its system assumes.
   const byModel = rows.some(
     ({ resolved }) =>
       resolved.kind === 'system' && formatModel(resolved.spec.model) !== formatModel(resolved.system.assumes),
@@ -77,7 +77,7 @@ function cellTable(
     found(counts, good || open, { paint, width }),
   ]);
   const names = ['', 'system', 'bug', 'workload', 'nemesis', ...(byModel ? ['model'] : []), 'runs', 'found'];
-  // A column that never varies says nothing. The workload remains if no other column names the test.
+  // Omit constant columns, but keep the workload if no other column identifies the test.
   const varies = (i: number) => lines.some((line) => line[i] !== lines[0]![i]);
   const isSetting = (i: number) => i > 0 && i < names.length - 2;
   const isNamed = names.some((_, i) => isSetting(i) && varies(i));
@@ -101,8 +101,8 @@ function variantName(resolved: ResolvedSpec): string {
   return nameText([workload, ...varied.map((name) => `${name}=${systemParameters[name]}`)].join(', '));
 }
 
-/** Whether nothing can be said of a test yet: it never ran, or was stopped before any of its runs failed. */
-function isOpen({ seeds }: Cell, { runs, valid }: CellCounts, interrupted: boolean): boolean {
+/** Whether a test is undecided: it never ran, or was stopped before any of its runs failed. */
+function isUndecided({ seeds }: Cell, { runs, valid }: CellCounts, interrupted: boolean): boolean {
   return runs === 0 || (interrupted && valid === runs && runs < seedCount(seeds));
 }
 

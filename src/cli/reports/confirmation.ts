@@ -8,18 +8,18 @@ export interface Confirmation {
   readonly failed: number;
   /** Runs without a verdict. */
   readonly open: number;
-  /** How often the program failed before; undefined where nobody knows. */
+  /** How often the program failed before the change, if that is known. */
   readonly before: FailureRate | undefined;
 }
 
-/** Chance that this many runs pass though nothing has changed, above which their pass proves little. */
+/** The significance level: passes prove little if the unchanged program would pass them with a higher probability. */
 const MAX_CHANCE = 0.05;
 
 export function confirmationOf(results: readonly RunResult[], before: FailureRate | undefined): Confirmation {
-  const over = results.filter(({ state }) => state !== 'stopped');
-  const verdicts = over.map((result) => (result.state === 'judged' ? result.outcome.valid : 'unknown'));
+  const finished = results.filter(({ state }) => state !== 'stopped');
+  const verdicts = finished.map((result) => (result.state === 'judged' ? result.outcome.valid : 'unknown'));
   const count = (valid: boolean | 'unknown') => verdicts.filter((verdict) => verdict === valid).length;
-  return { runs: over.length, failed: count(false), open: count('unknown'), before };
+  return { runs: finished.length, failed: count(false), open: count('unknown'), before };
 }
 
 /** `no violation in 101 runs; the old program failed in 38 of 100`. */
@@ -34,7 +34,7 @@ export function confirmationText({ runs, failed, open, before }: Confirmation): 
   return `${now}${without}; ${then}`;
 }
 
-/** Why passes prove little where the old program seldom failed; undefined where they prove enough. */
+/** A warning if the old program failed too rarely for these passes to be significant. Otherwise undefined. */
 export function doubtOf({ runs, failed, before }: Confirmation): string | undefined {
   if (failed > 0 || before === undefined) return undefined;
   const rate = before.failed / before.runs;

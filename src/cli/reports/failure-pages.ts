@@ -9,12 +9,12 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** Pages that are written without being asked for; `momus replay --report` writes more. */
-const MOST = 5;
-/** Time after which a person at the terminal learns what takes so long (ms). */
-const SOON = 3_000;
+/** Maximum number of pages written automatically. `momus replay --report` writes others. */
+const MAX_PAGES = 5;
+/** Delay before an interactive user is notified that a page is being written, in ms. */
+const NOTICE_DELAY = 3_000;
 
-/** A run in the store, and what was wrong with it. */
+/** A stored run and its kind of failure. */
 export interface Failure {
   readonly run: string;
   readonly kind: string;
@@ -26,11 +26,11 @@ export interface PageOptions {
   readonly isWhole?: boolean | undefined;
   /** Whether the caller prints the paths itself. */
   readonly isQuiet?: boolean | undefined;
-  /** The most pages to write. */
+  /** Maximum number of pages to write. */
   readonly most?: number | undefined;
 }
 
-/** The violations among these runs, as far as they were stored. */
+/** The stored runs among these that have a violation. */
 export function failuresOf(results: readonly RunResult[]): Failure[] {
   return results.flatMap((result) =>
     result.state === 'judged' && result.outcome.valid === false && result.run !== undefined
@@ -40,13 +40,13 @@ export function failuresOf(results: readonly RunResult[]): Failure[] {
 }
 
 /**
- * Writes a page for the first run of each kind of failure, beside its verdict, and prints its path and the trail of a lost value. A page that
- * fails changes no verdict.
+ * Writes a page in the run's directory for the first run of each kind of failure. Prints its path, and the trail of any
+ * lost value. An error while writing a page does not change the verdict.
  */
 export async function writeFailurePages(
   failures: readonly Failure[],
   store: Store,
-  { json, isWhole, isQuiet, most = MOST }: PageOptions,
+  { json, isWhole, isQuiet, most = MAX_PAGES }: PageOptions,
   terminal: Terminal,
 ): Promise<void> {
   const { momus, paint, paintErr } = terminal;
@@ -57,7 +57,7 @@ export async function writeFailurePages(
     const notice = setTimeout(() => {
       if (terminal.watched)
         terminal.err(`${run} runs once more for its report (--no-report: none is written)`);
-    }, SOON);
+    }, NOTICE_DELAY);
     const isShown = isWhole === true && trailIn(folder) !== undefined;
     const problem = await writePage({ file, momus, runs: [{ folder, follows: true }] });
     clearTimeout(notice);

@@ -5,7 +5,7 @@ import type { Style } from '../../report/style.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
 import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
 
-/** The most findings that a section lists. */
+/** Maximum number of findings listed per section. */
 export const MAX_FINDINGS = 20;
 
 /** The findings of a campaign, with what the reports need to know about them. */
@@ -20,7 +20,7 @@ export interface FindingReport {
   pointersOf(finding: Finding): Pointer[];
 }
 
-/** `stale-read in raft with stale-leader-read`. */
+/** The display name of a finding: `stale-read in raft with stale-leader-read`. */
 export function findingName({ subject, kinds, valid }: Finding, width: number): string {
   return `${cut(`${valid === 'crashed' ? 'crash: ' : ''}${kinds[0]}`, width)} in ${nameText(subject)}`;
 }

@@ -9,7 +9,7 @@ import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
 import type { CrashedRun, JudgedRun, RunResult } from '../../run/pool/run-task.ts';
 
-/** The most failures that are listed; the store's index has the others. */
+/** Maximum number of failures listed. The store's index has all of them. */
 const MAX_LISTED = 10;
 
 /** Descriptions of each of many runs. */
@@ -21,7 +21,7 @@ export interface RunDescriptions {
   tested(run: RunResult): string;
 }
 
-/** The report of many runs: the first violation in full, why a run could not be judged, then a line for each failure, with the command to replay it. */
+/** The report of many runs: the first violation in full, the first crash, the totals, and a replay command for each failure. */
 export function manyRuns(
   results: readonly RunResult[],
   asked: number,
@@ -29,13 +29,13 @@ export function manyRuns(
   style: Style,
 ): string {
   const judged = results.filter((result) => result.state === 'judged');
-  const over = results.filter((result) => result.state !== 'stopped');
-  const failures = over.filter((result) => !passed(result));
+  const finished = results.filter((result) => result.state !== 'stopped');
+  const failures = finished.filter((result) => !passed(result));
   const first =
     judged.find((run) => run.outcome.valid === false) ??
     judged.find((run) => run.outcome.valid === 'unknown');
-  const parts = [totals(over, judged, asked, style)];
-  const crashed = over.find(({ state }) => state === 'crashed') as CrashedRun | undefined;
+  const parts = [totals(finished, judged, asked, style)];
+  const crashed = finished.find(({ state }) => state === 'crashed') as CrashedRun | undefined;
   if (crashed !== undefined) parts.unshift(whyCrashed(crashed, style));
   if (first !== undefined)
     parts.unshift(`${style.paint.bold(seedOf(first))}  ${judgedRun(record(first), style)}`);
@@ -50,7 +50,7 @@ function whyCrashed({ seed, error }: CrashedRun, { paint }: Style): string {
   return `${paint.bold(`seed ${seed}`)}  ${paint.red('✗ no verdict')}\n${lines.join('')}`;
 }
 
-/** A run may have faults that are not those of its seed. */
+/** Labels a run by its seed, noting if its faults are not the ones that the seed draws. */
 function seedOf({ seed, outcome }: JudgedRun): string {
   if (outcome.spec.script !== undefined) return `seed ${seed} with changed faults`;
   return outcome.spec.steering === undefined ? `seed ${seed}` : `seed ${seed}, steered`;

@@ -5,7 +5,7 @@ import { cutMiddle, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { MutantResult } from '../../run/mutate/mutate.ts';
 
-/** Columns of a reason that are shown; `--json` has all of it. */
+/** Maximum displayed length of a reason. `--json` has the full text. */
 const LONGEST_REASON = 500;
 
 type Status = MutantResult['status'];

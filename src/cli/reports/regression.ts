@@ -12,19 +12,19 @@ import type { Style } from '../../report/style.ts';
 import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
 import { confirmationOf, confirmationText } from './confirmation.ts';
 
-/** The expected result of a saved test: it passes, or still fails, by an anomaly of one of these kinds where they are known. */
+/** The expected result of a saved test: it passes, or it still fails with one of the anomaly kinds in `by`, if given. */
 export type Wanted =
   | { readonly passes: true }
   | { readonly passes: false; readonly by: readonly string[] | undefined };
 
 /** The result of a saved test. */
 export interface TriedTest {
-  /** With its own seed; undefined where it never began. */
+  /** The result with the test's own seed. Undefined if the run never started. */
   readonly result: RunResult | undefined;
-  /** Under other seeds, where it once failed and passes with its own. */
+  /** The results under other seeds, if the test used to fail and now passes with its own. */
   readonly others?: {
     readonly results: readonly RunResult[];
-    /** How many were to run; there are fewer results where the user stopped them. */
+    /** The number of runs requested. There are fewer results if the user stopped them. */
     readonly asked: number;
     /** Whether a second run with its own seed was the same. */
     readonly repeats: boolean;
@@ -42,7 +42,7 @@ interface Wording {
 /** The kind of failure of a test that should fail and passes. */
 export const NO_LONGER_FAILS = 'no-longer-fails';
 
-/** Kinds that a line has room for. */
+/** Maximum number of anomaly kinds in a line. */
 const MAX_KINDS = 3;
 
 /** The result of a saved test compared with the expected one. */
@@ -80,7 +80,7 @@ function compare(file: string, { result, others }: TriedTest, wanted: Wanted, wo
   return { ...other, found: `${other.found} under other seeds: ${text}` };
 }
 
-/** Of runs under other seeds the one that says most; undefined where all pass. */
+/** The most informative of the runs under other seeds, or undefined if all passed. */
 function worstOf(results: readonly RunResult[], wanted: Wanted): RunResult | undefined {
   const judged = results.filter((result) => result.state === 'judged');
   const invalid = judged.filter(({ outcome }) => outcome.valid === false);
@@ -138,7 +138,7 @@ function caseOfRun(
   return { file, state: 'failed', found, kind, ...explained(), seconds };
 }
 
-/** A file that can't be run: `mistake` begins with its place. */
+/** The case for a file that cannot be run. `mistake` starts with the error's location. */
 export function refusedCase(file: string, mistake: string): SuiteCase {
   const [first] = mistake.split('\n');
   const shown = printable(file);

@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 
-/** Where a report is to be written: where `--report` says, or else `otherwise`. */
+/** The path for a report: the value of `--report`, or `otherwise` if it has none. */
 export function reportFile(flag: string | true, otherwise: string): string {
   if (flag === true) return otherwise;
   // `--report history.jsonl` must not write over a history.
@@ -9,7 +9,7 @@ export function reportFile(flag: string | true, otherwise: string): string {
   return flag;
 }
 
-/** Does what writes a file that `flag` asks for; throws a `UsageError` that names both where that can't be. */
+/** Runs an action that writes a file for `flag`. Turns any error into a `UsageError` that names both. */
 export function writing(flag: string, file: string, action: () => void): void {
   try {
     action();

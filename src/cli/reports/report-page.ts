@@ -2,7 +2,7 @@ import type { PageRun } from '../../run/page/page-task.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** Writes the page that a command was asked for, and prints its path; with `--json` to standard error. A page that fails changes no verdict. */
+/** Writes a requested page and prints its path (to standard error with `--json`). An error does not change the verdict. */
 export async function reportPage(
   file: string,
   runs: readonly PageRun[],

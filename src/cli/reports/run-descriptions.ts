@@ -8,7 +8,10 @@ import { replayOf } from '../commands/replay/replay-of.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { RunDescriptions } from './many-runs.ts';
 
-/** Makes the descriptions of runs that have just been performed. `explored`: how many there were, if a search has drawn them. `crashLimit`: that of a search of crash points. */
+/**
+ * Creates the descriptions for runs that have just finished. `explored` is the number of runs of an `--explore` search,
+ * and `crashLimit` the limit of a crash-point search.
+ */
 export function descriptionsOf(
   resolved: ResolvedSpec,
   store: Store,
@@ -33,7 +36,7 @@ export function descriptionsOf(
     replay,
     tested: ({ seed }) => testedOf({ ...resolved.spec, seed }),
     record(result) {
-      // A steered run that has passed is not kept, and its seed is another run: only the whole search repeats it.
+      // A steered run that passed is not stored and its seed alone gives a different run, so only the search replays it.
       const again = search !== undefined && isChanged(result.outcome.spec) ? search : replay(result);
       const place = result.run === undefined ? { replay: again } : store.place(result.run);
       return recordOf(result.outcome, result.judged, { momus, ...place });

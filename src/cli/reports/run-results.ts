@@ -10,7 +10,7 @@ import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { RunDescriptions } from './many-runs.ts';
 
-/** A line of JSON for each run that began: its record, and all that its checkers said. */
+/** Prints a line of JSON for each run that started: its record and all verdicts. */
 export function printJson(
   results: readonly RunResult[],
   { record, tested }: RunDescriptions,
@@ -33,12 +33,12 @@ export function showServers(results: readonly RunResult[], { out, paint, width }
   if (text !== undefined) out(paint.dim(wrap(text, width, '  ')));
 }
 
-/** How many runs had come to their end when the user stopped all others. */
+/** The message that says how many runs finished before the user stopped the rest. */
 export function endOfStopped(results: readonly RunResult[], asked: number): string {
   return stoppedAfter(results.filter(({ state }) => state !== 'stopped').length, asked, 'run');
 }
 
-/** Throws a mistake of the user that ended every run, so that it is reported once; one that ended only some must not hide the verdicts of the others. */
+/** Throws a usage or disk error once if no run got a verdict. If some did, the error must not hide their verdicts. */
 export function refuseUsage(results: readonly RunResult[]): void {
   if (results.some(({ state }) => state === 'judged')) return;
   for (const result of results)
@@ -46,7 +46,7 @@ export function refuseUsage(results: readonly RunResult[]): void {
       throw new UsageError(result.error.split('\n'));
 }
 
-/** Notes with each failed run how many of its batch failed: after a fix, `momus replay` compares with that rate. */
+/** Stores the batch's failure rate with each failed run. After a fix, `momus replay` compares against that rate. */
 export function noteRates(results: readonly RunResult[], store: Store): void {
   const judged = results.filter((result) => result.state === 'judged');
   const failures = judged.filter(({ outcome }) => outcome.valid === false);
@@ -54,7 +54,7 @@ export function noteRates(results: readonly RunResult[], store: Store): void {
   try {
     for (const { run } of failures) if (run !== undefined) store.noteRate(run, rate);
   } catch (error) {
-    // A disk that is full costs the rate, not the verdict.
+    // If the disk is full, lose the rate but still report the verdict.
     if (!(error instanceof UsageError)) throw error;
   }
 }
@@ -69,7 +69,7 @@ export function warnOfLostRecords(results: readonly RunResult[], terminal: Termi
   terminal.err(terminal.paintErr.yellow(`${count} could not be stored, but the verdict stands: ${lost[0]}`));
 }
 
-/** Invalid beats crashed beats a mistake of the user beats unknown beats valid. */
+/** The exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. */
 export function worst(results: readonly RunResult[]): number {
   const valid = together(
     results.flatMap((result) => (result.state === 'judged' ? [result.outcome.valid] : [])),

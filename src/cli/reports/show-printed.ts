@@ -6,8 +6,8 @@ import type { JudgedRun } from '../../run/pool/run-task.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /**
- * Shows what the programs of a test that is a function printed, at most so many lines; `rest` is the command that shows all. Of real programs,
- * which have logs, the last lines are shown. Answers whether there was anything.
+ * Prints up to `most` lines of a function test's program output. `rest` is the command that shows all of it. For real-time
+ * runs, it prints the last lines of each host's log. Returns whether there was any output.
  */
 export function showPrinted(
   { printed, outcome }: JudgedRun,

@@ -6,7 +6,7 @@ import { padded } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
 
-/** The result of one test, of which `asked` runs were wanted, in a line; tests align when they are given the same `column`. */
+/** The one-line result of a test for which `asked` runs were requested. The name is padded to `column`. */
 export function testLine(
   name: string,
   results: readonly RunResult[],
@@ -42,7 +42,7 @@ function count(results: readonly RunResult[], valid: Validity): number {
   return results.filter((result) => result.state === 'judged' && result.outcome.valid === valid).length;
 }
 
-/** ` · 3 min of virtual time`, or ` · 3 min` where it is real; nothing where no run has come to its end. */
+/** The total duration: ` · 3 min of virtual time`, or ` · 3 min` in real time. Empty if no run finished. */
 function timeOf(results: readonly RunResult[]): string {
   if (!results.some(({ state }) => state === 'judged')) return '';
   const nanos = results.reduce(

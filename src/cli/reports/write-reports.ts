@@ -8,13 +8,13 @@ import { VERSION } from '../../version.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { writing } from './report-file.ts';
 
-/** Files that were asked for. */
+/** The requested report files. */
 export interface ReportFlags {
   readonly junit?: string;
   readonly sarif?: string;
 }
 
-/** Writes what other tools read: the files that were asked for and, within a GitHub workflow, annotations and a summary. */
+/** Writes the requested machine-readable reports and, in a GitHub workflow, annotations and a step summary. */
 export function writeReports(suite: Suite, flags: ReportFlags, terminal: Terminal): void {
   if (process.env.GITHUB_ACTIONS === 'true')
     for (const line of annotations(suite)) terminal.out(line, 'command');

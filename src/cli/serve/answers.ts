@@ -13,25 +13,25 @@ import { type ListedRun, overviewPage, RUNS_ON_A_PAGE, type Unread } from './pag
 import { runPage } from './pages/run.ts';
 import { type CampaignSight, WatchedCampaign } from './watched-campaign.ts';
 
-/** Gives the pages of a store, by their addresses. It reads, and changes nothing. */
+/** Maps URLs to the pages of a store. It never writes to the store. */
 export class Answers {
   private readonly store: Store;
   private readonly momus: string;
   private readonly watched = new Map<string, WatchedCampaign>();
 
-  /** `momus`: how this user calls Momus. */
+  /** `momus` is the command that the user runs Momus with. */
   constructor(store: Store, momus: string) {
     this.store = store;
     this.momus = momus;
   }
 
-  /** A page; undefined where there is none. Throws a `UsageError` where something in the store can't be read. */
+  /** The page at a URL, or undefined if there is none. Throws a `UsageError` if the store cannot be read. */
   async page({ pathname, searchParams }: URL): Promise<string | undefined> {
     const [kind = '', name = '', part, ...more] = pathname.slice(1).split('/').map(decoded);
     if (more.length > 0) return undefined;
     const { folder } = this.store;
     if (kind === '') return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
-    // Only what a listing of the store names is looked for in it: no address leads anywhere else.
+    // Accept only names from the store's own listings, which prevents path traversal.
     if (kind === 'campaigns' && part === undefined && this.campaigns().includes(name))
       return campaignPage(folder, this.look(name));
     if (kind !== 'runs' || !this.store.ids().includes(name)) return undefined;
@@ -70,7 +70,7 @@ export class Answers {
     }
   }
 
-  /** A page of our own with the runs that a report holds, so that no script in the report's file is ever served. */
+  /** Rebuilds a report from the run data in its file, so that scripts in that file are never served. */
   private report(id: string): string | undefined {
     const file = join(this.store.folderOf(id), REPORT_FILE);
     const runs = runsIn(textIn(file) ?? '');
@@ -82,7 +82,7 @@ export class Answers {
     return statsAt(folder)?.isDirectory() ? readdirSync(folder) : [];
   }
 
-  /** One that can't be read must not hide the others. */
+  /** A campaign's state, or its error, so that an unreadable campaign does not hide the others. */
   private sight(name: string): CampaignSight | Unread {
     try {
       return this.look(name);
@@ -101,7 +101,7 @@ export class Answers {
   }
 }
 
-/** The decoded part of a path; empty where it is no valid text. */
+/** Decodes a path segment. A malformed one is returned unchanged. */
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part);

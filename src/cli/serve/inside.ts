@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 
-/** Throws a `UsageError` where a folder of the store, or anything in it, is a link that leads out: a store may have come from a stranger. */
+/** Throws a `UsageError` if a directory is, or contains, a symlink that leads out of the store, which may be untrusted. */
 export function ensureInside(store: string, folder: string): void {
   const home = `${realpathSync(store)}${sep}`;
   const links = readdirSync(folder, { withFileTypes: true, recursive: true }).filter((entry) =>

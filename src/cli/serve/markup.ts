@@ -1,6 +1,6 @@
 import { xmlText } from '../../report/formats/xml.ts';
 
-/** Markup that may stand in a page as it is: only `markup` makes any. */
+/** Trusted HTML that is inserted without escaping. Only `markup` should create it. */
 export class Markup {
   readonly text: string;
 
@@ -9,10 +9,10 @@ export class Markup {
   }
 }
 
-/** A value in a template; `false` and `undefined` leave nothing. */
+/** A value in a template. `false` and `undefined` render as nothing. */
 export type Part = Markup | string | number | false | undefined | readonly Part[];
 
-/** A piece of a page. Whatever is put into it is text, which is shown and never obeyed. */
+/** A tagged template for HTML. Interpolated values are escaped, unless they are `Markup`. */
 export function markup(pieces: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   return new Markup(pieces.map((piece, i) => piece + textOf(parts[i])).join(''));
 }

@@ -10,10 +10,10 @@ import { isInvited } from './visitors.ts';
 /** The address that the server listens on, which no other machine can reach. */
 const LOOPBACK = '127.0.0.1';
 
-/** The default port, always the same so that bookmarks and open tabs keep working; a second store gets a free one. */
+/** The default port. It is fixed so that bookmarks and open tabs keep working. If it is taken, a free one is used. */
 export const USUAL_PORT = 4747;
 
-/** Headers that forbid other pages to embed or read these, and browsers to guess the type of a file. */
+/** Headers that stop other sites from embedding or reading these pages, and disable content-type sniffing. */
 const HEADERS = {
   'content-type': 'text/html; charset=utf-8',
   'content-security-policy': "frame-ancestors 'none'",
@@ -30,8 +30,8 @@ export interface Served {
 }
 
 /**
- * Shows a store to browsers on this machine. `momus`: how this user calls Momus; `port`: default 4747, or any free one. Throws a
- * `UsageError` where the port is taken.
+ * Serves a store to browsers on this machine. `momus` is the command that the user runs Momus with. `port` defaults to
+ * 4747, or else any free one. Throws a `UsageError` if an explicit port is taken.
  */
 export async function serveStore(store: Store, momus: string, port?: number): Promise<Served> {
   const answers = new Answers(store, momus);
@@ -71,7 +71,7 @@ async function answer(
   answers: Answers,
   store: string,
 ): Promise<void> {
-  const say = (status: number, page: string) => {
+  const respond = (status: number, page: string) => {
     response.writeHead(status, HEADERS).end(method === 'HEAD' ? undefined : page);
   };
   if (!isInvited(headers))
@@ -79,12 +79,13 @@ async function answer(
       .writeHead(403, { ...HEADERS, 'content-type': 'text/plain' })
       .end('for this machine only\n');
   if (method !== 'GET' && method !== 'HEAD')
-    return say(405, problemPage(store, 'Nothing to change here', ''));
+    return respond(405, problemPage(store, 'Nothing to change here', ''));
   try {
     const page = await answers.page(new URL(url!, `http://${LOOPBACK}`));
-    if (page === undefined) say(404, problemPage(store, 'Not here', 'The store has nothing of that name.'));
-    else say(200, page);
+    if (page === undefined)
+      respond(404, problemPage(store, 'Not here', 'The store has nothing of that name.'));
+    else respond(200, page);
   } catch (error) {
-    say(500, problemPage(store, "Can't be read", (error as Error).message));
+    respond(500, problemPage(store, "Can't be read", (error as Error).message));
   }
 }

@@ -1,14 +1,14 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** Names by which this machine calls itself. */
-const OWN = new Set(['127.0.0.1', 'localhost', '[::1]']);
+/** The host names of the loopback interface. */
+const LOOPBACK_NAMES = new Set(['127.0.0.1', 'localhost', '[::1]']);
 
 /**
- * Whether a request comes from a page of ours, or from an address that was typed. A page of somebody else may ask this machine for
- * anything, and with a name of its own that leads here it could even read the answer (DNS rebinding): then `Host` has that name.
- * Any port will do, since one may be forwarded to ours.
+ * Whether a request comes from one of our pages or from a typed URL. The `Origin` check rejects other sites' pages. The
+ * `Host` check defeats DNS rebinding, in which another site's name resolves to this machine. Any port is accepted, since
+ * ours may be forwarded.
  */
 export function isInvited({ host = '', origin }: IncomingHttpHeaders): boolean {
   const name = host.toLowerCase().replace(/:\d+$/, '');
-  return OWN.has(name) && (origin === undefined || origin === `http://${host}`);
+  return LOOPBACK_NAMES.has(name) && (origin === undefined || origin === `http://${host}`);
 }

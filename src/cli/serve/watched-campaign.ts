@@ -12,15 +12,15 @@ export interface CampaignSight {
   /** Its tests by their ids. */
   readonly specs: ReadonlyMap<string, TestSpec>;
   readonly tally: Tally;
-  /** Real time that it has taken, without interruptions, ms. */
+  /** The elapsed real time in ms, excluding interruptions. */
   readonly took: number;
   /** When the last run came in, ms since 1970; undefined before the first. */
   readonly last: number | undefined;
-  /** Whether a process has it, or had it and was killed. */
+  /** Whether a process is running the campaign, or was killed while it did. */
   readonly isOpen: boolean;
 }
 
-/** Follows a campaign that another process performs: each look reads only the lines that are new. */
+/** Follows a campaign that another process is running. Each call of `look` reads only the new lines. */
 export class WatchedCampaign {
   private readonly folder: CampaignFolder;
   private begun: number | undefined;

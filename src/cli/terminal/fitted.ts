@@ -1,9 +1,9 @@
 import { wrap } from '../../report/layout.ts';
 
-/** Below this width a column of names leaves too little room for what stands beside it. */
+/** Below this width, two-column help leaves too little room for the descriptions. */
 const NARROW = 80;
 
-/** Help for a narrow terminal: what stands in a second column and doesn't fit comes on lines of its own, so that no word is broken. */
+/** Reflows help for a narrow terminal: a description that does not fit moves below its name, so no word is broken. */
 export function fitted(text: string, width: number): string {
   if (width >= NARROW) return text;
   return text

@@ -4,8 +4,8 @@ import type { Terminal } from './terminal.ts';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Does something that Ctrl-C, SIGTERM or a closed terminal ends early: the first calls `stop` and lets `body` finish what it then has, the
- * second ends the process at once.
+ * Runs `body` with graceful interruption by Ctrl-C, SIGTERM or SIGHUP. The first signal calls `stop` and lets `body` finish
+ * with its partial results. The second exits immediately.
  */
 export async function interruptible<T>(
   stop: () => Promise<void>,
@@ -14,7 +14,7 @@ export async function interruptible<T>(
 ): Promise<{ readonly result: T; readonly interrupted: boolean }> {
   let interrupted = false;
   const onSignal = (signal?: NodeJS.Signals) => {
-    // A terminal that is closed may send this signal several times, which is no demand to end at once.
+    // Closing a terminal may send SIGHUP several times, which must not force an exit.
     if (interrupted && signal === 'SIGHUP') return;
     if (interrupted) process.exit(EXIT.interrupted);
     interrupted = true;

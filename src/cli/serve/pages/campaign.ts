@@ -10,10 +10,10 @@ import { type Markup, markup } from '../markup.ts';
 import type { CampaignSight } from '../watched-campaign.ts';
 import { ago, frame } from './frame.ts';
 
-/** Columns of a failure's name that are shown. */
+/** Maximum displayed length of a failure's name. */
 const LONGEST = 160;
 
-/** A campaign among others. */
+/** A campaign's row in the overview. */
 export function campaignLine(sight: CampaignSight): Markup {
   const { record, tally } = sight;
   const failed =
@@ -67,8 +67,8 @@ function testLine(spec: TestSpec, counts: CellCounts, record: CampaignSight['rec
   const good = asExpected(spec, counts, record);
   const found = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, times]) => `${grouped(times)} ${kind}`);
   const nemeses = (spec.nemeses ?? []).map(({ name }) => name).join(', ');
-  const look = runs === 0 ? 'soft' : good ? 'right' : 'accent';
-  return markup`<tr><td class="sign"><b class="${look}">${runs === 0 ? '-' : good ? '✓' : '✗'}</b></td>
+  const className = runs === 0 ? 'soft' : good ? 'right' : 'accent';
+  return markup`<tr><td class="sign"><b class="${className}">${runs === 0 ? '-' : good ? '✓' : '✗'}</b></td>
 <td class="name">${nameText([spec.system, ...(spec.bugs ?? [])].join(' with '))}</td><td>${nameText(spec.workload)}</td><td>${nemeses || 'none'}</td>
 <td class="number">${grouped(runs)}</td><td class="${good ? 'soft' : 'accent'}">${cut(found.join(', '), LONGEST) || (runs > 0 && 'nothing')}</td></tr>`;
 }

@@ -3,7 +3,7 @@ import { document } from '../../../report/html/document.ts';
 import { spokenTime } from '../../reports/campaign-progress.ts';
 import { type Markup, markup, type Part } from '../markup.ts';
 
-/** The frame around every page of the store. `live`: the browser fetches it again and again. */
+/** The layout of every page of the store. With `live`, the browser polls for updates. */
 export function frame(
   { title, store, live = false }: { readonly title: string; readonly store: string; readonly live?: boolean },
   ...content: readonly Part[]
@@ -22,13 +22,13 @@ ${content}
 
 const MARKS = { true: ['right', '✓'], false: ['accent', '✗'], unknown: ['soft', '?'] } as const;
 
-/** `✓`, `✗` or `?`, as everywhere. */
+/** The mark for a verdict: `✓`, `✗` or `?`. */
 export function mark(valid: boolean | 'unknown'): Markup {
-  const [look, sign] = MARKS[`${valid}`];
-  return markup`<b class="${look}">${sign}</b>`;
+  const [className, sign] = MARKS[`${valid}`];
+  return markup`<b class="${className}">${sign}</b>`;
 }
 
-/** A line for the terminal, and the button that puts it on the clipboard. */
+/** A shell command with a button that copies it to the clipboard. */
 export function command(does: string, line: string | undefined): Part {
   return (
     line !== undefined &&
@@ -37,7 +37,7 @@ export function command(does: string, line: string | undefined): Part {
   );
 }
 
-/** `2 min ago`. */
+/** Formats a past time, such as `2 min ago`. */
 export function ago(time: number): string {
   const [count, unit] = spokenTime(Math.max(0, Date.now() - time) * MILLISECOND).split(' ');
   return `${count} ${unit} ago`;

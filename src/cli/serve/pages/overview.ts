@@ -7,16 +7,16 @@ import type { CampaignSight } from '../watched-campaign.ts';
 import { campaignLine } from './campaign.ts';
 import { ago, frame, mark } from './frame.ts';
 
-/** Runs that the page lists, the newest ones. */
+/** The number of runs per page of the overview. */
 export const RUNS_ON_A_PAGE = 100;
 
-/** Columns of what was found that are shown; the run's own page has it all. */
+/** Maximum displayed length of a run's findings. The run's own page has the full text. */
 const LONGEST = 160;
 
-/** A stored run, as far as the list says. */
+/** The summary of a stored run in the list. */
 export interface ListedRun {
   readonly id: string;
-  /** Undefined while it goes on, and where it was cut short. */
+  /** Undefined if the run is in progress or was cut short. */
   readonly valid: Validity | undefined;
   readonly anomalies: readonly string[];
   readonly hasReport: boolean;
@@ -26,17 +26,17 @@ export interface ListedRun {
   readonly problem?: string;
 }
 
-/** A campaign of which nothing can be said. */
+/** A campaign that could not be read. */
 export interface Unread {
   readonly name: string;
   readonly problem: string;
 }
 
-/** Some of the stored runs, the newest first. */
+/** One page of the stored runs, newest first. */
 export interface Listed {
   readonly runs: readonly ListedRun[];
   readonly total: number;
-  /** From 1 on. */
+  /** The page number, from 1. */
   readonly page: number;
 }
 

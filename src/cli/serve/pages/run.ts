@@ -11,7 +11,7 @@ import type { RunRecord } from '../../../report/record/record.ts';
 import { type Markup, markup, type Part } from '../markup.ts';
 import { command, frame, mark } from './frame.ts';
 
-/** The page of a run: the record that `momus show` prints, with its report and the commands to go on with. */
+/** The page of a run: the record that `momus show` prints, a link to its report, and the follow-up commands. */
 export function runPage(store: string, id: string, record: RunRecord): string {
   const { valid, tested, findings, checks, commands, report, reason } = record;
   const verdict = valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
@@ -62,7 +62,7 @@ function operations(finding: Finding): Markup {
 <tbody>${rows.map((row) => markup`<tr>${row.map((cell) => markup`<td>${cell}</td>`)}</tr>`)}</tbody></table></div>`;
 }
 
-/** A line for each checker's verdict; those that have nothing to add share one. */
+/** A line for each checker's verdict. Passing checkers without remarks share one line. */
 function checkLines(checks: readonly Check[]): Part {
   const said = checks.map((check) => ({ ...check, text: textOf(check) }));
   const silent = said.filter(({ valid, text }) => valid === true && text === '');
