@@ -31,8 +31,8 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Makes nodes Byzantine: their programs work on as ever, and their messages are falsified on the way out. A node that has
- * ever lied counts as faulty for the whole run, so it is always the same ones.
+ * Makes nodes Byzantine. Their programs run normally, but their outgoing messages are falsified. A node that has ever lied
+ * counts as faulty for the whole run, so every episode uses the same nodes.
  */
 export const byzantine = episodic({
   name: 'byzantine',
@@ -61,7 +61,7 @@ export const byzantine = episodic({
   },
 });
 
-/** Nodes in the order in which they become Byzantine: first those that the model lets lie. */
+/** Orders the nodes for becoming Byzantine, starting with the nodes that the model allows to lie. */
 function traitorsAmong(mayLie: readonly NodeId[], nodes: readonly NodeId[]): NodeId[] {
   return [...mayLie, ...nodes.filter((node) => !mayLie.includes(node))];
 }

@@ -9,7 +9,7 @@ import { logScale } from './shared/log-scale.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { drawTargets, feasible, nodesForTarget, TARGETS } from './shared/targets.ts';
 
-/** The worst drift of a sound quartz clock, and what Spanner assumes (Corbett et al. 2012, section 3), ppm. */
+/** The maximum drift of a healthy quartz clock in ppm, which Spanner also assumes (Corbett et al. 2012, section 3). */
 export const SOUND_PPM = 200;
 
 const KINDS: Readonly<Record<string, FaultKind>> = {
@@ -19,7 +19,7 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
   hours: 'clock/step',
 };
 
-/** Errors of clocks that people have set wrong: summer time, half a day, a date. */
+/** Offsets that come from misconfiguration: daylight saving time, AM/PM, a wrong date. */
 const WHOLE_HOURS: readonly Nanos[] = [HOUR, 2 * HOUR, 12 * HOUR, 24 * HOUR, 7 * 24 * HOUR];
 
 const parameters = {
@@ -58,10 +58,9 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Makes clocks wrong, and at the end of each fault right again, which is a jump too. A wall clock that jumps keeps a
- * bound to true time only where the model says so; else only a system that trusts no clock, an asynchronous one, must
- * bear it. A drift within what sound clocks do is a bound that a partially synchronous system may know; a greater one is
- * not.
+ * Injects clock faults, and resets the clocks after each, which is also a jump. A jump needs a model whose `clockError` covers
+ * it, or an asynchronous model, which trusts no clock. A drift up to `SOUND_PPM` is within partial synchrony, and a larger
+ * drift needs an asynchronous model.
  */
 export const clock = episodic({
   name: 'clock',
@@ -88,14 +87,14 @@ export const clock = episodic({
     if (strobe < MILLISECOND) throw new UsageError('nemesis clock: strobe must be at least 1ms');
 
     const fault = (kind: string, node: NodeId, lasts: number): Fault => {
-      if (kind === 'bump') return { kind: 'clock/step', node, by: signed(random, MILLISECOND, bump) };
+      if (kind === 'bump') return { kind: 'clock/step', node, by: randomSigned(random, MILLISECOND, bump) };
       if (kind === 'hours')
         return { kind: 'clock/step', node, by: random.pick(WHOLE_HOURS) * random.pick([1, -1]) };
-      if (kind === 'drift') return { kind: 'clock/drift', node, ppm: signed(random, 1, drift) };
+      if (kind === 'drift') return { kind: 'clock/drift', node, ppm: randomSigned(random, 1, drift) };
       const period = logScale(random, MILLISECOND, SECOND);
-      return { kind: 'clock/strobe', node, by: signed(random, MILLISECOND, strobe), period, lasts };
+      return { kind: 'clock/strobe', node, by: randomSigned(random, MILLISECOND, strobe), period, lasts };
     };
-    // A clock that drifts is set right before it is further off than the model allows.
+    // Reset a drifting clock before its offset exceeds the model's bound.
     const longest = Math.floor(((model.clockError ?? Number.POSITIVE_INFINITY) * 1e6) / drift);
     return {
       *episode() {
@@ -113,7 +112,7 @@ export const clock = episodic({
   },
 });
 
-function signed(random: RandomStream, from: number, to: number): number {
+function randomSigned(random: RandomStream, from: number, to: number): number {
   const size = logScale(random, from, to);
   return random.chance(0.5) ? size : -size;
 }

@@ -3,7 +3,7 @@ import type { Nanos } from '../src/core/world/nanos.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, type SystemModel } from '../src/core/world/system-model.ts';
 
-/** A kind of disk fault: the model that permits it, what it does to a node, and its repair. */
+/** A kind of disk fault: the model that it needs, its effect on a node, and its repair. */
 export interface Trouble {
   /** A power loss and a corruption end the process. A `condition` lasts until it is healed. */
   readonly type: 'power loss' | 'condition' | 'corruption';

@@ -49,9 +49,9 @@ const parameters = {
 const MAX_OVERLAP: Nanos = SECOND;
 
 /**
- * Injects disk faults. Stable storage, on which the crash-recovery model rests, holds what was synced and nothing else. Power losses
- * are within that model, and so is a process that exits after an error and restarts. Corruption of synced data breaks stable storage,
- * since the node may then contradict itself. Only a Byzantine model permits it, and it is not among the defaults.
+ * Injects disk faults. The crash-recovery model assumes stable storage, which keeps exactly the synced data. Power losses are
+ * within that model, as is a process that exits after an error and restarts. Corrupting synced data is not, since the node may
+ * then contradict itself, so corruption needs a Byzantine model and is not among the defaults.
  */
 export const disk = episodic({
   name: 'disk',
@@ -70,11 +70,13 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
     (kind) => TROUBLES[kind]!,
   );
   const processes = trackProcesses();
-  // Choices that earlier semantics lack have their own stream, and leave the times and targets of a seed alone.
+  // Choices that older semantics lack use a separate stream, so that they do not change a seed's times and targets.
   const harsh = semantics?.forgivingDisk ? null : random.fork('harsh');
-  const few = Math.max(1, minority((options.aim ?? options.nodes).length));
+  const corruptibleCount = Math.max(1, minority((options.aim ?? options.nodes).length));
   const corruptible =
-    harsh !== null && targets.length === TARGETS.length ? harsh.shuffle(nodes).slice(0, few) : nodes;
+    harsh !== null && targets.length === TARGETS.length
+      ? harsh.shuffle(nodes).slice(0, corruptibleCount)
+      : nodes;
 
   const strength = (from: RandomStream): Strength => ({
     eio,
@@ -84,7 +86,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
     partial: () => (harsh?.chance(0.75) ? 'subset' : 'prefix'),
   });
 
-  /** Harms the nodes that are up, and returns them. */
+  /** Injects the fault on the chosen nodes that are up, and returns those nodes. */
   function* harm(
     trouble: Trouble,
     chosen: readonly NodeId[],
@@ -100,7 +102,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
   }
 
   function* repair({ type, repair: repairs }: Trouble, hit: readonly NodeId[]): Script {
-    // A process that died of an error is restarted, but not one that another nemesis has ended since.
+    // Restart a process that died of a disk error, but not one that another nemesis has killed since.
     for (const node of hit)
       for (const kind of repairs)
         if (kind !== 'process/start' || type !== 'condition' || processes.isUp(node)) yield { kind, node };
@@ -124,10 +126,10 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
       );
       const lasts = lasting(random, { duration, spread });
       const partner = partnerOf(trouble);
-      const together = () => Math.floor(Math.min(lasts, MAX_OVERLAP) * (0.25 + 0.75 * harsh!.float()));
+      const overlapTime = () => Math.floor(Math.min(lasts, MAX_OVERLAP) * (0.25 + 0.75 * harsh!.float()));
       if (partner?.type === 'power loss') {
         // The power fails while the disk is slow, full or failing.
-        yield { wait: together() };
+        yield { wait: overlapTime() };
         const down = yield* harm(partner, hit, harsh!);
         yield { wait: lasts };
         yield* repair(trouble, hit);
@@ -139,7 +141,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
       // The node recovers on a disk that is slow, full or failing.
       for (const node of hit) for (const fault of partner.harm(node, strength(harsh!), harsh!)) yield fault;
       yield* repair(trouble, hit);
-      yield { wait: together() };
+      yield { wait: overlapTime() };
       yield* repair(partner, hit);
     },
   };

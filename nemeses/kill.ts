@@ -18,8 +18,8 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Kills processes (SIGKILL: what they wrote to files stays). Those that come back need the crash-recovery model. Those
- * that stay dead need only crash-stop, in which an algorithm may count on a majority that never fails.
+ * Kills processes with SIGKILL, which keeps everything that they wrote to files. Restarting them needs the crash-recovery model.
+ * Without restarts, crash-stop suffices, in which an algorithm may assume that a majority never fails.
  */
 export const kill = episodic({
   name: 'kill',

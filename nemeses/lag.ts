@@ -63,17 +63,17 @@ const parameters = {
 /** How long a killed node stays down if it is only restarted. */
 const DOWNTIME: Nanos = 50 * MILLISECOND;
 
-/** The added time of a sync, so that catching up lasts long enough to overlap with maintenance. */
+/** The range of the delay added to each sync, so that catching up lasts long enough to overlap with maintenance. */
 const SLOW_SYNC = [10 * MILLISECOND, 80 * MILLISECOND] as const;
 
-/** An interruption comes after one of the first syncs or renames with which the node stores what it has missed. */
-const FIRST = { 'after-sync': 6, rename: 2 } as const;
+/** An interruption follows one of the first few syncs or renames with which the node stores the missed data. */
+const MAX_NTH = { 'after-sync': 6, rename: 2 } as const;
 
 /** A rename usually completes one of several steps, so it is the likelier place for a race. */
 const EVENTS = ['rename', 'rename', 'after-sync'] as const;
 
-/** Acknowledged changes that show that a majority works. */
-const FEW = 3;
+/** The number of acknowledged changes that shows that a majority is working. */
+const PROGRESS_CHANGES = 3;
 
 /**
  * Lets one node fall behind, and interrupts it while it catches up. Independent faults seldom line up in this order. After a restart the
@@ -109,18 +109,18 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   const processes = trackProcesses();
   const up = (): NodeId[] => mayFail.filter(processes.isUp);
   const upBesides = (node: NodeId): NodeId[] => up().filter((other) => other !== node);
-  const upTo = (most: Nanos): Nanos => logScale(random, Math.ceil((most + 1) / 16), Math.ceil(most + 1));
+  const upTo = (max: Nanos): Nanos => logScale(random, Math.ceil((max + 1) / 16), Math.ceil(max + 1));
   const until = (changes: number): Script =>
     untilAcknowledged(acknowledged, changes, 2 * lasting(random, values));
 
-  /** Returns the aim of an interruption. Without events it lets some time pass instead. */
+  /** Returns the event that triggers an interruption. In a world without such events, waits for a random time instead. */
   function* aimed(): Generator<Move, Aim, Nanos> {
     if (options.hasEvents !== true) {
       yield { wait: upTo(duration) };
       return {};
     }
     const on = random.pick(EVENTS);
-    return { on, nth: random.between(1, FIRST[on]), within: duration, optional: true };
+    return { on, nth: random.between(1, MAX_NTH[on]), within: duration, optional: true };
   }
 
   function* kill(chosen: readonly NodeId[], aim: Aim = {}): Generator<Move, NodeId[], Nanos> {
@@ -144,8 +144,8 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   }
 
   /**
-   * The node forms a majority with half of the others, and then with the other half. Only the node is in both majorities, so whatever it
-   * forgets in a crash between the two is lost.
+   * Makes the node form a majority with half of the others, and then with the other half. Only this node is in both majorities,
+   * so any write that it forgets in a crash between the two is lost.
    */
   function* rotate(node: NodeId, repair: Fault): Script {
     const others = random.shuffle(upBesides(node));
@@ -154,10 +154,10 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
     if (random.chance(values.restart / 2)) yield* restart(first);
     yield repair;
     const crashed = random.chance(3 / 4) ? yield* kill([node], yield* aimed()) : [];
-    if (crashed.length === 0) yield* until(FEW);
+    if (crashed.length === 0) yield* until(PROGRESS_CHANGES);
     const victims = yield* kill(first);
     yield* start([...crashed, ...second]);
-    yield* until(FEW);
+    yield* until(PROGRESS_CHANGES);
     yield* start(victims);
   }
 
@@ -174,7 +174,7 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   function* catchUp(node: NodeId, repair: Fault, interruption: string): Script {
     if (random.chance(values.restart)) {
       yield* restart(upBesides(node));
-      yield* until(FEW);
+      yield* until(PROGRESS_CHANGES);
     }
     yield repair;
     if (interruption === 'maintenance') yield* maintain(node);
@@ -185,7 +185,7 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
     yield* restart(drawTargets('leader', nodes.length, upBesides(node), primaries(), random), duration);
   }
 
-  // A run has only a few episodes, so they take the interruptions in turn.
+  // A run has only a few episodes, so they cycle through the interruptions.
   let unused: string[] = [];
   return {
     observe: processes.observe,

@@ -36,8 +36,8 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Does what operators do to a healthy cluster. The work goes on in the background, so it overlaps with the faults of other nemeses. An upgrade
- * takes the nodes in order; once all have the new version, it only restarts them.
+ * Performs routine maintenance on a healthy cluster. The work runs in the background, so it overlaps with other nemeses' faults.
+ * An upgrade goes through the nodes in order, and only restarts them once all have the new version.
  */
 export const maintenance = episodic({
   name: 'maintenance',
@@ -50,7 +50,7 @@ export const maintenance = episodic({
   episodes(options, { kinds, operations: named, version, interval, duration, spread }) {
     const { mayFail: nodes, primaries, random } = options;
     const operations = (kind: string) =>
-      kinds.includes(kind) ? chosen(named, options.operations ?? []) : [];
+      kinds.includes(kind) ? selectOperations(named, options.operations ?? []) : [];
     // Each operation is as likely as a restart.
     const choices = [
       ...operations('operation').map((operation) => ({ operation })),
@@ -88,7 +88,7 @@ export const maintenance = episodic({
   },
 });
 
-function chosen(named: string, declared: readonly string[]): readonly string[] {
+function selectOperations(named: string, declared: readonly string[]): readonly string[] {
   if (named === '') return declared;
   const names = named.split('+');
   const unknown = names.find((name) => !declared.includes(name));

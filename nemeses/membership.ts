@@ -15,8 +15,8 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Has nodes leave a cluster that goes on, and join it again, as operators do who replace machines. Nobody fails, so every model permits it;
- * only clusters that can change their members bear it.
+ * Removes nodes from a running cluster and adds them again, as operators do when they replace machines. No node fails, so every
+ * model permits it, but the system must support membership changes.
  */
 export const membership = episodic({
   name: 'membership',

@@ -10,7 +10,7 @@ import { drawTargets, feasible, nodesForTarget } from './shared/targets.ts';
 const LATE: SystemModel = { ...BENIGN, timing: 'partially-synchronous' };
 const LOSSY: SystemModel = { ...BENIGN, network: 'fair-loss' };
 
-/** Models that permit each kind of trouble: a held-back packet is both out of order and late. */
+/** The model that each kind of fault needs. A reordered packet is both out of order and late. */
 const NEEDS: Readonly<Record<string, SystemModel>> = {
   delay: LATE,
   loss: LOSSY,
@@ -47,9 +47,9 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Makes links between nodes bad but not dead. Lost, repeated and reordered packets are what fair-loss links may do. A
- * late packet breaks the bound of a synchronous system; as everything is healed in the end, the bound holds from some
- * time on, which is partial synchrony (Dwork, Lynch, Stockmeyer 1988), however long the delay.
+ * Degrades links between nodes without cutting them. Lost, duplicated and reordered packets are within the fair-loss model. A
+ * late packet breaks synchrony, but since all faults are healed in the end, any delay is within partial synchrony (Dwork,
+ * Lynch, Stockmeyer 1988).
  */
 export const packet = episodic({
   name: 'packet',
@@ -61,14 +61,14 @@ export const packet = episodic({
   episodes({ nodes, aim, random }, values) {
     const { kinds, targets, duration, spread } = values;
     feasible(kinds, nodes.length, () => 2, 'nemesis packet: kinds');
-    const whose = aim ?? nodes;
+    const candidates = aim ?? nodes;
     const needs = aim === undefined ? nodesForLinks : nodesForTarget;
-    const possible = feasible(targets, whose.length, needs, 'nemesis packet: targets');
+    const possible = feasible(targets, candidates.length, needs, 'nemesis packet: targets');
     return {
       *episode() {
         const some = random.shuffle(kinds).slice(0, random.between(1, kinds.length));
         const policy = policyOf(some, values);
-        const hit = drawTargets(random.pick(possible), whose.length, whose, [], random);
+        const hit = drawTargets(random.pick(possible), candidates.length, candidates, [], random);
         const links = linksOf(hit, nodes);
         yield { kind: 'network/shape', links, policy };
         yield { wait: lasting(random, { duration, spread }) };
@@ -78,7 +78,7 @@ export const packet = episodic({
   },
 });
 
-/** All these kinds of trouble at once. */
+/** Combines the given kinds of fault into one link policy. */
 function policyOf(
   kinds: readonly string[],
   { delay, loss, duplicate, reorder }: ParameterValues<typeof parameters>,
@@ -92,7 +92,7 @@ function policyOf(
   return Object.assign({}, ...kinds.map((kind) => policies[kind])) as Partial<LinkPolicy>;
 }
 
-/** The least number of nodes of which such a target names any links. */
+/** The minimum number of nodes for which a target includes any link. */
 export function nodesForLinks(target: string): number {
   return target === 'minority' ? 3 : 2;
 }

@@ -14,7 +14,7 @@ import type { Script } from './shared/script.ts';
 import { drawTargets, feasible } from './shared/targets.ts';
 
 interface Cut {
-  /** The least number of nodes for which there is such a cut. */
+  /** The minimum number of nodes for this kind of cut. */
   readonly needs: number;
   draw(nodes: readonly NodeId[], primaries: readonly NodeId[], random: RandomStream): Grudge;
 }
@@ -36,14 +36,14 @@ const CUTS: Readonly<Record<string, Cut>> = {
     needs: 2,
     draw: (nodes, _, random) => {
       const shuffled = random.shuffle(nodes);
-      const deaf = random.between(1, nodes.length - 1);
-      return oneWay(shuffled.slice(0, deaf), shuffled.slice(deaf));
+      const receiverCount = random.between(1, nodes.length - 1);
+      return oneWay(shuffled.slice(0, receiverCount), shuffled.slice(receiverCount));
     },
   },
   flapping: randomHalves,
 };
 
-/** Cuts of each kind when it is aimed at some nodes: these are cut off from all others. */
+/** The variant of each cut for a fault that targets certain nodes, which are then cut off from the others. */
 const AIMED_CUTS: Readonly<Record<string, (aim: readonly NodeId[], options: NemesisOptions) => Grudge>> = {
   halves: (aim, { nodes }) => cutOff(aim.slice(0, nodes.length - 1), nodes),
   'random-halves': (aim, options) => cutOff(someOf(aim, options), options.nodes),
@@ -58,12 +58,12 @@ const AIMED_CUTS: Readonly<Record<string, (aim: readonly NodeId[], options: Neme
   flapping: (aim, options) => cutOff(someOf(aim, options), options.nodes),
 };
 
-/** Whether such a cut can be aimed at some nodes; a bridge or a ring is about all of them. */
+/** Whether a kind of cut can target certain nodes. A bridge or a ring always involves all nodes. */
 export function canBeAimed(kind: string): boolean {
   return Object.hasOwn(AIMED_CUTS, kind);
 }
 
-/** The least number of nodes that a kind of partition needs. */
+/** The minimum number of nodes for a kind of partition. */
 export function nodesForCut(kind: string): number {
   return CUTS[kind]!.needs;
 }
@@ -92,9 +92,8 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Cuts links between nodes; clients still reach every node. A cut that heals loses messages and may be waited out by
- * sending again, which is just what fair-loss links allow, however long it lasts. What does get through is on time, so
- * it needs nothing of the timing.
+ * Cuts links between nodes; clients still reach every node. A partition that heals only loses messages, which retransmission
+ * can overcome, so the fair-loss model allows it for any duration. Delivered messages are on time, so any timing model will do.
  */
 export const partition = episodic({
   name: 'partition',

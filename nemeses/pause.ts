@@ -11,10 +11,9 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Stops processes and lets them go on (SIGSTOP, SIGCONT), as a long garbage collection or a suspended virtual machine
- * does. The process doesn't notice: what it believed before, that it leads or holds a lease, it still believes. Steps
- * without a bound on their time break synchrony; every pause ends, so from some time on the bound holds, which is
- * partial synchrony (Dwork, Lynch, Stockmeyer 1988).
+ * Suspends and resumes processes (SIGSTOP, SIGCONT), like a long garbage collection or a suspended virtual machine. The process
+ * does not notice, and may still believe that it leads or holds a lease. A pause breaks synchrony, but since every pause ends,
+ * it is within partial synchrony (Dwork, Lynch, Stockmeyer 1988).
  */
 export const pause = episodic({
   name: 'pause',

@@ -26,10 +26,13 @@ const parameters = {
 } as const satisfies Parameters;
 
 /**
- * Interrupts connections as when a phone changes its network, a proxy restarts or a cable is pulled: silence, often
- * one way before the other, so that a request is carried out and its answer lost; then the break, which both ends
- * notice; and the network is back at once or some time later. How long all that takes varies over the whole range that
- * time-outs and delays of reconnection have, so that each of them is met in some run.
+ * Interrupts connections, as when a phone changes networks, a proxy restarts or a cable is pulled. An outage has three phases:
+ *
+ * 1. Packets are dropped, often in one direction first, so that a request takes effect but its response is lost.
+ * 2. The connection is reset, which both ends notice.
+ * 3. The network returns, at once or after a delay.
+ *
+ * The durations span the whole range of typical timeouts and reconnection delays, so that some run hits each of them.
  */
 export const reconnect = episodic({
   name: 'reconnect',
@@ -38,11 +41,11 @@ export const reconnect = episodic({
   permits: () => ({ ...BENIGN, network: 'fair-loss' }),
   uses: () => ['network/cut', 'network/reset', 'network/heal'],
   episodes({ nodes, aim = nodes, clients = false, random }, { between, duration, spread }) {
-    const there = between.filter((whose) => whose === 'nodes' || clients);
-    if (there.length === 0 && between.length > 0)
+    const available = between.filter((kind) => kind === 'nodes' || clients);
+    if (available.length === 0 && between.length > 0)
       throw new UsageError('nemesis reconnect: between=clients: here clients are nodes like all others');
-    const needs = (whose: string) => (whose === 'nodes' ? 2 : 1);
-    const possible = feasible(there, nodes.length, needs, 'nemesis reconnect: between');
+    const needs = (kind: string) => (kind === 'nodes' ? 2 : 1);
+    const possible = feasible(available, nodes.length, needs, 'nemesis reconnect: between');
     return {
       *episode() {
         const ofClients = random.pick(possible) === 'clients';
@@ -71,7 +74,7 @@ function* outage(
   yield { wait: silence - halfSilence };
   yield { kind: 'network/reset', links: cutLinks(first) };
   if (silence < lasts) {
-    // While the network is away, new connections time out or are refused at once.
+    // While the network is down, new connections either time out or are refused at once.
     if (random.chance(0.5)) for (const grudge of [first, second]) yield cut(grudge, 'reset');
     yield { wait: lasts - silence };
   }

@@ -99,7 +99,7 @@ export const watch: Workload = {
 
 /** The state of one watching thread. */
 interface Watcher {
-  /** Even numbers reconnect all the time, to any node. Odd numbers keep their streams through faults, each on another node. */
+  /** Even-numbered watchers reconnect constantly, to any node. Odd-numbered ones keep their streams through faults, each on a different node. */
   readonly number: number;
   /** Its open stream, with the number of polls before it opens another. */
   stream?:

@@ -3,7 +3,7 @@ import type { NodeId } from '../../src/core/faults/fault.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 import type { NemesisOptions } from '../nemesis.ts';
 
-/** Restricts the nodes that may go wrong to those that faults are aimed at. */
+/** Restricts `mayFail` and `mayLie` to the target nodes in `aim`. */
 export function aimed(options: NemesisOptions): NemesisOptions {
   const { aim, nodes, mayFail, mayLie } = options;
   if (aim === undefined) return options;
@@ -16,11 +16,11 @@ export function aimed(options: NemesisOptions): NemesisOptions {
   return { ...options, mayFail: mayFail.filter(isAimedAt), mayLie: mayLie.filter(isAimedAt) };
 }
 
-/** Some of these nodes, at least one, and never all that there are: then there would be nobody to cut them off from. */
+/** Picks a random non-empty subset of the candidates. It never includes all nodes, so that a partition has another side. */
 export function someOf(
   candidates: readonly NodeId[],
   { nodes, random }: { readonly nodes: readonly NodeId[]; readonly random: RandomStream },
 ): NodeId[] {
-  const most = Math.min(candidates.length, nodes.length - 1);
-  return random.shuffle(candidates).slice(0, random.between(1, most));
+  const maxSize = Math.min(candidates.length, nodes.length - 1);
+  return random.shuffle(candidates).slice(0, random.between(1, maxSize));
 }

@@ -7,11 +7,11 @@ import { logScale } from './log-scale.ts';
 /** The share of faults and repairs that wait for a burst. The others mostly hit an idle system. */
 const SHARE = 3 / 4;
 
-/** How far into a burst they come. */
+/** The range of their offset from the start of the burst. */
 const MIN_OFFSET: Nanos = MILLISECOND / 4;
 const MAX_OFFSET: Nanos = 32 * MILLISECOND;
 
-/** Delays most moves of a nemesis until the next burst of operations, where they also meet those of other nemeses. */
+/** Delays most faults and repairs of a nemesis until the next burst of operations, where they also overlap with other nemeses' faults. */
 export function duringBursts({ period }: Bursts, random: RandomStream, faults: Generator): Generator {
   let [due, delayed] = [0, 0];
   return {

@@ -10,23 +10,23 @@ export function split(components: readonly (readonly NodeId[])[]): Grudge {
   );
 }
 
-/** The first half of the nodes against the rest, which has one more if the number is odd. */
+/** Splits the nodes into a first and a second half. The second is larger if the number of nodes is odd. */
 export function halves(nodes: readonly NodeId[]): Grudge {
   const middle = Math.floor(nodes.length / 2);
   return split([nodes.slice(0, middle), nodes.slice(middle)]);
 }
 
-/** One node alone, the others together. */
+/** Separates one node from all others. */
 export function isolate(nodes: readonly NodeId[], alone: NodeId): Grudge {
   return cutOff([alone], nodes);
 }
 
-/** Some nodes together, and all others together. */
+/** Separates a group of nodes from all others. */
 export function cutOff(some: readonly NodeId[], nodes: readonly NodeId[]): Grudge {
   return split([some, nodes.filter((node) => !some.includes(node))]);
 }
 
-/** Two halves that are cut off from each other, and a node, the first, that is connected to both. At least 3 nodes. */
+/** Splits the nodes into two halves, except for the first node, which stays connected to both. Needs at least 3 nodes. */
 export function bridge(nodes: readonly NodeId[]): Grudge {
   const [middle, ...others] = nodes;
   const grudge = halves(others);
@@ -34,21 +34,20 @@ export function bridge(nodes: readonly NodeId[]): Grudge {
 }
 
 /**
- * Each node is connected to its nearest neighbours on a ring of the nodes, both ways: as few as make a majority with it, the
- * same number on both sides. So every node sees a majority and no two the same one. At least 4 nodes: of 3 on a ring
- * everyone is everyone's neighbour.
+ * Arranges the nodes in a ring, and connects each to just enough neighbours on both sides to form a majority. Every node then
+ * sees a majority, but no two see the same one. Needs at least 4 nodes, since a ring of 3 is fully connected.
  */
 export function ring(nodes: readonly NodeId[]): Grudge {
   const n = nodes.length;
   const reach = Math.ceil((majority(n) - 1) / 2);
-  const place = new Map(nodes.map((node, i) => [node, i]));
+  const position = new Map(nodes.map((node, i) => [node, i]));
   return grudgeOf(nodes, (to, from) => {
-    const apart = Math.abs(place.get(to)! - place.get(from)!);
-    return Math.min(apart, n - apart) > reach;
+    const distance = Math.abs(position.get(to)! - position.get(from)!);
+    return Math.min(distance, n - distance) > reach;
   });
 }
 
-/** `receivers` get nothing from `senders` any more, who still get what they send. */
+/** Drops packets from `senders` to `receivers`, but not in the other direction. */
 export function oneWay(receivers: readonly NodeId[], senders: readonly NodeId[]): Grudge {
   return Object.fromEntries(receivers.map((to) => [to, senders]));
 }

@@ -1,8 +1,8 @@
 import type { RandomStream } from '../../src/core/world/random.ts';
 
 /**
- * A whole number in [from, to], 0 < from, small ones as likely as large: each doubling of `from` has the same chance.
- * Doubling and multiplication only, because `Math.exp` may differ in its last bits between engines.
+ * Draws an integer in [from, to], for 0 < from, on a logarithmic scale: each doubling of `from` is equally likely. It avoids
+ * `Math.exp`, whose last bits may differ between engines.
  */
 export function logScale(random: RandomStream, from: number, to: number): number {
   if (to <= from) return to;

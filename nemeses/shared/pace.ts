@@ -33,7 +33,7 @@ export function lasting(
   return logScale(random, Math.ceil(duration / spread), duration * spread);
 }
 
-/** Refuses a pace at which faults would follow one another without any time passing. */
+/** Rejects a pace at which faults would follow one another without any time passing. */
 export function requirePace(
   pace: Pick<ParameterValues<typeof PACE>, 'interval' | 'duration'>,
   nemesis: string,

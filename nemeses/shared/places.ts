@@ -4,18 +4,18 @@ import { didYouMean } from '../../src/core/text/did-you-mean.ts';
 import { inQuotes } from '../../src/core/text/in-quotes.ts';
 import type { NemesisOptions } from '../nemesis.ts';
 
-/** Target of the faults of one episode: `aim`, among `nodes`. */
+/** The target of one episode: the nodes in `aim`, within the network of `nodes`. */
 export interface Place {
   readonly nodes: readonly NodeId[];
   readonly aim: readonly NodeId[];
 }
 
-/** Most links between two roles that each have many hosts. */
+/** Maximum number of links between two roles that each have many hosts. */
 const MAX_LINKS = 1_000;
 
 /**
- * Targets that the parameters of a nemesis name, as in `hosts=api+db` or `between=api/db`: each fault hits one of them. Empty where they
- * name none. Throws a `UsageError` for an unknown host.
+ * Returns the targets that a nemesis's parameters name, as in `hosts=api+db` or `between=api/db`. Each fault hits one of them.
+ * The list is empty if they name none. Throws a `UsageError` for an unknown host.
  */
 export function placesOf({ nodes, parameters, clients }: NemesisOptions, nemesis: string): Place[] {
   const { hosts, links } = parameters;
@@ -31,7 +31,7 @@ export function placesOf({ nodes, parameters, clients }: NemesisOptions, nemesis
     .flatMap((link) => between(link, ends, `${where}: between`));
 }
 
-/** Finds the links that `one/other` names; where these are roles, from each host of the one to each of the other. */
+/** Resolves `one/other` to links. If the names are roles, returns a link for each pair of their hosts. */
 function between(link: string, ends: readonly NodeId[], where: string): Place[] {
   const [one = '', other = '', ...more] = link.split('/');
   if (one === '' || other === '' || more.length > 0)

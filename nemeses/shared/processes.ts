@@ -1,16 +1,16 @@
 import type { Op } from '../../histories/op.ts';
 import { faultOfOp, type NodeId } from '../../src/core/faults/fault.ts';
 
-/** State of the nodes' processes, by the operations of nemeses in the history. */
+/** The state of the nodes' processes, derived from the nemesis operations in the history. */
 export interface Processes {
-  /** Whether no nemesis has ended the node's process without starting it again since. */
+  /** False if a nemesis has killed the node's process and not restarted it yet. */
   isUp(node: NodeId): boolean;
   observe(event: Op): void;
 }
 
 /**
- * Tracks which processes nemeses have ended. Each nemesis chooses among those that are up, so that none starts what
- * another holds down.
+ * Tracks which processes nemeses have killed. Each nemesis chooses only among running processes, so that it never restarts
+ * a process that another nemesis is keeping down.
  */
 export function trackProcesses(): Processes {
   const down = new Set<NodeId>();

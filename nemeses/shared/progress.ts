@@ -5,10 +5,10 @@ import type { Script } from './script.ts';
 /** The functions of the built-in workloads that never change anything. A transaction counts as a change. */
 const READS: ReadonlySet<string> = new Set(['read', 'get', 'exists', 'contains', 'watch', 'poll']);
 
-/** How often a waiting nemesis looks at the count. */
+/** How often a waiting nemesis checks the count. */
 const POLL: Nanos = 20 * MILLISECOND;
 
-/** Wraps a workload, and counts its changes that the system has acknowledged. */
+/** Wraps a workload, and counts the changes that the system has acknowledged. */
 export function countingChanges(workload: Generator): {
   readonly workload: Generator;
   readonly acknowledged: () => number;
@@ -26,9 +26,9 @@ export function countingChanges(workload: Generator): {
   };
 }
 
-/** Waits until this many more changes are acknowledged, but no longer than `patience`. */
-export function* untilAcknowledged(acknowledged: () => number, changes: number, patience: Nanos): Script {
+/** Waits until this many more changes are acknowledged, or until `timeout`. */
+export function* untilAcknowledged(acknowledged: () => number, changes: number, timeout: Nanos): Script {
   const goal = acknowledged() + changes;
-  for (let waited = 0; acknowledged() < goal && waited < patience; waited += POLL)
-    yield { wait: Math.min(POLL, patience - waited) };
+  for (let waited = 0; acknowledged() < goal && waited < timeout; waited += POLL)
+    yield { wait: Math.min(POLL, timeout - waited) };
 }

@@ -2,7 +2,7 @@ import { UsageError } from '../../src/core/errors/usage-error.ts';
 import type { NodeId } from '../../src/core/faults/fault.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 
-/** Choices of nodes to hit. `leader` is a node that believes it leads, or any node while none is known. */
+/** The ways to choose target nodes. `leader` is a node that considers itself leader, or any node if there is none. */
 export const TARGETS = ['one', 'leader', 'minority', 'majority', 'all'] as const;
 
 /** The size of the smallest majority of `n` nodes. */
@@ -10,19 +10,19 @@ export function majority(n: number): number {
   return Math.floor(n / 2) + 1;
 }
 
-/** The size of the largest minority of `n` nodes: what a quorum system can lose. */
+/** The size of the largest minority of `n` nodes, which is the number of failures that a quorum system tolerates. */
 export function minority(n: number): number {
   return Math.floor((n - 1) / 2);
 }
 
-/** How many of `n` nodes such a target names. */
+/** The number of nodes that a target selects in a cluster of `n`. */
 export function targetSize(target: string, n: number): number {
   if (target === 'minority') return minority(n);
   if (target === 'majority') return majority(n);
   return target === 'all' ? n : Math.min(1, n);
 }
 
-/** The nodes hit this time, drawn among `candidates`, of `n` nodes in all: fewer where candidates run out. */
+/** Draws the nodes to hit from `candidates`, for a cluster of `n`. Returns fewer nodes if there are too few candidates. */
 export function drawTargets(
   target: string,
   n: number,
@@ -38,8 +38,8 @@ export function drawTargets(
 }
 
 /**
- * The choices for which there are enough nodes, so that a nemesis with its defaults works on few nodes too. Throws a
- * `UsageError` when there are enough for none of them.
+ * Returns the choices for which there are enough nodes, so that a nemesis's defaults also work on small clusters. Throws a
+ * `UsageError` if no choice is possible.
  */
 export function feasible(
   choices: readonly string[],
@@ -55,7 +55,7 @@ export function feasible(
   throw new UsageError(`${where}=${choices.join('+')} needs at least ${least} nodes and ${have}`);
 }
 
-/** The least number of nodes of which such a target names any. */
+/** The minimum cluster size for which a target selects any node. */
 export function nodesForTarget(target: string): number {
   return target === 'minority' ? 3 : 1;
 }
