@@ -16,19 +16,19 @@ import { refusing } from './refusals.ts';
 
 type Kind = 'user' | 'group';
 
-const ask =
+const get =
   (kind: Kind, which: keyof Ids): Handler =>
   ({ credentials }) =>
     credentials[kind][which];
 
-/** An argument that is the number of a user or a group, or `UNCHANGED`. */
+/** Reads a UID or GID argument, which may be `UNCHANGED`. */
 export function idAt(thread: Thread, i: number): number {
   const id = thread.int(i);
   return id === UNCHANGED ? id : id >>> 0;
 }
 
-/** Real, effective and saved number, each at an address of its own. */
-const askAll =
+/** getresuid(2) and getresgid(2). */
+const getAll =
   (kind: Kind): Handler =>
   (thread) => {
     const { real, effective, saved } = thread.credentials[kind];
@@ -36,7 +36,7 @@ const askAll =
     return 0;
   };
 
-function become(thread: Thread, changed: Changed): number {
+function applyChange(thread: Thread, changed: Changed): number {
   if (changed === null) return ERRNO.EPERM;
   thread.credentials = changed;
   return 0;
@@ -47,19 +47,22 @@ const set =
   (thread) =>
     idAt(thread, 0) === UNCHANGED
       ? ERRNO.EINVAL
-      : become(thread, setId(thread.credentials, kind, idAt(thread, 0)));
+      : applyChange(thread, setId(thread.credentials, kind, idAt(thread, 0)));
 
 const setTwo =
   (kind: Kind): Handler =>
   (thread) =>
-    become(thread, setRealAndEffective(thread.credentials, kind, idAt(thread, 0), idAt(thread, 1)));
+    applyChange(thread, setRealAndEffective(thread.credentials, kind, idAt(thread, 0), idAt(thread, 1)));
 
 const setAll =
   (kind: Kind): Handler =>
   (thread) =>
-    become(thread, setThree(thread.credentials, kind, [idAt(thread, 0), idAt(thread, 1), idAt(thread, 2)]));
+    applyChange(
+      thread,
+      setThree(thread.credentials, kind, [idAt(thread, 0), idAt(thread, 1), idAt(thread, 2)]),
+    );
 
-const setOfFiles =
+const setFileSystemId =
   (kind: Kind): Handler =>
   (thread) => {
     const before = thread.credentials[kind].files;
@@ -70,22 +73,22 @@ const setOfFiles =
 
 const NGROUPS_MAX = 65_536;
 
-/** The users and groups as which programs act (credentials(7)). */
+/** Calls that get and set user and group IDs (credentials(7)). */
 export const USER_CALLS: Answers = {
-  getuid: ask('user', 'real'),
-  geteuid: ask('user', 'effective'),
-  getgid: ask('group', 'real'),
-  getegid: ask('group', 'effective'),
-  getresuid: askAll('user'),
-  getresgid: askAll('group'),
+  getuid: get('user', 'real'),
+  geteuid: get('user', 'effective'),
+  getgid: get('group', 'real'),
+  getegid: get('group', 'effective'),
+  getresuid: getAll('user'),
+  getresgid: getAll('group'),
   setuid: set('user'),
   setgid: set('group'),
   setreuid: setTwo('user'),
   setregid: setTwo('group'),
   setresuid: setAll('user'),
   setresgid: setAll('group'),
-  setfsuid: setOfFiles('user'),
-  setfsgid: setOfFiles('group'),
+  setfsuid: setFileSystemId('user'),
+  setfsgid: setFileSystemId('group'),
   getgroups(thread) {
     const { groups } = thread.credentials;
     const room = thread.int(0);
@@ -94,7 +97,7 @@ export const USER_CALLS: Answers = {
     thread.put(thread.argument(1), new Uint8Array(Uint32Array.from(groups).buffer));
     return groups.length;
   },
-  // Machines without users refuse it.
+  // Always fails on a single-user machine, where no program has CAP_SETGID.
   setgroups: refusing('forbidden', (thread) => {
     if (!has(thread.credentials, CAP_SETGID)) return ERRNO.EPERM;
     const count = thread.int(0);

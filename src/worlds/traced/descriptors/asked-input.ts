@@ -2,7 +2,7 @@ import type { AskForInput } from '../../../core/world/program-input.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 
-/** Standard input that somebody types: more is asked for whenever a program begins to wait for it. */
+/** Interactive standard input. It requests more input whenever a program starts waiting for it. */
 export class AskedInput extends ChannelEnd {
   private readonly channel: ByteChannel;
   private readonly ask: AskForInput;

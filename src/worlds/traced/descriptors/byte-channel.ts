@@ -3,33 +3,33 @@ import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
 import { Passage } from './passage.ts';
 
-/** Bytes that a pipe holds by default, and the longest write that is never split (pipe(7)). */
-const ROOM = 65_536;
+/** The default capacity of a pipe, and the largest atomic write (pipe(7)). */
+const DEFAULT_CAPACITY = 65_536;
 const PIPE_BUF = 4_096;
 
 export interface ChannelOptions {
-  /** Ends that are open for either; 1 if not given. */
+  /** The numbers of open read ends and write ends. Default: 1 each. */
   readonly readers?: number;
   readonly writers?: number;
-  /** Each write is a message, which is read by itself. */
+  /** Whether message boundaries are preserved. */
   readonly hasMessages?: boolean;
 }
 
-/** Bytes on their way within a machine, from one end to another. */
+/** A one-way buffer within a machine: a pipe, or one direction of a socket pair. */
 export class ByteChannel {
   readonly bytes = new ByteQueue();
   readonly passage = new Passage();
-  /** Lengths of the messages that wait; null for a stream of bytes. */
+  /** The lengths of the queued messages, or null for a byte stream. */
   private readonly lengths: number[] | null;
   readers: number;
   writers: number;
-  /** Somebody has had it open to write. */
+  /** Whether a write end has ever been open. */
   wasOpened: boolean;
-  /** The reader went and left something unread, of which the writer learns once. */
+  /** Whether the reader closed with unread data. The writer gets ECONNRESET once. */
   isReset = false;
-  /** How much it holds. */
-  size = ROOM;
-  /** Functions to call when there is more to read, and more room. */
+  /** The capacity in bytes. */
+  size = DEFAULT_CAPACITY;
+  /** Listeners for new data, and for free space. */
   private readonly atEnds = { read: new Set<() => void>(), write: new Set<() => void>() };
 
   constructor({ readers = 1, writers = 1, hasMessages = false }: ChannelOptions = {}) {
@@ -58,7 +58,7 @@ export class ByteChannel {
     this.changed('read');
   }
 
-  /** At most so many; what a message has beyond that is lost. */
+  /** Consumes up to `limit` bytes. The rest of a longer message is discarded. */
   take(limit: number): Uint8Array {
     const bytes = this.bytes.take(this.lengths?.shift() ?? this.passage.upTo(limit));
     this.passage.received += bytes.length;
@@ -66,14 +66,14 @@ export class ByteChannel {
     return bytes.subarray(0, limit);
   }
 
-  /** Reads without taking anything. */
+  /** Reads without consuming. */
   peek(limit: number): Uint8Array {
     const bytes = this.bytes.take(this.lengths?.[0] ?? limit);
     this.bytes.putBack(bytes);
     return bytes.subarray(0, limit);
   }
 
-  /** How long the next message is. */
+  /** The length of the next message, or the number of buffered bytes of a stream. */
   get nextLength(): number {
     return this.lengths?.[0] ?? this.bytes.size;
   }
@@ -92,7 +92,7 @@ export class ByteChannel {
   }
 }
 
-/** An end of a pipe, or of a pair of sockets, which reads from one channel and writes to another. */
+/** One end of a pipe or socket pair. It reads from one channel and writes to another. */
 export class ChannelEnd extends Description {
   readonly incoming: ByteChannel | null;
   readonly outgoing: ByteChannel | null;
@@ -116,7 +116,7 @@ export class ChannelEnd extends Description {
     return ready;
   }
 
-  /** Bytes that can be written at once to a pipe that somebody reads. */
+  /** The number of bytes that can be written without blocking. 0 unless the channel is a byte stream that is open at both ends. */
   get room(): number {
     const { outgoing } = this;
     if (outgoing === null || outgoing.hasMessages) return 0;
@@ -146,7 +146,7 @@ export class ChannelEnd extends Description {
     return taken;
   }
 
-  /** Nothing more will be written. */
+  /** Closes the writing direction. */
   finish(): void {
     if (this.outgoing === null || this.isFinished) return;
     this.isFinished = true;
@@ -164,7 +164,7 @@ export class ChannelEnd extends Description {
   }
 }
 
-/** A pipe: its end to read from, and its end to write to. */
+/** Creates a pipe, and returns its read end and its write end. */
 export function newPipe(): [ChannelEnd, ChannelEnd] {
   const channel = new ByteChannel();
   return [new ChannelEnd(channel, null), new ChannelEnd(null, channel)];

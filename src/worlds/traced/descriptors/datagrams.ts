@@ -11,25 +11,25 @@ import { Description, POLLERR, POLLIN, POLLOUT, POLLRDHUP } from './description.
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNSPEC, anyAddress, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
-/** A socket of UDP. */
+/** A UDP socket. */
 export class DatagramDescription extends Description implements Socket {
   readonly family: number;
   lastFrom: Buffer | null = null;
   sharesPort = false;
   reusesAddress = false;
   wishes?: Set<number>;
-  /** The message that was received last. */
+  /** The most recently received datagram. */
   last: Datagram | null = null;
-  /** Fields of the headers of what it sends, over IPv4 and IPv6, and those of the next message alone. */
+  /** IP header fields of outgoing datagrams, by IP version. `nextMarks` applies only to the next datagram. */
   readonly marks: Readonly<Record<4 | 6, Partial<Marks>>> = { 4: {}, 6: {} };
   nextMarks: Partial<Marks> = {};
-  /** Nothing more is read, or written (shutdown(2)). */
+  /** Whether shutdown(2) has closed the reading direction, and the writing direction. */
   private isDeaf = false;
   private isFinished = false;
   private corked: { readonly bytes: Uint8Array; readonly to: SocketAddress | null } | null = null;
   private readonly network: NetworkStack;
   private socket: DatagramSocket | null = null;
-  /** Its program has chosen its port. */
+  /** Whether the program has chosen the port. */
   private isBound = false;
 
   constructor(network: NetworkStack, family: number) {
@@ -76,7 +76,7 @@ export class DatagramDescription extends Description implements Socket {
 
   read(limit: number): Uint8Array | number {
     const datagram = this.socket?.receive() ?? null;
-    // Only a call that waits learns that nothing more will come.
+    // After a shutdown, only a blocking read reports end of file.
     if (datagram === null) return this.isDeaf && this.blocks ? new Uint8Array(0) : ERRNO.EAGAIN;
     if (typeof datagram === 'string') return errnoOf(datagram);
     this.last = datagram;
@@ -124,7 +124,7 @@ export class DatagramDescription extends Description implements Socket {
     return error === null ? bytes.length : errnoOf(error);
   }
 
-  /** Keeps the beginning of a datagram until `send` brings its end (MSG_MORE in send(2)). */
+  /** Buffers the start of a datagram until `send` completes it (MSG_MORE in send(2)). */
   cork(bytes: Uint8Array, to: SocketAddress | null): number {
     const { corked } = this;
     this.corked = { bytes: Buffer.concat([corked?.bytes ?? Buffer.alloc(0), bytes]), to: corked?.to ?? to };
@@ -135,8 +135,8 @@ export class DatagramDescription extends Description implements Socket {
     if (this.socket === null)
       return writeSocketAddress(this.family, { address: anyAddress(this.family), port: 0 });
     const { claim, peer } = this.socket;
-    const isAnywhere = claim.address === anyAddress(this.family) || claim.address === ANY;
-    const address = peer === null || !isAnywhere ? claim.address : this.network.sourceFor(peer.address);
+    const isWildcard = claim.address === anyAddress(this.family) || claim.address === ANY;
+    const address = peer === null || !isWildcard ? claim.address : this.network.sourceFor(peer.address);
     return writeSocketAddress(this.family, { address, port: claim.port });
   }
 

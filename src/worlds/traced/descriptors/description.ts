@@ -15,49 +15,49 @@ const POLLWRNORM = 0x100;
 /** Events that are reported whether asked for or not. */
 const ALWAYS = POLLERR | POLLHUP | POLLNVAL;
 
-/** The events to report: those for which a descriptor is ready and that are wanted. */
+/** The events to report for a descriptor: the ready events that are either wanted or always reported. */
 export function eventsFor(ready: number, wanted: number): number {
   const all = ready | ((ready & POLLIN) !== 0 ? POLLRDNORM : 0) | ((ready & POLLOUT) !== 0 ? POLLWRNORM : 0);
   return all & (wanted | ALWAYS);
 }
 
 /**
- * An open file description, for which descriptors stand (open(2)): one for all that were made of each other by `dup` and `fork`. Only what
- * could be waited for is simulated; files are the kernel's.
+ * An emulated open file description (open(2)), shared by all descriptors derived through `dup` and `fork`. Only objects that can block are
+ * emulated. Regular files stay in the real kernel.
  */
 export abstract class Description {
-  /** Whether calls wait until they can be answered. */
+  /** False if O_NONBLOCK is set. */
   blocks = true;
-  /** For how long they wait at most (SO_RCVTIMEO and SO_SNDTIMEO in socket(7)); 0: for ever. */
+  /** SO_RCVTIMEO and SO_SNDTIMEO (socket(7)). 0 means no timeout. */
   readTimeout: Nanos = 0;
   writeTimeout: Nanos = 0;
-  /** Whether it was opened by a name to read, to write or both, as in the flags of open(2); null: the stand-in of the real kernel knows. */
+  /** The access mode, if the description was opened by name. Null means that the real descriptor's mode applies. */
   access: number | null = null;
-  /** Decides who may open it anew by its descriptor's name in /proc; null: everybody, as there is one user. */
+  /** Controls who may reopen the description through `/proc/PID/fd`. Null on a single-user machine. */
   ownership: Ownership | null = null;
   private descriptors = 0;
   /** Replaced on each change, so that listeners may unwatch while they are called. */
   private watchers: readonly (() => void)[] = [];
   private readonly exclusive = new Set<() => boolean>();
 
-  /** Events for which it is ready. */
+  /** The poll events that are ready. */
   abstract readonly ready: number;
 
-  /** How many bytes could be read at once now (FIONREAD). */
+  /** The number of bytes that one read could return now (FIONREAD). */
   get readable(): number {
     return 0;
   }
 
-  /** Reads at most `limit` bytes. `EAGAIN` if there are none yet, or another error. */
+  /** Reads at most `limit` bytes. Returns `EAGAIN` if there are none yet, or another errno. */
   abstract read(limit: number): Uint8Array | number;
 
-  /** Writes bytes, which must not change afterwards. Gives how many it took, `EAGAIN` if there is no room, or another error. */
+  /** Writes bytes, which must not change afterwards. Returns the number accepted, `EAGAIN` if there is no room, or another errno. */
   abstract write(bytes: Uint8Array): number;
 
-  /** Nobody has a descriptor for it any more. */
+  /** Called when the last reference is released. */
   protected abstract close(): void;
 
-  /** One descriptor more. */
+  /** Adds a reference. */
   hold(): this {
     this.descriptors++;
     return this;
@@ -74,14 +74,14 @@ export abstract class Description {
     return this.descriptors > 0;
   }
 
-  /** Calls `listener` whenever it may have become ready for more. */
+  /** Calls `listener` whenever readiness may have changed. */
   watch(listener: () => void): void {
     const { watchers } = this;
     if (watchers.length === 0) this.watchers = [listener];
     else if (!watchers.includes(listener)) this.watchers = [...watchers, listener];
   }
 
-  /** Calls such listeners only until one gives true, since somebody waits there (EPOLLEXCLUSIVE in epoll_ctl(2)). */
+  /** Adds an exclusive listener (EPOLLEXCLUSIVE in epoll_ctl(2)). Notification stops at the first listener that returns true, meaning that it woke a waiter. */
   watchExclusively(listener: () => boolean): void {
     this.exclusive.add(listener);
   }

@@ -5,8 +5,8 @@ import { Description, eventsFor, POLLIN } from './description.ts';
 const EPOLLEXCLUSIVE = 0x1000_0000;
 const EPOLLONESHOT = 0x4000_0000;
 const EPOLLET = 0x8000_0000;
-/** Sets that may watch each other in a row (EP_MAX_NESTS). */
-const DEEPEST = 5;
+/** The maximum nesting depth of epoll instances (EP_MAX_NESTS). */
+const MAX_DEPTH = 5;
 
 /** Size of a `struct epoll_event`, and the offset of its data. */
 export const EVENT_BYTES = PROCESSOR.layout.epollEvent;
@@ -14,7 +14,7 @@ export const EVENT_DATA = EVENT_BYTES - 8;
 
 const NO_EVENTS = new Uint8Array(0);
 
-/** The result of most waits, which report one event. */
+/** A reusable buffer for the common case of a single event. */
 const oneEvent = Buffer.alloc(EVENT_BYTES);
 
 interface Interest {
@@ -22,16 +22,16 @@ interface Interest {
   readonly description: Description;
   readonly onChange: () => boolean;
   events: number;
-  /** False once it was reported, where that is to happen once (EPOLLONESHOT). */
+  /** False after an EPOLLONESHOT interest has been reported. */
   wakes: boolean;
-  /** Eight bytes that the program gets back with each event. */
+  /** The 8 bytes of user data that are returned with each event. */
   data: Buffer;
 }
 
-/** A set of descriptors that reports which of them are ready (epoll(7)). */
+/** An epoll(7) instance. */
 export class Epoll extends Description {
   private readonly interests = new Map<number, Interest>();
-  /** Interests whose descriptors may be ready, in the order in which they became so. */
+  /** The ready list: interests that may be ready, in the order in which they became ready. */
   private readonly active = new Set<Interest>();
 
   get ready(): number {
@@ -41,11 +41,11 @@ export class Epoll extends Description {
   }
 
   add(fd: number, description: Description, events: number, data: Buffer): number {
-    const there = this.interests.get(fd);
-    if (there?.description === description && description.isOpen) return ERRNO.EEXIST;
-    if (description instanceof Epoll && (description.depth >= DEEPEST || description.watches(this)))
+    const existing = this.interests.get(fd);
+    if (existing?.description === description && description.isOpen) return ERRNO.EEXIST;
+    if (description instanceof Epoll && (description.depth >= MAX_DEPTH || description.watches(this)))
       return ERRNO.ELOOP;
-    if (there !== undefined) this.drop(there);
+    if (existing !== undefined) this.drop(existing);
     const interest: Interest = {
       fd,
       description,
@@ -61,13 +61,13 @@ export class Epoll extends Description {
     return 0;
   }
 
-  /** How many others it watches one within the other. */
+  /** The nesting depth, including this instance. */
   private get depth(): number {
     return 1 + Math.max(0, ...this.watched.map(({ depth }) => depth));
   }
 
   private watches(other: Epoll): boolean {
-    return this.watched.some((one) => one === other || one.watches(other));
+    return this.watched.some((nested) => nested === other || nested.watches(other));
   }
 
   private get watched(): Epoll[] {
@@ -93,11 +93,11 @@ export class Epoll extends Description {
     return 0;
   }
 
-  /** Ready descriptors, as an array of `struct epoll_event`; empty where nothing is. The next call may overwrite it. */
-  take(most: number): Uint8Array {
+  /** Returns up to `maxEvents` events as an array of `struct epoll_event`. The next call may overwrite the buffer. */
+  take(maxEvents: number): Uint8Array {
     if (this.active.size === 0) return NO_EVENTS;
     const interests = [...this.active];
-    const count = Math.min(most, interests.length);
+    const count = Math.min(maxEvents, interests.length);
     const events = count === 1 ? oneEvent : Buffer.allocUnsafe(EVENT_BYTES * count).fill(0);
     let end = 0;
     for (const interest of interests) {
@@ -110,7 +110,7 @@ export class Epoll extends Description {
       events.set(interest.data, end + EVENT_DATA);
       end += EVENT_BYTES;
       if ((interest.events & EPOLLONESHOT) !== 0) interest.wakes = false;
-      // What is still ready the next time comes behind all others.
+      // A level-triggered interest moves to the end of the ready list.
       else if ((interest.events & EPOLLET) === 0) this.active.add(interest);
     }
     if (end === 0) return NO_EVENTS;
@@ -129,7 +129,7 @@ export class Epoll extends Description {
     for (const interest of [...this.interests.values()]) this.drop(interest);
   }
 
-  /** Gives whether somebody waits for it. */
+  /** Adds an interest to the ready list. Returns whether this instance had a waiter. */
   private activate(interest: Interest): boolean {
     const { isWatched } = this;
     this.active.add(interest);

@@ -1,7 +1,7 @@
 import { JsonLines } from '../../../core/text/json-lines.ts';
 import { Description, POLLOUT } from './description.ts';
 
-/** The file to which programs write lines for their test. A line counts once it is written, whatever becomes of the program. */
+/** The file through which programs send lines to their test. A line is delivered as soon as it is written, even if the program then crashes. */
 export class LineSink extends Description {
   readonly ready = POLLOUT;
   private readonly lines = new JsonLines();
@@ -12,7 +12,7 @@ export class LineSink extends Description {
     this.onLine = onLine;
   }
 
-  /** Nothing stands in it. */
+  /** Always at end of file. */
   read(): Uint8Array {
     return new Uint8Array();
   }

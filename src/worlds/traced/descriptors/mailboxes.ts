@@ -1,6 +1,6 @@
 import type { SocketFiles } from '../../sim/sockets/unix-sockets.ts';
 
-/** The Unix sockets for datagrams of one machine: by their files, which may get other names, or by names that are no files. */
+/** The registry of a machine's Unix datagram sockets. They are keyed by socket file, which may be renamed, or by abstract address. */
 export class Mailboxes<Mailbox extends { readonly isOpen: boolean }> {
   private readonly sockets = new Map<object | string, Mailbox>();
   private readonly files: () => SocketFiles | null;
@@ -15,7 +15,7 @@ export class Mailboxes<Mailbox extends { readonly isOpen: boolean }> {
     return socket?.isOpen ? socket : undefined;
   }
 
-  /** Gives a name to a socket; false if another has it. A file was made for this one, so it is free. */
+  /** Binds a socket to a name. Returns false if an abstract name is taken. A path is always free, because its file has just been created. */
   add(name: string, socket: Mailbox): boolean {
     const key = this.keyOf(name);
     if (typeof key === 'string' && this.at(name) !== undefined) return false;
@@ -23,13 +23,13 @@ export class Mailboxes<Mailbox extends { readonly isOpen: boolean }> {
     return true;
   }
 
-  /** To be called when the file of a new socket was made: it may have the inode of a removed one, whose socket nobody finds any more. */
+  /** Drops any stale entry for a new socket file, which may have reused the inode of a removed socket file. */
   madeFile(name: string): void {
     this.sockets.delete(this.keyOf(name));
   }
 
   remove(socket: Mailbox): void {
-    for (const [key, one] of this.sockets) if (one === socket) this.sockets.delete(key);
+    for (const [key, other] of this.sockets) if (other === socket) this.sockets.delete(key);
   }
 
   private keyOf(name: string): object | string {

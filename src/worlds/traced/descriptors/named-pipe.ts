@@ -1,12 +1,12 @@
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 
-/** An end of a pipe that has a name. */
+/** An open end of a FIFO. */
 export class NamedEnd extends ChannelEnd {
-  /** Somebody has opened the other side since, or had done so before. */
+  /** Whether the other side has been open at any time since this end was opened. */
   isMet = false;
 }
 
-/** A pipe that is opened by its name (fifo(7)): a program that opens one side waits for the other. */
+/** A FIFO (fifo(7)). A blocking open of one side waits for the other side. */
 export class NamedPipe {
   private readonly channel = new ByteChannel({ readers: 0, writers: 0 });
   private readonly ends = new Set<NamedEnd>();

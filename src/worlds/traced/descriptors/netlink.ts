@@ -17,7 +17,7 @@ const RTM_GETROUTE = 26;
 const NLM_F_MULTI = 2;
 const NLMSG_HDRLEN = 16;
 
-/** A socket by which a program asks the kernel for the network cards of the machine and their addresses (netlink(7)). */
+/** A routing socket (netlink(7)), through which programs list the machine's network interfaces and addresses. */
 export class NetlinkSocket extends Description implements Socket {
   readonly family = AF_NETLINK;
   readonly remote: Buffer;
@@ -27,7 +27,7 @@ export class NetlinkSocket extends Description implements Socket {
   private readonly port: number;
   private answers: Buffer[] = [];
 
-  /** `port`: by which the kernel knows whom to answer. */
+  /** `port` is the netlink port ID to which responses are addressed. */
   constructor(cards: readonly NetworkCard[], port: number) {
     super();
     this.cards = cards;
@@ -56,9 +56,9 @@ export class NetlinkSocket extends Description implements Socket {
   }
 
   write(bytes: Uint8Array): number {
-    const asked = Buffer.from(bytes);
-    if (asked.length < NLMSG_HDRLEN) return ERRNO.EINVAL;
-    const [type, sequence] = [asked.readUInt16LE(4), asked.readUInt32LE(8)];
+    const request = Buffer.from(bytes);
+    if (request.length < NLMSG_HDRLEN) return ERRNO.EINVAL;
+    const [type, sequence] = [request.readUInt16LE(4), request.readUInt32LE(8)];
     const message = (kind: number, ...parts: readonly Uint8Array[]): Buffer => {
       const header = Buffer.alloc(NLMSG_HDRLEN);
       const content = Buffer.concat([header, ...parts]);
@@ -76,7 +76,8 @@ export class NetlinkSocket extends Description implements Socket {
       this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWADDR, address(card)))));
     if ([RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE].includes(type))
       this.answers.push(message(NLMSG_DONE, numbers(0)));
-    else this.answers.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), asked.subarray(0, NLMSG_HDRLEN)));
+    else
+      this.answers.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), request.subarray(0, NLMSG_HDRLEN)));
     this.changed();
     return bytes.length;
   }
@@ -104,12 +105,12 @@ export class NetlinkSocket extends Description implements Socket {
   protected close(): void {}
 }
 
-// Counters of a card, which exporters of metrics take for granted (`struct rtnl_link_stats64`). They count nothing.
+// Interface counters (`struct rtnl_link_stats64`), which metrics exporters expect. They are always 0.
 const IFLA_STATS = 7;
 const IFLA_STATS64 = 23;
 const NO_TRAFFIC = new Uint8Array(192);
 
-/** `struct ifinfomsg`, and what else there is to say of a card. */
+/** A `struct ifinfomsg` and the interface's attributes. */
 function link(card: NetworkCard): Buffer {
   const head = Buffer.alloc(16);
   head.writeUInt16LE(card.kind, 2);
@@ -117,16 +118,16 @@ function link(card: NetworkCard): Buffer {
   head.writeUInt32LE(card.flags, 8);
   return Buffer.concat([
     head,
-    attribute(1, card.hardwareAddress),
-    attribute(2, new Uint8Array(6).fill(card.name === 'lo' ? 0 : 0xff)),
-    attribute(3, Buffer.from(`${card.name}\0`)),
-    attribute(4, numbers(card.mtu)),
+    attribute(1, card.hardwareAddress), // IFLA_ADDRESS
+    attribute(2, new Uint8Array(6).fill(card.name === 'lo' ? 0 : 0xff)), // IFLA_BROADCAST
+    attribute(3, Buffer.from(`${card.name}\0`)), // IFLA_IFNAME
+    attribute(4, numbers(card.mtu)), // IFLA_MTU
     attribute(IFLA_STATS, NO_TRAFFIC.subarray(0, 96)),
     attribute(IFLA_STATS64, NO_TRAFFIC),
   ]);
 }
 
-/** `struct ifaddrmsg`, and the addresses. */
+/** A `struct ifaddrmsg` and the address attributes. */
 function address(card: NetworkCard): Buffer {
   const RT_SCOPE_HOST = 254;
   const head = Buffer.of(
@@ -141,14 +142,14 @@ function address(card: NetworkCard): Buffer {
   );
   return Buffer.concat([
     head,
-    attribute(1, card.address),
-    attribute(2, card.address),
-    ...(card.name === 'lo' ? [] : [attribute(4, broadcastOf(card))]),
-    attribute(3, Buffer.from(`${card.name}\0`)),
+    attribute(1, card.address), // IFA_ADDRESS
+    attribute(2, card.address), // IFA_LOCAL
+    ...(card.name === 'lo' ? [] : [attribute(4, broadcastOf(card))]), // IFA_BROADCAST
+    attribute(3, Buffer.from(`${card.name}\0`)), // IFA_LABEL
   ]);
 }
 
-/** `struct rtattr` with its value, up to the next border of 4 bytes. */
+/** A `struct rtattr` and its value, padded to a multiple of 4 bytes. */
 function attribute(type: number, value: Uint8Array): Buffer {
   const bytes = Buffer.alloc(4 + Math.ceil(value.length / 4) * 4);
   bytes.writeUInt16LE(4 + value.length, 0);

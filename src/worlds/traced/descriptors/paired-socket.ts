@@ -6,14 +6,14 @@ import type { Passage } from './passage.ts';
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, writeSocketAddress } from './socket-address.ts';
 
-// Kinds of sockets (socket(2)).
+// Socket types (socket(2)).
 export const SOCK_STREAM = 1;
 export const SOCK_DGRAM = 2;
 export const SOCK_SEQPACKET = 5;
 
 const NO_NAME = writeSocketAddress(AF_UNIX, { address: '', port: 0 });
 
-/** One of two sockets that are connected with each other (socketpair(2)). */
+/** One end of a socket pair (socketpair(2)). */
 export class PairedSocket extends ChannelEnd implements Socket {
   declare readonly incoming: ByteChannel;
   declare readonly outgoing: ByteChannel;
@@ -23,9 +23,9 @@ export class PairedSocket extends ChannelEnd implements Socket {
   readonly remote = NO_NAME;
   readonly lastFrom = null;
   readonly passages: { readonly there: Passage; readonly back: Passage };
-  /** The process that has made the other end. */
+  /** The process that created the pair. */
   readonly peer: Identity;
-  /** Nothing more is read (shutdown(2)). */
+  /** Whether shutdown(2) has closed the reading direction. */
   private isDeaf = false;
 
   constructor(kind: number, incoming: ByteChannel, outgoing: ByteChannel, peer: Identity) {
@@ -37,12 +37,12 @@ export class PairedSocket extends ChannelEnd implements Socket {
 
   override get ready(): number {
     const { incoming, outgoing, isDeaf } = this;
-    const [isAlone, isOver] = [outgoing.readers === 0, isDeaf || this.isOver];
+    const [isPeerGone, isOver] = [outgoing.readers === 0, isDeaf || this.isOver];
     let ready = incoming.isEmpty ? 0 : POLLIN;
-    if (isAlone || outgoing.room > 0) ready |= POLLOUT;
+    if (isPeerGone || outgoing.room > 0) ready |= POLLOUT;
     if (this.isReset) ready |= POLLERR;
     if (isOver) ready |= POLLIN | POLLRDHUP;
-    return isOver && isAlone ? ready | POLLHUP : ready;
+    return isOver && isPeerGone ? ready | POLLHUP : ready;
   }
 
   override read(limit: number): Uint8Array | number {
@@ -106,7 +106,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
     super.close();
   }
 
-  /** The other end will write nothing more. Datagrams have no end. */
+  /** Whether the peer has stopped writing. Datagram sockets have no end of file. */
   private get isOver(): boolean {
     return this.incoming.writers === 0 && this.kind !== SOCK_DGRAM;
   }
@@ -116,7 +116,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
   }
 }
 
-/** `maker`: the process that asks for them. */
+/** Creates a socket pair for the process `maker`. */
 export function newPair(kind: number, maker: Identity): [PairedSocket, PairedSocket] {
   const hasMessages = kind !== SOCK_STREAM;
   const [forth, back] = [new ByteChannel({ hasMessages }), new ByteChannel({ hasMessages })];

@@ -1,29 +1,29 @@
 import type { Identity } from '../kernel/users/credentials.ts';
 import type { Description } from './description.ts';
 
-/** Descriptors that one message of a Unix socket brings with its bytes, from the first to the last of them. */
+/** The descriptors attached to one message, and the range of stream offsets that the message covers. */
 interface Parcel {
   readonly from: number;
   readonly until: number;
   readonly content: readonly Description[];
 }
 
-/** One direction of a connection by which processes pass descriptors to each other (SCM_RIGHTS in unix(7)). */
+/** The descriptors in flight in one direction of a Unix socket connection (SCM_RIGHTS in unix(7)). */
 export class Passage {
-  /** The process that has made the end from which it leads. */
+  /** The process that created the sending end. */
   owner: Identity | null = null;
-  /** Bytes so far. */
+  /** Total bytes sent and received. */
   sent = 0;
   received = 0;
   private parcels: Parcel[] = [];
 
-  /** They go with the last `length` bytes that were sent. */
+  /** Attaches descriptors to the last `length` bytes sent. */
   add(content: readonly Description[], length: number): void {
-    for (const one of content) one.hold();
+    for (const description of content) description.hold();
     this.parcels.push({ from: this.sent - length, until: this.sent, content });
   }
 
-  /** How many of `limit` bytes may be read at once, so that nobody gets the content of two messages. */
+  /** Shortens a read of `limit` bytes so that it does not span two messages with descriptors. */
   upTo(limit: number): number {
     const next = this.parcels.find(({ until }) => until > this.received);
     return next === undefined ? limit : Math.min(limit, next.until - this.received);
@@ -35,13 +35,13 @@ export class Passage {
     const missed = this.parcels.filter(({ until }) => until <= begin);
     const taken = this.parcels.find(({ from, until }) => until > begin && from < this.received);
     this.parcels = this.parcels.filter((parcel) => parcel !== taken && !missed.includes(parcel));
-    for (const { content } of missed) for (const one of content) one.release();
+    for (const { content } of missed) for (const description of content) description.release();
     return taken?.content ?? [];
   }
 
-  /** Nobody will read any more. */
+  /** Releases the descriptors in flight when the reader closes. */
   close(): void {
     const all = this.parcels.splice(0);
-    for (const { content } of all) for (const one of content) one.release();
+    for (const { content } of all) for (const description of content) description.release();
   }
 }

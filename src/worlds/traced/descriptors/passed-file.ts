@@ -3,12 +3,12 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { Description } from './description.ts';
 
-/** A file on its way from one process to another. Momus has it open meanwhile: its name may be gone. */
+/** A real file in flight between two processes. Momus keeps it open meanwhile, because it may be unlinked. */
 export class PassedFile extends Description {
   readonly ready = 0;
-  /** Where the real kernel leads to it. */
+  /** The link to Momus's descriptor in /proc. */
   readonly path: string;
-  /** With which flags it was open, and where its reader was. */
+  /** The sender's open flags and file position. */
   readonly flags: number;
   readonly position: number;
   private readonly fd: number;

@@ -1,14 +1,14 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLIN } from './description.ts';
 
-/** A descriptor by which a process reads signals instead of catching them (signalfd(2)). */
+/** A signalfd(2), through which a process reads signals instead of handling them. */
 export class SignalDescription extends Description {
-  /** Signals that are read here, as a mask. */
+  /** The mask of signals to read. */
   mask: bigint;
   private readonly pending: () => bigint;
-  private readonly forget: (one: SignalDescription) => void;
+  private readonly forget: (description: SignalDescription) => void;
 
-  constructor(mask: bigint, pending: () => bigint, forget: (one: SignalDescription) => void) {
+  constructor(mask: bigint, pending: () => bigint, forget: (description: SignalDescription) => void) {
     super();
     this.mask = mask;
     this.pending = pending;
@@ -19,12 +19,12 @@ export class SignalDescription extends Description {
     return (this.pending() & this.mask) === 0n ? 0 : POLLIN;
   }
 
-  /** A signal may have come. */
+  /** Notifies watchers that a signal may have arrived. */
   heed(): void {
     this.changed();
   }
 
-  /** Signals are read by a handler of their own (`readSignals`). */
+  /** A stub: `readSignals` handles reads, because it needs the calling thread. */
   read(): number {
     return ERRNO.EAGAIN;
   }

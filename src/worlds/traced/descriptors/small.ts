@@ -4,10 +4,10 @@ import type { Alarm } from '../../sim/event-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLIN, POLLOUT } from './description.ts';
 
-/** The greatest value of an eventfd(2). */
-const MOST = 0xffff_ffff_ffff_fffen;
+/** The maximum value of an eventfd(2). */
+const MAX_COUNT = 0xffff_ffff_ffff_fffen;
 
-/** A number that counts events (eventfd(2)). */
+/** An eventfd(2). */
 export class EventCounter extends Description {
   private count: bigint;
   private readonly oneByOne: boolean;
@@ -19,7 +19,7 @@ export class EventCounter extends Description {
   }
 
   get ready(): number {
-    return (this.count > 0n ? POLLIN : 0) | (this.count < MOST ? POLLOUT : 0);
+    return (this.count > 0n ? POLLIN : 0) | (this.count < MAX_COUNT ? POLLOUT : 0);
   }
 
   read(limit: number): Uint8Array | number {
@@ -34,8 +34,8 @@ export class EventCounter extends Description {
   write(bytes: Uint8Array): number {
     if (bytes.length !== 8) return ERRNO.EINVAL;
     const value = Buffer.from(bytes).readBigUInt64LE(0);
-    if (value > MOST) return ERRNO.EINVAL;
-    if (this.count + value > MOST) return ERRNO.EAGAIN;
+    if (value > MAX_COUNT) return ERRNO.EINVAL;
+    if (this.count + value > MAX_COUNT) return ERRNO.EAGAIN;
     this.count += value;
     this.changed();
     return 8;
@@ -44,11 +44,11 @@ export class EventCounter extends Description {
   protected close(): void {}
 }
 
-/** A timer that is read (timerfd_create(2)). */
+/** A timerfd (timerfd_create(2)). */
 export class TimerDescription extends Description {
-  /** The number of the clock by which it runs. */
+  /** The clock ID. */
   readonly clock: number;
-  /** After which time it rings again; 0: never. */
+  /** The period, or 0 for a one-shot timer. */
   interval: Nanos = 0;
   private readonly now: () => Nanos;
   private expirations = 0n;
@@ -61,7 +61,7 @@ export class TimerDescription extends Description {
     this.now = now;
   }
 
-  /** Time until it rings; 0: it doesn't run. */
+  /** Time until the next expiry, or 0 if the timer is disarmed. */
   get left(): Nanos {
     return this.alarm === null ? 0 : Math.max(1, this.rings - this.now());
   }
@@ -70,9 +70,9 @@ export class TimerDescription extends Description {
     return this.expirations > 0n ? POLLIN : 0;
   }
 
-  /** Starts the timer: `arm` sets the alarm for each time that it rings. Null: it stops. */
+  /** Arms the timer, or disarms it if `arm` is null. `arm` schedules each expiry. */
   set(
-    arm: ((ring: () => void) => { readonly alarm: Alarm; readonly at: Nanos }) | null,
+    arm: ((expire: () => void) => { readonly alarm: Alarm; readonly at: Nanos }) | null,
     interval: Nanos,
   ): void {
     this.stop();
@@ -80,11 +80,11 @@ export class TimerDescription extends Description {
     this.interval = interval;
     if (arm === null) return;
     const start = () => {
-      const { alarm, at } = arm(ring);
+      const { alarm, at } = arm(expire);
       this.alarm = alarm;
       this.rings = at;
     };
-    const ring = () => {
+    const expire = () => {
       this.expirations++;
       this.alarm = null;
       if (interval > 0) start();
@@ -118,7 +118,7 @@ export class TimerDescription extends Description {
 /** The stdout or stderr of a program. */
 export class Output extends Description {
   readonly ready = POLLOUT;
-  /** Whether other programs get what it prints, and not only people. */
+  /** Whether other programs consume the output, so that it is more than a log. */
   readonly isRead: boolean;
   private readonly onText: (text: string) => void;
 
@@ -140,7 +140,7 @@ export class Output extends Description {
   protected close(): void {}
 }
 
-/** `/dev/urandom`, from the seed. */
+/** A seeded `/dev/urandom`. */
 export class Chance extends Description {
   readonly ready = POLLIN | POLLOUT;
   private readonly random: RandomStream;

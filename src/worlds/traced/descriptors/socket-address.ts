@@ -12,13 +12,13 @@ export interface SocketAddress extends Endpoint {
   readonly name?: string;
 }
 
-/** Reads a `struct sockaddr` of the families that are simulated; null for others. The address of a Unix socket is its path. */
+/** Parses a `struct sockaddr`. Returns null if its family is not simulated. The address of a Unix socket is its path. */
 export function readSocketAddress(bytes: Buffer): SocketAddress | null {
   if (bytes.length < 2) return null;
   const family = bytes.readUInt16LE(0);
   if (family === AF_UNIX) {
     const path = bytes.subarray(2);
-    // A name that begins with a zero is no file, and may hold more of them.
+    // An abstract address starts with a zero byte and may contain more of them.
     if (path[0] === 0) return { family, address: path.toString('latin1'), port: 0 };
     const end = path.indexOf(0);
     return { family, address: path.toString('utf8', 0, end < 0 ? path.length : end), port: 0 };
@@ -44,7 +44,7 @@ export function writeSocketAddress(family: number, { address, port }: Endpoint):
   return bytes;
 }
 
-/** An address of the network, as sockets of this family know it. */
+/** Encodes an IP address for a socket of this family. */
 export function bytesOfAddress(family: number, address: string): Uint8Array {
   if (family === AF_INET) return Uint8Array.from((address === ANY6 ? ANY : address).split('.').map(Number));
   return version6(address === ANY ? ANY6 : mapped(address));

@@ -3,45 +3,45 @@ import type { Description } from './description.ts';
 import type { Passage } from './passage.ts';
 import type { SocketAddress } from './socket-address.ts';
 
-// Directions that shutdown(2) ends.
+// Directions of shutdown(2).
 export const SHUT_RD = 0;
 export const SHUT_WR = 1;
 
-/** A description that is a socket, of whatever kind. */
+/** The interface of all emulated sockets. */
 export interface Socket extends Description {
   readonly family: number;
-  /** Its own address, as a `struct sockaddr`. */
+  /** The local address, as a `struct sockaddr`. */
   readonly local: Buffer;
-  /** That of the other end; null where there is none. */
+  /** The peer's address, or null if the socket is not connected. */
   readonly remote: Buffer | null;
-  /** The address from which the last message came; null for a connection. */
+  /** The source address of the last message, or null for a connection. */
   readonly lastFrom: Buffer | null;
-  /** Other sockets with this option may have its port, too (SO_REUSEPORT). */
+  /** SO_REUSEPORT: other sockets with this option may bind the same port. */
   sharesPort?: boolean;
-  /** Another program may have its port, too, unless it listens there (SO_REUSEADDR). */
+  /** SO_REUSEADDR: the port may be shared with sockets that are not listening. */
   reusesAddress?: boolean;
-  /** Closing it resets the connection (SO_LINGER with 0). */
+  /** SO_LINGER with a timeout of 0: closing resets the connection. */
   resetsOnClose?: boolean;
   bind(address: SocketAddress, only6: boolean): number;
-  /** `EINPROGRESS` where it is not connected at once. */
+  /** Returns `EINPROGRESS` unless the connection completes immediately. */
   connect(to: SocketAddress): number;
-  /** As `write`, but to this address; null: to the one with which it is connected. */
+  /** Like `write`, but to the address `to`, or to the connected peer if that is null. */
   send(bytes: Uint8Array, to: SocketAddress | null): number;
-  /** As `read`, but the bytes stay to be read again. */
+  /** Like `read`, but does not consume the bytes. */
   peek(limit: number): Uint8Array | number;
-  /** `how`: `SHUT_RD`, `SHUT_WR` or SHUT_RDWR. */
+  /** `how` is `SHUT_RD`, `SHUT_WR` or SHUT_RDWR. */
   shutdown(how: number): number;
-  /** How descriptors go with what is written, and come with what is read; null where they can't. */
+  /** Descriptors in flight: outgoing (`there`) and incoming (`back`). Absent or null if the socket cannot pass descriptors. */
   readonly passages?: { readonly there: Passage; readonly back: Passage } | null;
-  /** The process at the other end of a Unix socket (SO_PEERCRED); absent: unknown. */
+  /** The process at the other end of a Unix socket (SO_PEERCRED), if known. */
   readonly peer?: Identity | null;
-  /** The process from which the last message came, where that is not always `peer`. */
+  /** The sender of the last message, for sockets on which it can differ from `peer`. */
   readonly sender?: Identity | null;
-  /** Options by which its program learns more of each message (`noteWish`). */
+  /** The enabled options that request ancillary data (`noteWish`). */
   wishes?: Set<number>;
-  /** Sizes of its buffers, by their options, where its program has chosen them. */
+  /** The buffer sizes that the program has set, by option number. */
   buffers?: Map<number, number>;
-  /** Gives its pending error, and forgets it (`SO_ERROR`). */
+  /** Returns and clears the pending error (`SO_ERROR`). */
   takeError(): number;
 }
 

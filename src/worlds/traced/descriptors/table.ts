@@ -6,10 +6,10 @@ interface Entry {
   closesOnExec: boolean;
 }
 
-/** The descriptors of one process that are simulated. The kernel has a stand-in for each, which keeps its number. */
+/** The emulated descriptors of a process. Each has a placeholder in the real kernel that reserves its number. */
 export class DescriptorTable {
   private readonly entries = new Map<number, Entry>();
-  /** A bit for each of the first descriptors that is simulated. */
+  /** A bitmap of the emulated descriptors below `FIRST_DESCRIPTORS`, for the fast path. */
   readonly first = new Int32Array(FIRST_DESCRIPTORS / 32);
 
   /** Generation counter; invalidates cached descriptions. */
@@ -23,7 +23,7 @@ export class DescriptorTable {
     return this.entries.get(fd)?.description;
   }
 
-  /** A descriptor more; what the number stood for is closed. */
+  /** Binds a descriptor to a description, and closes its previous description. */
   set(fd: number, description: Description, closesOnExec: boolean): void {
     description.hold();
     this.close(fd);
@@ -50,12 +50,12 @@ export class DescriptorTable {
     for (const fd of [...this.entries.keys()]) if (fd >= first && fd <= last) this.close(fd);
   }
 
-  /** Another program has taken over. */
+  /** Closes the descriptors that are marked close-on-exec. */
   onExec(): void {
     for (const [fd, { closesOnExec }] of [...this.entries]) if (closesOnExec) this.close(fd);
   }
 
-  /** That of a child. */
+  /** Copies the table for a child process. */
   fork(): DescriptorTable {
     const child = new DescriptorTable();
     for (const [fd, { description, closesOnExec }] of this.entries) child.set(fd, description, closesOnExec);

@@ -6,20 +6,20 @@ import { Passage } from './passage.ts';
 import { SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, AF_UNSPEC, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
-/** Messages that wait for a socket at most, as a machine has it by default (`net.unix.max_dgram_qlen`). */
+/** The maximum queue length (the default of `net.unix.max_dgram_qlen`). */
 const MAX_WAITING = 10;
 
-/** The longest message (`net.core.wmem_default`, less what the kernel needs). */
-const LONGEST = 212_000;
+/** The maximum message size (`net.core.wmem_default` minus the kernel's overhead). */
+const MAX_MESSAGE_BYTES = 212_000;
 
-interface Letter {
+interface Message {
   readonly from: string;
   readonly bytes: Uint8Array;
-  /** The process that has made the socket from which it comes. */
+  /** The process that created the sending socket. */
   readonly sender: Identity;
 }
 
-/** A Unix socket for datagrams (unix(7)), as loggers and service managers listen at. Messages arrive at once, and none is lost. */
+/** A Unix datagram socket (unix(7)), as used by loggers and service managers. Delivery is immediate and reliable. */
 export class UnixDatagrams extends Description implements Socket {
   readonly family = AF_UNIX;
   readonly passages = { there: new Passage(), back: new Passage() };
@@ -27,14 +27,14 @@ export class UnixDatagrams extends Description implements Socket {
   lastFrom: Buffer | null = null;
   sender: Identity | null = null;
   private readonly mailboxes: Mailboxes<UnixDatagrams>;
-  private readonly letters: Letter[] = [];
+  private readonly letters: Message[] = [];
   private name = '';
-  /** The socket to which it is connected, whatever name that has by now. */
+  /** The connected peer. The connection survives a rename of the peer's file. */
   private to: UnixDatagrams | null = null;
-  /** Nothing more is read (shutdown(2)). */
+  /** Whether shutdown(2) has closed the reading direction. */
   private isDeaf = false;
 
-  /** `owner`: the process that makes it. */
+  /** `owner` is the process that creates the socket. */
   constructor(mailboxes: Mailboxes<UnixDatagrams>, owner: Identity) {
     super();
     this.mailboxes = mailboxes;
@@ -42,7 +42,7 @@ export class UnixDatagrams extends Description implements Socket {
   }
 
   get ready(): number {
-    // To write to a closed one fails at once.
+    // A write to a closed peer fails immediately, so it counts as ready.
     const hasRoom = !this.to?.isOpen || this.to.letters.length < MAX_WAITING;
     const isReadable = this.letters.length > 0 || this.isDeaf;
     return (hasRoom ? POLLOUT : 0) | (isReadable ? POLLIN : 0) | (this.isDeaf ? POLLRDHUP : 0);
@@ -60,9 +60,9 @@ export class UnixDatagrams extends Description implements Socket {
   }
 
   connect({ family, address }: SocketAddress): number {
-    const there = family === AF_UNSPEC ? null : this.mailboxes.at(address);
-    if (there === undefined) return ERRNO.ECONNREFUSED;
-    this.to = there;
+    const receiver = family === AF_UNSPEC ? null : this.mailboxes.at(address);
+    if (receiver === undefined) return ERRNO.ECONNREFUSED;
+    this.to = receiver;
     return 0;
   }
 
@@ -73,11 +73,11 @@ export class UnixDatagrams extends Description implements Socket {
   }
 
   peek(limit: number): Uint8Array | number {
-    const [letter] = this.letters;
-    if (letter === undefined) return this.isDeaf ? new Uint8Array(0) : ERRNO.EAGAIN;
-    this.lastFrom = writeSocketAddress(AF_UNIX, { address: letter.from, port: 0 });
-    this.sender = letter.sender;
-    return letter.bytes.subarray(0, limit);
+    const [message] = this.letters;
+    if (message === undefined) return this.isDeaf ? new Uint8Array(0) : ERRNO.EAGAIN;
+    this.lastFrom = writeSocketAddress(AF_UNIX, { address: message.from, port: 0 });
+    this.sender = message.sender;
+    return message.bytes.subarray(0, limit);
   }
 
   write(bytes: Uint8Array): number {
@@ -85,20 +85,20 @@ export class UnixDatagrams extends Description implements Socket {
   }
 
   send(bytes: Uint8Array, to: SocketAddress | null): number {
-    const there = to === null ? this.to : this.mailboxes.at(to.address);
-    if (there === null) return ERRNO.ENOTCONN;
-    if (!there?.isOpen) {
-      if (there === this.to) this.to = null;
+    const receiver = to === null ? this.to : this.mailboxes.at(to.address);
+    if (receiver === null) return ERRNO.ENOTCONN;
+    if (!receiver?.isOpen) {
+      if (receiver === this.to) this.to = null;
       return ERRNO.ECONNREFUSED;
     }
-    if (there.isDeaf) return ERRNO.EPIPE;
-    if (bytes.length > LONGEST) return ERRNO.EMSGSIZE;
-    if (there.letters.length >= MAX_WAITING) {
-      there.watch(this.changed);
+    if (receiver.isDeaf) return ERRNO.EPIPE;
+    if (bytes.length > MAX_MESSAGE_BYTES) return ERRNO.EMSGSIZE;
+    if (receiver.letters.length >= MAX_WAITING) {
+      receiver.watch(this.changed);
       return ERRNO.EAGAIN;
     }
-    there.letters.push({ from: this.name, bytes, sender: this.peer });
-    there.changed();
+    receiver.letters.push({ from: this.name, bytes, sender: this.peer });
+    receiver.changed();
     return bytes.length;
   }
 

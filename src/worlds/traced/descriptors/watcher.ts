@@ -1,7 +1,7 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLIN } from './description.ts';
 
-// What has happened (inotify(7)).
+// Events of inotify(7).
 export const IN_ACCESS = 0x1;
 export const IN_MODIFY = 0x2;
 export const IN_ATTRIB = 0x4;
@@ -24,7 +24,7 @@ export const IN_ALL_EVENTS = 0xfff;
 export const IN_ONLYDIR = 0x1000000;
 export const IN_DONT_FOLLOW = 0x2000000;
 
-/** Events that wait at most, as a machine has it by default (fs.inotify.max_queued_events); the rest is lost. */
+/** The maximum queue length (the default of fs.inotify.max_queued_events). Further events are lost. */
 const MAX_WAITING = 16_384;
 
 interface Watch {
@@ -32,22 +32,22 @@ interface Watch {
   mask: number;
 }
 
-/** Gets to know what happens to the files of a machine. */
+/** A listener for file events on a machine. */
 export interface FileWatcher {
-  /** It has happened to the file at `path`, or to the one called `name` in that folder. */
-  report(path: string, what: number, name?: string, cookie?: number): void;
-  /** The file at `from` has another name now. */
+  /** Reports an event on the file at `path`, or on the entry `name` of that directory. */
+  report(path: string, eventMask: number, name?: string, cookie?: number): void;
+  /** Updates watches after a rename. */
   follow(from: string, to: string): void;
 }
 
-/** Reports to a program what happens to files and folders (inotify(7)). */
+/** An inotify(7) instance. */
 export class Watcher extends Description implements FileWatcher {
   private readonly watches = new Map<number, Watch>();
   private readonly events: Buffer[] = [];
-  private readonly forget: (one: Watcher) => void;
+  private readonly forget: (watcher: Watcher) => void;
   private last = 0;
 
-  constructor(forget: (one: Watcher) => void) {
+  constructor(forget: (watcher: Watcher) => void) {
     super();
     this.forget = forget;
   }
@@ -62,12 +62,12 @@ export class Watcher extends Description implements FileWatcher {
 
   add(path: string, mask: number): number {
     const IN_MASK_ADD = 0x20000000;
-    const there = [...this.watches].find(([, watch]) => watch.path === path);
-    if (there === undefined) {
+    const existing = [...this.watches].find(([, watch]) => watch.path === path);
+    if (existing === undefined) {
       this.watches.set(++this.last, { path, mask });
       return this.last;
     }
-    const [id, watch] = there;
+    const [id, watch] = existing;
     watch.mask = (mask & IN_MASK_ADD) === 0 ? mask : watch.mask | mask;
     return id;
   }
@@ -78,12 +78,12 @@ export class Watcher extends Description implements FileWatcher {
     return 0;
   }
 
-  report(path: string, what: number, name = '', cookie = 0): void {
+  report(path: string, eventMask: number, name = '', cookie = 0): void {
     for (const [id, watch] of this.watches) {
       if (watch.path !== path) continue;
-      const isWanted = (what & watch.mask & ~IN_ISDIR) !== 0;
-      if (isWanted) this.push(id, what, name, cookie);
-      if (what === IN_DELETE_SELF || (isWanted && (watch.mask & IN_ONESHOT) !== 0)) this.remove(id);
+      const isWanted = (eventMask & watch.mask & ~IN_ISDIR) !== 0;
+      if (isWanted) this.push(id, eventMask, name, cookie);
+      if (eventMask === IN_DELETE_SELF || (isWanted && (watch.mask & IN_ONESHOT) !== 0)) this.remove(id);
     }
   }
 
@@ -110,12 +110,12 @@ export class Watcher extends Description implements FileWatcher {
     this.forget(this);
   }
 
-  /** `struct inotify_event`. */
-  private push(id: number, what: number, name: string, cookie: number): void {
+  /** Queues a `struct inotify_event`, unless it repeats the last one. */
+  private push(id: number, eventMask: number, name: string, cookie: number): void {
     const room = name === '' ? 0 : Math.ceil((Buffer.byteLength(name) + 1) / 16) * 16;
     const event = Buffer.alloc(16 + room);
     event.writeInt32LE(id, 0);
-    event.writeUInt32LE(what, 4);
+    event.writeUInt32LE(eventMask, 4);
     event.writeUInt32LE(cookie, 8);
     event.writeUInt32LE(room, 12);
     event.write(name, 16);

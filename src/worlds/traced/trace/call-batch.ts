@@ -14,8 +14,8 @@ const [PROT_READ, PROT_WRITE, PROT_EXEC] = [1, 2, 4];
 const MAP_PRIVATE_ANONYMOUS = 0x22;
 
 /**
- * System calls of this process that are made in one crossing into native code. A ptrace stop needs four, and each crossing costs
- * about as much as its call.
+ * Runs several of Momus's own system calls in one FFI call. A ptrace stop needs four system calls, and the FFI overhead is about as high as
+ * the cost of each.
  */
 export class CallBatch {
   private readonly halves = new Int32Array(new ArrayBuffer(8 * WORDS * (MAX_CALLS + 1)));
@@ -23,7 +23,7 @@ export class CallBatch {
   private readonly routine: ((entries: number) => void) | null;
   private length = 0;
 
-  /** Without `code`, or where memory cannot be made executable, each call crosses separately. */
+  /** Falls back to one FFI call per system call if there is no `code` or memory cannot be made executable. */
   constructor(code: Uint8Array | null = PROCESSOR.batchCode?.() ?? null) {
     this.routine = code && load(code);
   }
@@ -48,7 +48,7 @@ export class CallBatch {
     else for (let at = 0; at < end; at += WORDS) this.runEntry(at);
   }
 
-  /** The 32-bit result of a call of the last run, or its negative error number. */
+  /** The 32-bit result or negative errno of a call in the last run. */
   result(index: number): number {
     return this.halves[2 * (WORDS * index + RESULT)]!;
   }

@@ -3,20 +3,20 @@ import { CALL as ALL, type CallName } from '../processors/x86-64/calls.ts';
 
 export type { CallName };
 
-/** Calls that this processor lacks get numbers from here on, which no kernel has: their handlers are never reached. */
+/** Calls that this architecture lacks get numbers from here on. No kernel uses them, so their handlers never run. */
 const LACKING = 1 << 29;
 
-/** System calls by their names. */
+/** System call numbers by name. */
 export const CALL = Object.fromEntries(
   Object.entries(ALL).map(([name, number]) => [name, PROCESSOR.calls[name as CallName] ?? LACKING + number]),
 ) as Readonly<Record<CallName, number>>;
 
-/** Their names by their numbers, for people. */
+/** System call names by number, for messages. */
 export const CALL_NAMES: ReadonlyMap<number, string> = new Map(
   Object.entries(CALL).map(([name, number]) => [number, name]),
 );
 
-/** The numbers of calls, from their names. */
+/** Converts system call names to a set of numbers. */
 export function numbersOf(...names: readonly CallName[]): ReadonlySet<number> {
   return new Set(names.map((name) => CALL[name]));
 }

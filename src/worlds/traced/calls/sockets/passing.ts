@@ -16,7 +16,7 @@ const SOL_SOCKET = 1;
 const SCM_RIGHTS = 1;
 export const MSG_CMSG_CLOEXEC = 0x40000000;
 
-/** Descriptors that a program passes to another with a message (SCM_RIGHTS). */
+/** Collects the descriptions that a message passes with SCM_RIGHTS. Returns an errno for a bad descriptor. */
 export function passedDescriptors(thread: Thread, socket: Socket, control: Control): Description[] | number {
   if (!socket.passages) return [];
   const passed: Description[] = [];
@@ -32,7 +32,7 @@ export function passedDescriptors(thread: Thread, socket: Socket, control: Contr
   return passed;
 }
 
-/** Gives the program the descriptors that came with the message of `length` bytes that it has just read. */
+/** Installs the descriptors that arrived with the `length` bytes just read, and writes their SCM_RIGHTS message. */
 export function takeDescriptors(
   thread: Thread,
   socket: Socket,
@@ -42,19 +42,21 @@ export function takeDescriptors(
   const passed = socket.passages?.back.take(length) ?? [];
   if (passed.length === 0) return;
   const how = (flags & MSG_CMSG_CLOEXEC) === 0 ? 0 : O_CLOEXEC;
-  const fds = passed.slice(0, control.room >> 2).map((one) => newDescriptor(thread, one, how));
-  for (const one of passed) one.release();
+  const fds = passed
+    .slice(0, control.room >> 2)
+    .map((description) => newDescriptor(thread, description, how));
+  for (const description of passed) description.release();
   if (fds.length < passed.length) control.cut();
   if (fds.length > 0) control.put(SOL_SOCKET, SCM_RIGHTS, new Uint8Array(Int32Array.from(fds).buffer));
 }
 
-/** Null where a process has no such descriptor. */
+/** Reopens a program's real file in Momus's process. Returns null if the descriptor is not open. */
 function fileOf(thread: Thread, fd: number): PassedFile | null {
-  const ONLY_ONCE = O_CREAT | O_TRUNC | 0o200;
+  const CREATION_FLAGS = O_CREAT | O_TRUNC | 0o200;
   return outside(() => {
     try {
       const { flags, position } = openState(thread, fd);
-      const how = flags & ~ONLY_ONCE;
+      const how = flags & ~CREATION_FLAGS;
       return new PassedFile(openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, how), how, position);
     } catch {
       return null;
@@ -62,7 +64,7 @@ function fileOf(thread: Thread, fd: number): PassedFile | null {
   });
 }
 
-/** The real kernel makes a stand-in, for sockets one of their kind, since programs ask it for that. */
+/** Creates the real descriptor for a received description. A socket gets a real socket of the same type, because programs query the type. */
 function newDescriptor(thread: Thread, description: Description, how: number): number {
   const { table } = thread.process;
   if (description instanceof PassedFile) {

@@ -81,13 +81,13 @@ export const SOCKET_CALLS: Answers = {
     if (socket instanceof NetlinkSocket) return 0;
     const address = neededAddress(thread, socket);
     if (socket.family !== AF_UNIX) {
-      // Old programs leave out the family where they bind to all addresses.
+      // Old programs omit the family when they bind to the wildcard address.
       const isOfFamily =
         address.family !== AF_UNSPEC || (socket.family === AF_INET && address.address === ANY);
       return isOfFamily ? socket.bind(address, isOnly6(thread, socket)) : ERRNO.EAFNOSUPPORT;
     }
-    if (socket.local.length > NO_NAME) return ERRNO.EINVAL;
-    if (address.address === '') return bindAnywhere(socket);
+    if (socket.local.length > UNNAMED_LENGTH) return ERRNO.EINVAL;
+    if (address.address === '') return autobind(socket);
     if (!address.address.startsWith('\0')) {
       const result = makeSocketFile(thread, address.address);
       if (result !== 0) return result;
@@ -109,11 +109,11 @@ export const SOCKET_CALLS: Answers = {
       return connected === ERRNO.EINPROGRESS ? waitToConnect(thread, socket) : connected;
     }
     if (to.family === AF_UNIX) {
-      const error = unreachable(thread, socket, to.address);
+      const error = checkUnixTarget(thread, socket, to.address);
       if (error !== 0) return error;
     } else if (!isWithin(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
     const result = socket.connect(to);
-    // A blocking call that is restarted after a signal waits for the attempt that it has begun.
+    // A blocking call that restarts after a signal waits for its earlier attempt.
     const isPending = result === ERRNO.EINPROGRESS || result === ERRNO.EALREADY;
     if (!isPending || !socket.blocks) return result;
     thread.done = 1;
@@ -148,16 +148,16 @@ function newSocket(thread: Thread, kind: number, family: number): Socket {
   return socket;
 }
 
-/** Waits until a socket is connected, but no longer than its time-out (SO_SNDTIMEO): the attempt then goes on without the thread. */
+/** Blocks until the socket connects or SO_SNDTIMEO expires. After a timeout, the attempt continues in the background. */
 function waitToConnect(thread: Thread, socket: Socket): Outcome {
   return thread.isLate ? ERRNO.EINPROGRESS : waitToWrite(thread, socket);
 }
 
-/** Length of the address of a Unix socket without a name. */
-const NO_NAME = 2;
+/** The address length of an unnamed Unix socket. */
+const UNNAMED_LENGTH = 2;
 
-/** A Unix socket that is bound to its family alone gets a name that is no file (unix(7), "autobind"). */
-function bindAnywhere(socket: Socket): number {
+/** Binds a Unix socket to a free abstract address (unix(7), "autobind"). */
+function autobind(socket: Socket): number {
   for (let number = 1; ; number++) {
     const address = `\0${number.toString(16).padStart(5, '0')}`;
     const result = socket.bind({ family: AF_UNIX, address, port: 0 }, false);
@@ -165,24 +165,24 @@ function bindAnywhere(socket: Socket): number {
   }
 }
 
-/** Why nobody can connect a Unix socket with this name: there is nothing, or a socket of another kind, or its file may not be written. 0: it can be tried. */
-function unreachable(thread: Thread, socket: Socket, path: string): number {
+/** Checks a Unix socket address before connecting. Returns an errno if its file is missing or not writable, or has another socket type, and otherwise 0. */
+function checkUnixTarget(thread: Thread, socket: Socket, path: string): number {
   const { files, mailboxes, network } = thread.process.machine;
   const isStream = socket instanceof StreamDescription;
   if (!path.startsWith('\0')) {
     const S_IWUSR = 0o200;
-    const about = outside(() => lookAt(files.realTarget(path)));
-    if (about === null) return ERRNO.ENOENT;
-    if (files.owners === null && (about.mode & S_IWUSR) === 0) return ERRNO.EACCES;
+    const stats = outside(() => lookAt(files.realTarget(path)));
+    if (stats === null) return ERRNO.ENOENT;
+    if (files.owners === null && (stats.mode & S_IWUSR) === 0) return ERRNO.EACCES;
     checkPath(thread, path, (permissions, file) => permissions.access(file, W_OK));
   }
-  const isOther = isStream
+  const isOtherType = isStream
     ? mailboxes.at(path) !== undefined
     : typeof network.unix.listenerAt(path) !== 'string';
-  return isOther ? ERRNO.EPROTOTYPE : 0;
+  return isOtherType ? ERRNO.EPROTOTYPE : 0;
 }
 
-/** A Unix socket is a file, which the real kernel makes. */
+/** Creates the real file of a Unix socket. */
 function makeSocketFile(thread: Thread, path: string): number {
   const { files, mailboxes, page } = thread.process.machine;
   const SOCKET = 0o140777;
