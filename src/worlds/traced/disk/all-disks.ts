@@ -4,8 +4,8 @@ import { mergeFiles } from '../../../core/faults/storage/disk-event.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 
 /**
- * The disks of a host as one. Its traced programs have a disk for each container. Its simulated processes have another, or use the
- * first of those. All share the observers of `simulated`.
+ * Combines the disks of a host into one. Traced programs have one disk per container. Simulated processes have their own disk, or use the
+ * first traced disk. All disks share the observers of `simulated`.
  */
 export function allDisks(traced: () => readonly MachineDisk[], simulated: MachineDisk): MachineDisk {
   const all = () => [simulated, ...traced()];

@@ -19,51 +19,57 @@ import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
 import { lookAt } from './look-at.ts';
 
 /**
- * Kind of change that is about to happen at a path: something is made, unless there is something already; a file or folder, or its name, is changed; a folder gets another name, with all that is in it.
+ * The change that is about to happen at a path:
+ *
+ * - `made`: a file is created unless it exists;
+ * - `changed`: a file or directory is modified or unlinked;
+ * - `moved`: a directory is renamed with its contents.
  */
 export type ChangeOfFile = 'made' | 'changed' | 'moved';
 
-/** Files that stay as they are, and of which a machine gets copies. */
+/** The read-only lower layer, from which a machine gets copies. */
 export interface Originals {
-  /** Where the original of a path lies. */
+  /** The real path of the original file. */
   of(path: string): string;
-  /** Called when there is a copy, with the attributes of both. */
+  /** Called after a file is copied. */
   onCopy(path: string, original: Stats, copy: Stats): void;
 }
 
-/** Permissions that the owner of a copy has at least: else an ordinary user could not put copies there. */
-const OWNERS = 0o700;
+/** The minimum permissions of a copy. Without them, an ordinary user could not create copies in a copied directory. */
+const OWNER_ACCESS = 0o700;
 
 /**
- * Copy-on-write view of files of the real disk for one machine. Files are copied before its programs change them, so that the originals
- * stay. When something changes in a folder, all its names are put among the copies; names of unchanged files are stand-ins there,
- * and lead to the originals.
+ * A copy-on-write view of the real disk for one machine. A file is copied before a program changes it. The first change in a directory
+ * recreates all its entries in the upper layer (`folder`), with placeholders that redirect to the unchanged originals.
+ *
+ * Example: writing `/etc/app/a.conf` copies that file, makes `/etc/app` an owned directory with a placeholder for `b.conf`, and creates `/etc`
+ * only as an ancestor. All paths passed to this class must be resolved virtual paths.
  */
 export class Copies {
-  /** Folder with the copies, at the paths by which programs know them. */
+  /** The upper layer: the real directory that holds the copies at their virtual paths. */
   readonly folder: string;
   private readonly originals: Originals | null;
-  /** Names among the copies that lead to originals. */
+  /** Entries of the upper layer that redirect to their originals. */
   private readonly standIns = new Set<string>();
-  /** Folders among the copies that exist only for copies below them. */
+  /** Directories of the upper layer that exist only to hold copies below them. */
   private readonly passages = new Set<string>();
-  /** Folders whose names are those among the copies. */
+  /** Directories whose entries are defined by the upper layer. */
   private readonly owned = new Set<string>();
   /** Whether anything was copied. */
   areAny = false;
 
-  /** `originals`: absent: they lie at the paths by which programs know them, and their permissions and times are of no interest. */
+  /** Without `originals`, the originals are at their virtual paths on the real disk, and copies do not keep their permissions and times. */
   constructor(folder: string, originals?: Originals) {
     this.folder = folder;
     this.originals = originals ?? null;
   }
 
-  /** Real path of a file as this machine sees it. `path`: one without links, here and below. */
+  /** The real path of a file: its copy if there is one, and otherwise its original. */
   real(path: string): string {
     return this.areAny ? this.locate(path) : this.original(path);
   }
 
-  /** To be called before something changes at this path. */
+  /** Copies what is necessary before a change at this path. */
   change(path: string, how: ChangeOfFile): void {
     if (how === 'made' && lookAt(this.locate(path)) !== null) return;
     if (!existsSync(this.locate(dirname(path)))) return;
@@ -73,7 +79,7 @@ export class Copies {
     if (how === 'moved' && lookAt(copy)?.isDirectory()) this.copyAllIn(path);
   }
 
-  /** Takes away what is at a path, for something that is to be made there. */
+  /** Removes the entry at a path, so that something else can be created there. */
   clear(path: string): void {
     this.own(dirname(path));
     this.standIns.delete(path);
@@ -81,30 +87,30 @@ export class Copies {
     removeTree(this.copyOf(path));
   }
 
-  /** Lets a name that was made here lead to its original, which it did not have before. */
+  /** Turns an entry of the upper layer into a placeholder for its original, as for a new mount point. */
   lead(path: string): void {
     if (this.isAmongCopies(path)) this.standIns.add(path);
   }
 
   private copy(path: string, copy: string): void {
     const original = this.original(path);
-    const about = lookAt(original);
-    if (about?.isDirectory()) {
+    const stats = lookAt(original);
+    if (stats?.isDirectory()) {
       this.own(path);
       return;
     }
-    // Where that fails, the name still leads to the original.
-    if (about?.isFile()) accessSync(original, constants.R_OK);
+    // Check first, so that the entry still redirects to the original if it is unreadable.
+    if (stats?.isFile()) accessSync(original, constants.R_OK);
     this.standIns.delete(path);
-    if (about === null) return;
-    if (about.isFile()) {
+    if (stats === null) return;
+    if (stats.isFile()) {
       removeFile(copy);
       copyFileSync(original, copy, constants.COPYFILE_FICLONE);
     }
-    this.takeOver(path, about);
+    this.takeOver(path, stats);
   }
 
-  /** Copies everything in a folder that is about to get another name. */
+  /** Copies the whole content of a directory that is about to be renamed. */
   private copyAllIn(folder: string): void {
     const below = [...this.standIns, ...this.passages].filter((path) => path.startsWith(`${folder}/`));
     for (const path of below) this.change(path, 'moved');
@@ -118,7 +124,7 @@ export class Copies {
     return this.isAmongCopies(path) ? this.copyOf(path) : this.original(path);
   }
 
-  /** Whether a path is to be looked up among the copies: also one below a removed folder, where nothing is left. */
+  /** Whether a path resolves in the upper layer. That includes paths below a removed directory. */
   private isAmongCopies(path: string): boolean {
     for (let at = path; ; at = dirname(at)) {
       if (this.standIns.has(at) || this.passages.has(at)) return false;
@@ -131,7 +137,7 @@ export class Copies {
     return join(this.folder, path);
   }
 
-  /** Puts all names of a folder among the copies, which have them from now on. */
+  /** Recreates all entries of a directory in the upper layer, which defines them from now on. */
   private own(folder: string): void {
     if (this.isAmongCopies(folder)) return;
     this.areAny = true;
@@ -146,7 +152,7 @@ export class Copies {
       const path = join(folder, entry.name);
       if (existsSync(this.copyOf(path))) continue;
       this.standIns.add(path);
-      standFor(entry, join(original, entry.name), this.copyOf(path));
+      makePlaceholder(entry, join(original, entry.name), this.copyOf(path));
     }
     this.passages.delete(folder);
     this.standIns.delete(folder);
@@ -160,14 +166,14 @@ export class Copies {
     const copy = this.copyOf(path);
     const { atime, mode, mtime } = original;
     if (!original.isSymbolicLink()) {
-      chmodSync(copy, (mode & 0o7777) | OWNERS);
+      chmodSync(copy, (mode & 0o7777) | OWNER_ACCESS);
       utimesSync(copy, atime, mtime);
     }
     this.originals.onCopy(path, original, lstatSync(copy));
   }
 }
 
-function standFor(entry: Dirent, original: string, copy: string): void {
+function makePlaceholder(entry: Dirent, original: string, copy: string): void {
   if (entry.isSymbolicLink()) symlinkSync(readlinkSync(original), copy);
   else if (entry.isDirectory()) mkdirSync(copy);
   else writeFileSync(copy, '');

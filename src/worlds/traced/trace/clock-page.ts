@@ -6,7 +6,7 @@ import { type ClockRules, FREE_LOOKS_AT, READS_PER_YIELD, SHARED_AT, SHARED_BYTE
 import { StatCache } from './stat-cache.ts';
 import { SyscallFastPath } from './syscall-fast-path.ts';
 
-/** Offset of the arguments that the real kernel gets in place of a program's own, such as paths. */
+/** Offset of the scratch area for substituted system call arguments, such as paths. */
 const TEXT_AT = 4096;
 
 const HALF = 2 ** 32;
@@ -14,13 +14,13 @@ const HALF = 2 ** 32;
 const FUNCTIONS = ['clock_gettime', 'gettimeofday', 'time', 'getcpu', 'getrandom'] as const;
 
 export interface ClockPatch {
-  /** Bytes to write, by their distance from the beginning of the vDSO. */
+  /** The bytes to write, at offsets from the start of the vDSO. */
   readonly writes: readonly { readonly at: number; readonly bytes: Uint8Array }[];
-  /** Where a system call stands then. */
+  /** The offset of a system call instruction in the patched vDSO. */
   readonly gadget: number;
 }
 
-/** Changes that make a vDSO read the shared memory. Throws an `Error` that names what is not as expected. */
+/** Computes the patch that makes a vDSO read the shared page. Throws if the vDSO has an unexpected layout. */
 export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
   const { tail, room, offsets } = parseVdso(vdso);
   const { code, labels } = PROCESSOR.clockCode(rules);
@@ -35,7 +35,7 @@ export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
   return { writes: [{ at: tail, bytes: code }, ...jumps], gadget: tail + labels.gadget! };
 }
 
-/** The memory that all programs of a machine share with Momus; only one of them runs at a time. */
+/** The memory that all programs of a machine share with Momus. Only one of them runs at a time, so it needs no locks. */
 export class SharedPage {
   readonly path: string;
   readonly ownCalls: SyscallFastPath;
@@ -46,7 +46,7 @@ export class SharedPage {
   private readonly free: Int32Array;
   private readonly text: Buffer;
 
-  /** `path`: a file of `SHARED_BYTES` bytes. */
+  /** `path` must be a file of `SHARED_BYTES` bytes. */
   constructor(path: string) {
     this.path = path;
     this.mapped = mapFile(path, SHARED_BYTES);
@@ -72,13 +72,13 @@ export class SharedPage {
     this.halves[1] = time / HALF;
   }
 
-  /** How far the wall clock is ahead of it, ns. */
+  /** The offset of the wall clock from the monotonic clock, ns. */
   set ahead(time: bigint) {
     this.halves[2] = Number(time & 0xffff_ffffn);
     this.halves[3] = Number(time >> 32n);
   }
 
-  /** So many looks at a clock from now on take no time. */
+  /** Sets the number of upcoming clock reads that take no virtual time. */
   set freeLooks(count: number) {
     this.free[0] = count;
     this.free[1] = 0;
@@ -89,20 +89,20 @@ export class SharedPage {
     return this.free[0]! < -READS_PER_YIELD;
   }
 
-  /** Puts a text, with a zero behind it, where programs can read it; gives its address there. `slot`: 0 or 1, for calls that take two. */
+  /** Stores a NUL-terminated string, and returns its address in the tracee. `slot` is 0 or 1, for calls that take two paths. */
   say(text: string, slot = 0): number {
     const at = slot * 8192;
     this.text[at + this.text.write(text, at, 8191)] = 0;
     return SHARED_AT + TEXT_AT + at;
   }
 
-  /** Puts bytes where the real kernel can read and change them; gives their address for programs. */
+  /** Stores bytes for the real kernel to read or modify, and returns their address in the tracee. */
   put(bytes: Uint8Array): number {
     this.text.set(bytes);
     return SHARED_AT + TEXT_AT;
   }
 
-  /** The value that stands there now. */
+  /** Reads back the bytes at the address that `put` returned. */
   get(length: number): Buffer {
     return this.text.subarray(0, length);
   }

@@ -6,7 +6,7 @@ const dlsym: (library: null, name: string) => number | bigint = openKoffi()
   .load(null as never)
   .func('uint64_t dlsym(void *library, const char *name)');
 
-/** Node.js does not use it, and it is harmless without a handler. */
+/** The tick signal. Node.js does not use it, and its default action is to ignore it. */
 const SIGURG = 23;
 const SIGEV_THREAD_ID = 4;
 const CPUCLOCK_SCHED = 2;
@@ -18,7 +18,7 @@ let hasHandler = false;
 
 /**
  * Interrupts this thread's `waitpid` whenever a traced process has used another 10 ms of CPU time. A tracee only runs while its tracer
- * waits or polls for it, so no other blocking call sees the signal. Returns the function that stops the ticks. If the kernel has no timer to spare, there are none.
+ * waits or polls for it, so no other blocking call sees the signal. Returns a function that stops the ticks. Does nothing if no timer is available.
  */
 export function startCpuTicks(pid: number): () => void {
   hasHandler ||= installHandler();

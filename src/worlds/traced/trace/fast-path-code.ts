@@ -2,20 +2,20 @@ import { OWN_CODE_ROOM, type OwnCallPatch, type OwnCallPatcher } from '../proces
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { type CodeMapping, codeIn } from './instructions.ts';
 
-/** Bytes from the code of a program down to ours: near enough for a jump, and where Linux puts nothing. */
+/** The injected code goes this far below the program's code: within jump range, and where Linux maps nothing. */
 const BELOW = 1 << 20;
 
-/** Up to ours, where a program lies too low for that, as those of Go do on arm64. */
+/** It goes this far above instead if the program is mapped too low, as Go programs on arm64 are. */
 const ABOVE = 120 << 20;
 
-// Flags of mmap(2): memory of no file, wherever there is room or just where it is asked for.
+// Flags of mmap(2): MAP_PRIVATE | MAP_ANONYMOUS, without and with MAP_FIXED_NOREPLACE.
 const ANYWHERE = 0x22;
-const THERE_IF_FREE = 0x100022;
+const FIXED_IF_FREE = 0x100022;
 
-/** Gives a program memory for code; the arguments are those of mmap(2), as the result is. */
+/** Maps executable memory in a program. The arguments and the result are those of mmap(2). */
 export type MapCode = (address: number, length: number, flags: number) => number;
 
-/** Changes that were worked out before: programs are started again and again, and lie where they lay before. */
+/** Cache of computed patches. Programs are started many times, always at the same addresses. */
 const patches = new WeakMap<
   OwnCallPatcher,
   { readonly distance: number; readonly patch: OwnCallPatch | null }
@@ -30,8 +30,8 @@ function patchOf(patcher: OwnCallPatcher, distance: number): OwnCallPatch | null
 }
 
 /**
- * Changes mapped code of a program so that it answers system calls itself where Momus has left the answer in shared memory, and saves the stop of its thread. False where
- * it makes no such calls. `write` may write to code. `coversFiles`: also calls about real files.
+ * Patches the system call sites in mapped code to use the fast path, which takes results from the shared page without a ptrace stop. Returns false
+ * if nothing was patched. `write` must be able to write to code. With `coversFiles`, calls on real files are patched too.
  */
 export function answerOwnCalls(
   mapping: CodeMapping,
@@ -39,15 +39,15 @@ export function answerOwnCalls(
   write: (address: number, bytes: Uint8Array) => void,
   coversFiles: boolean,
 ): boolean {
-  const what = coversFiles ? 'own calls and questions' : 'own calls';
-  const patcher = codeIn(mapping, what, (code) => PROCESSOR.ownCalls(code, coversFiles));
+  const cacheKey = coversFiles ? 'own calls and questions' : 'own calls';
+  const patcher = codeIn(mapping, cacheKey, (code) => PROCESSOR.ownCalls(code, coversFiles));
   if (patcher === null) return false;
   const { address } = mapping;
-  let room = map(address > BELOW ? address - BELOW : address + ABOVE, OWN_CODE_ROOM, THERE_IF_FREE);
-  if (room < 0) room = map(0, OWN_CODE_ROOM, ANYWHERE);
-  const patch = room < 0 ? null : patchOf(patcher, room - address);
+  let codeAddress = map(address > BELOW ? address - BELOW : address + ABOVE, OWN_CODE_ROOM, FIXED_IF_FREE);
+  if (codeAddress < 0) codeAddress = map(0, OWN_CODE_ROOM, ANYWHERE);
+  const patch = codeAddress < 0 ? null : patchOf(patcher, codeAddress - address);
   if (patch === null) return false;
-  write(room, patch.code);
+  write(codeAddress, patch.code);
   for (const [at, jump] of patch.jumps) write(address + at, jump);
   return true;
 }

@@ -2,7 +2,7 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL, type CallName } from './calls.ts';
 import { PLAIN_CODE_AT } from './plain-calls.ts';
 
-/** Calls whose answer follows from the program alone and that nobody else can see: they are made without a stop. */
+/** Calls that run without a stop, because their result depends only on the program and no other process can observe them. */
 export const FREE = [
   ...(['mprotect', 'brk', 'mremap', 'madvise', 'membarrier'] as const),
   ...(['sigaltstack', 'set_robust_list', 'get_robust_list'] as const),
@@ -10,7 +10,7 @@ export const FREE = [
   ...(['arch_prctl', 'umask', 'clock_getres', 'readahead'] as const),
 ] as const satisfies readonly CallName[];
 
-/** Calls at which a thread stops, so that the simulator can answer them. */
+/** Calls that stop the thread, so that Momus can handle them. */
 export type TracedCall = Exclude<CallName, (typeof FREE)[number] | 'rt_sigprocmask'>;
 
 // Opcodes of classic BPF, each named after its fields: BPF_LD | BPF_W | BPF_ABS and so on (linux/bpf_common.h).
@@ -18,11 +18,12 @@ const BPF_LD_W_ABS = 0x20;
 const BPF_JMP_JEQ_K = 0x15;
 const BPF_JMP_JSET_K = 0x45;
 const BPF_RET_K = 0x06;
-const NUMBER_OF_CALL = 0;
+// Offsets in `struct seccomp_data`.
+const CALL_NUMBER = 0;
 const ARCHITECTURE = 4;
-/** Both halves of the address behind the system call. */
-const [PLACE, HIGH_PLACE] = [8, 12];
-/** The lower half of the second argument, and of the third one. */
+/** The two halves of the instruction pointer, which is just after the system call instruction. */
+const [IP_LOW, IP_HIGH] = [8, 12];
+/** The lower halves of the second and third arguments. */
 const REQUEST = 24;
 const PROTECTION = 32;
 /** The lower half of the fourth argument. */
@@ -33,12 +34,12 @@ const MAP_SHARED = 1;
 const MAP_ANONYMOUS = 0x20;
 const SECCOMP_RET_ALLOW = 0x7fff0000;
 const SECCOMP_RET_TRACE = 0x7ff00000;
-/** SIGSYS: these are done in place of the kernel (`signal-mask.ts`), without a turn for others. */
+/** Raises SIGSYS, so that Momus can emulate the call without ending the time slice (`signal-mask.ts`). */
 const SECCOMP_RET_TRAP = 0x00030000;
 const TCGETS = 0x5401;
 /** SECCOMP_RET_ERRNO with ENOTTY: no file is a terminal. */
 const RET_ENOTTY = 0x00050019;
-/** SECCOMP_RET_ERRNO with ENOSYS: calls of 32-bit programs mean something else. */
+/** SECCOMP_RET_ERRNO with ENOSYS, for 32-bit calls, whose numbers have other meanings. */
 const RET_ENOSYS = 0x00050026;
 
 type Line = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
@@ -48,29 +49,29 @@ const TERMINALS: readonly Line[] = [
   [BPF_LD_W_ABS, 0, 0, REQUEST],
   [BPF_JMP_JEQ_K, 0, 1, TCGETS],
   [BPF_RET_K, 0, 0, RET_ENOTTY],
-  [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
+  [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
 ];
 
-/** The address behind the system call in the shared memory, as the kernel reports it. */
+/** The instruction pointer that the kernel reports for the system call instruction in the shared page. */
 export const BEHIND_PLAIN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
 
-/** Calls about real files, which the fast path makes there without a stop (`plain-calls.ts`). */
+/** Allows `read`, `close` and `dup` from that instruction, which the fast path uses for real files (`plain-calls.ts`). */
 const plain = (stopsForReads: boolean): readonly Line[] => [
-  [BPF_LD_W_ABS, 0, 0, PLACE],
+  [BPF_LD_W_ABS, 0, 0, IP_LOW],
   [BPF_JMP_JEQ_K, 0, 7, BEHIND_PLAIN % 2 ** 32],
-  [BPF_LD_W_ABS, 0, 0, HIGH_PLACE],
+  [BPF_LD_W_ABS, 0, 0, IP_HIGH],
   [BPF_JMP_JEQ_K, 0, 5, Math.floor(BEHIND_PLAIN / 2 ** 32)],
-  [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
+  [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
   [BPF_JMP_JEQ_K, 2, 0, stopsForReads ? CALL.close : CALL.read],
   [BPF_JMP_JEQ_K, 1, 0, CALL.close],
   [BPF_JMP_JEQ_K, 0, 1, CALL.dup],
   [BPF_RET_K, 0, 0, SECCOMP_RET_ALLOW],
-  [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
+  [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
 ];
 
 /** The calls that stop only in some processes. */
 export interface OptionalStops {
-  /** Requests for a terminal, although there is none, as in the runs of the first releases. */
+  /** Terminal ioctls, for compatibility with runs of the first releases. */
   readonly terminals: boolean;
   /** msync, and writable shared mappings of files. */
   readonly mappedWrites: boolean;
@@ -80,7 +81,7 @@ export interface OptionalStops {
   readonly stalls?: boolean;
 }
 
-/** The filter that stops a thread at all other calls. Of the calls that map memory, it stops those that map code. */
+/** Builds the seccomp filter, which stops a thread at every call that is not explicitly allowed. mmap(2) stops only for code and for `mappedWrites`. */
 export function callFilter({ terminals, mappedWrites, reads, stalls }: OptionalStops): {
   readonly program: Buffer;
   readonly length: number;
@@ -108,7 +109,7 @@ export function callFilter({ terminals, mappedWrites, reads, stalls }: OptionalS
     [BPF_LD_W_ABS, 0, 0, ARCHITECTURE],
     [BPF_JMP_JEQ_K, 1, 0, PROCESSOR.inFilters],
     [BPF_RET_K, 0, 0, RET_ENOSYS],
-    [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
+    [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
     ...(terminals ? [] : [...plain(reads), ...TERMINALS]),
     ...free.map((call, i) => [BPF_JMP_JEQ_K, free.length - i + mmap.length + 2, 0, call] as const),
     [BPF_JMP_JEQ_K, mmap.length + 3, 0, CALL.rt_sigprocmask],

@@ -3,12 +3,12 @@ import { codeSections } from '../disk/elf.ts';
 import type { Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 
-/** A part of a file that a process has in its memory, to be run. */
+/** An executable mapping of a file in a process. */
 export interface CodeMapping {
   readonly path: string;
   readonly address: number;
   readonly length: number;
-  /** From the beginning of the file. */
+  /** The file offset of the mapping. */
   readonly offset: number;
 }
 
@@ -25,7 +25,7 @@ function versionOf(path: string): string {
   return `${path} ${mtimeMs} ${size}`;
 }
 
-/** Calls `find` once for each part of a file, and remembers the result under the name `what`. */
+/** Applies `find` to the code of a mapping. The result is cached by `what`, file version and range. */
 export function codeIn<T>({ path, offset, length }: CodeMapping, what: string, find: (code: Buffer) => T): T {
   const key = `${what} ${versionOf(path)} ${offset} ${length}`;
   const found = known.get(key) as T | undefined;
@@ -43,7 +43,7 @@ export function codeIn<T>({ path, offset, length }: CodeMapping, what: string, f
   return result;
 }
 
-/** Puts zeros in the place of all that is no code. A file without a table of sections is taken to be all code. */
+/** Zeroes everything outside the code sections. A file without a section table is treated as all code. */
 function clearConstants(code: Buffer, path: string, offset: number): void {
   const sections = codeSections(path);
   if (sections.length === 0) return;
@@ -54,7 +54,7 @@ function clearConstants(code: Buffer, path: string, offset: number): void {
   }
 }
 
-/** The code that a process has mapped from files. */
+/** Lists the executable file mappings of a process. */
 export function codeOf(pid: number): CodeMapping[] {
   const maps = readFileSync(`/proc/${pid}/maps`, 'latin1');
   return [...maps.matchAll(/^(\w+)-(\w+) ..x. (\w+) \S+ \d+ +(\/.*)$/gm)].map(
@@ -67,8 +67,8 @@ export function codeOf(pid: number): CodeMapping[] {
 }
 
 /**
- * Replaces the instructions for time and chance in mapped code by one that stops the thread, so that the simulator does their work. Returns those replaced, by their addresses.
- * `write` may write to code.
+ * Replaces the instructions that read time or randomness, and known spin-loop pauses, with a trap, so that Momus can emulate them. Returns the
+ * original instructions by address. `write` must be able to write to code.
  */
 export function replaceInstructions(
   mapping: CodeMapping,
@@ -76,27 +76,27 @@ export function replaceInstructions(
   waits: KnownWaits,
 ): Map<number, Instruction> {
   const { find, pause, stop } = PROCESSOR.instructions;
-  const taken = new Map<number, Instruction>();
-  const take = (at: number, instruction: Instruction) => {
+  const replaced = new Map<number, Instruction>();
+  const replace = (at: number, instruction: Instruction) => {
     write(at, stop(instruction.length));
-    taken.set(at, instruction);
+    replaced.set(at, instruction);
   };
   const { path, address, offset, length } = mapping;
-  for (const [at, instruction] of codeIn(mapping, 'instructions', find)) take(address + at, instruction);
+  for (const [at, instruction] of codeIn(mapping, 'instructions', find)) replace(address + at, instruction);
   for (const at of waits.size === 0 ? [] : (waits.get(versionOf(path)) ?? []))
-    if (at >= offset && at < offset + length) take(address + at - offset, pause);
-  return taken;
+    if (at >= offset && at < offset + length) replace(address + at - offset, pause);
+  return replaced;
 }
 
 /**
- * Notes that a thread waits in a loop at this pause, which `replaceInstructions` then replaces, too. Gives the mapped code around it, for which that is to be called again. Null: it
- * stands in no file.
+ * Records that the pause instruction at this address is part of a spin loop. Returns its mapping, which the caller must pass to
+ * `replaceInstructions` again, or null if the code is not backed by a file.
  */
 export function noteWait(pid: number, pause: number, waits: KnownWaits): CodeMapping | null {
   const mapping = codeOf(pid).find(({ address, length }) => address <= pause && pause < address + length);
   if (mapping === undefined || !existsSync(mapping.path)) return null;
   const version = versionOf(mapping.path);
-  const places = waits.get(version) ?? new Set();
-  waits.set(version, places.add(pause - mapping.address + mapping.offset));
+  const offsets = waits.get(version) ?? new Set();
+  waits.set(version, offsets.add(pause - mapping.address + mapping.offset));
   return mapping;
 }

@@ -3,13 +3,13 @@ import { loadWaitpid, type Waitpid } from '../../../core/runtime/waitpid.ts';
 import type { ResourceLimit } from '../kernel/resource-limits.ts';
 import { AT_FDCWD, CALL } from './calls.ts';
 
-/** Errors by their numbers (errno(3)). */
+/** The errno for "no such process" (errno(3)). */
 export const ESRCH = 3;
 
 const koffi = openKoffi();
 const libc = koffi.load('libc.so.6');
 
-/** Functions of the C library by which one process traces another. Each returns the result of the call; -1 is failure. */
+/** Bindings of libc's tracing functions. Each returns -1 on failure. */
 export const ptrace: (request: number, tid: number, address: number, data: number) => number = libc.func(
   'int64_t ptrace(int64_t request, int tid, uint64_t address, uint64_t data)',
 );
@@ -31,7 +31,7 @@ const systemCall: (call: number, a: number, b: number, c: number, d: number) => 
 const callWithPath: (call: number, folder: number, path: string, mode: number, device: number) => number =
   libc.func('int64_t syscall(int64_t call, int64_t folder, str path, int64_t mode, int64_t device)');
 
-/** Makes the file of a Unix socket. False if it can't be made. */
+/** Creates the file of a Unix socket. Returns whether that succeeded. */
 export function makeSocket(path: string): boolean {
   const SOCKET = 0o140777;
   return Number(callWithPath(CALL.mknodat, AT_FDCWD, path, SOCKET, 0)) === 0;
@@ -40,7 +40,7 @@ export function makeSocket(path: string): boolean {
 const statPath: (call: number, folder: number, path: string, into: Uint8Array, flags: number) => number =
   libc.func('int64_t syscall(int64_t call, int64_t folder, str path, void *into, int64_t flags)');
 
-/** Fills a `struct stat` with the attributes of a file. Gives 0, or an error as the kernel does: -2 for ENOENT. */
+/** Fills a `struct stat` for a path. Returns 0 or a negative errno. */
 export function attributesOf(path: string, followsLink: boolean, into: Uint8Array): number {
   const AT_SYMLINK_NOFOLLOW = 0x100;
   const result = Number(
@@ -57,7 +57,7 @@ export function signalThread(pid: number, tid: number, signal: number): void {
 const word = Buffer.allocUnsafeSlow(128);
 const wordAt = Number(koffi.address(word));
 
-/** Where a thread has the list of the locks that it holds; 0: nowhere. */
+/** The address of a thread's robust futex list, or 0. */
 export function robustListOf(tid: number): number {
   const LENGTH = 8;
   const result = systemCall(CALL.get_robust_list, tid, wordAt, wordAt + LENGTH, 0);
@@ -71,7 +71,7 @@ const prlimit: (
   before: BigUint64Array,
 ) => number = libc.func('int prlimit(int pid, int resource, void *next, void *before)');
 
-/** Gives a limit that a process has (getrlimit(2)), and sets the `next` one if there is one. Throws where that is refused. */
+/** Returns a resource limit of a process (prlimit(2)), and replaces it if `next` is given. Throws on failure. */
 export function limitOf(pid: number, resource: number, next?: ResourceLimit): ResourceLimit {
   const before = new BigUint64Array(2);
   if (prlimit(pid, resource, next ? BigUint64Array.of(next.soft, next.hard) : null, before) !== 0)
@@ -79,7 +79,7 @@ export function limitOf(pid: number, resource: number, next?: ResourceLimit): Re
   return { soft: before[0]!, hard: before[1]! };
 }
 
-/** Lets others have the processor. */
+/** Yields the CPU. */
 export function giveWay(): void {
   systemCall(CALL.sched_yield, 0, 0, 0, 0);
 }
@@ -89,8 +89,8 @@ export const actOnSignal: (signal: number, action: Uint8Array | null, before: Ui
   libc.func('int sigaction(int signal, void *action, void *before)');
 
 /**
- * Suppresses SIGCHLD for ptrace stops, since Node's handler would run at each. Exits are still signalled. Node undoes this when it
- * installs that handler for a child of its own.
+ * Suppresses SIGCHLD for ptrace stops, since Node.js's handler would run at every stop. Exits are still signalled. Node.js undoes this when it
+ * installs that handler for one of its own children.
  */
 export function ignoreStops(): void {
   const SIGCHLD = 17;
@@ -121,11 +121,11 @@ const posixSpawn: (
   'int posix_spawn(void *pid, const char *path, void *actions, void *attributes, void *args, void *env)',
 );
 
-/** Of a `posix_spawnattr_t`: all signals do what they do by default, and none is blocked, however Momus was started. */
-const NEW_SIGNALS = Buffer.allocUnsafeSlow(512).fill(0);
+/** A `posix_spawnattr_t` that resets all signal actions and the signal mask, regardless of how Momus was started. */
+const DEFAULT_SIGNALS = Buffer.allocUnsafeSlow(512).fill(0);
 const [POSIX_SPAWN_SETSIGDEF, POSIX_SPAWN_SETSIGMASK] = [4, 8];
-NEW_SIGNALS.writeInt16LE(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK, 0);
-NEW_SIGNALS.fill(0xff, 8, 8 + 128);
+DEFAULT_SIGNALS.writeInt16LE(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK, 0);
+DEFAULT_SIGNALS.fill(0xff, 8, 8 + 128);
 
 const pipe2: (fds: Int32Array, flags: number) => number = libc.func('int pipe2(void *fds, int flags)');
 const setDescriptorFlags: (fd: number, command: 2, flags: number) => number = libc.func(
@@ -169,51 +169,52 @@ export class Iovec {
   }
 }
 
-/** Bytes that cross at once. */
-const ROOM = 1 << 20;
+/** The size of the transfer buffer. */
+const BUFFER_BYTES = 1 << 20;
 
-// Behind these lie blocks outside of V8's heap, which never move, so their addresses are good for ever.
-const room = Buffer.allocUnsafeSlow(ROOM);
-const roomWords = new Int32Array(room.buffer, 0, 4);
-const here = new Iovec(addressOf(room));
-const there = new Iovec(0);
+// These buffers are outside V8's heap and never move, so their addresses stay valid.
+const buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
+const bufferWords = new Int32Array(buffer.buffer, 0, 4);
+const localIovec = new Iovec(addressOf(buffer));
+const remoteIovec = new Iovec(0);
 
 /** The address of a buffer that lies outside of V8's heap. */
-export function addressOf(buffer: ArrayBufferView): number {
-  return Number(koffi.address(buffer));
+export function addressOf(view: ArrayBufferView): number {
+  return Number(koffi.address(view));
 }
 
-/** Copies between `room` and a process. Returns the number of bytes, or -1. */
+/** Copies between `buffer` and a process. Returns the number of bytes, or -1. */
 function transfer(call: VmCall, pid: number, address: number, length: number): number {
-  here.length = length;
-  there.base = address;
-  there.length = length;
-  return Number(call(pid, here.address, 1, there.address, 1, 0));
+  localIovec.length = length;
+  remoteIovec.base = address;
+  remoteIovec.length = length;
+  return Number(call(pid, localIovec.address, 1, remoteIovec.address, 1, 0));
 }
 
-/** Reads the memory of a process; fewer bytes than asked for where it has no more. What is given is overwritten by the next call. */
+/** Reads a process's memory, up to the first unmapped byte. The next call overwrites the returned buffer. */
 export function readMemory(pid: number, address: number, length: number): Buffer {
-  const asked = Math.min(length, ROOM);
-  return room.subarray(0, asked <= 0 ? 0 : Math.max(0, transfer(vmRead, pid, address, asked)));
+  const asked = Math.min(length, BUFFER_BYTES);
+  return buffer.subarray(0, asked <= 0 ? 0 : Math.max(0, transfer(vmRead, pid, address, asked)));
 }
 
 /** Reads up to four 32-bit words without an allocation; null for a bad address. The next call overwrites them. */
 export function readWords(pid: number, address: number, count: 1 | 4): Int32Array | null {
-  return transfer(vmRead, pid, address, 4 * count) === 4 * count ? roomWords : null;
+  return transfer(vmRead, pid, address, 4 * count) === 4 * count ? bufferWords : null;
 }
 
 /** Reads a C string of fewer than 256 ASCII characters, as most paths are; null for anything else. */
 export function readShortText(pid: number, address: number): string | null {
   const length = transfer(vmRead, pid, address, 256);
-  for (let i = 0; i < length && room[i]! < 0x80; i++) if (room[i] === 0) return room.toString('latin1', 0, i);
+  for (let i = 0; i < length && buffer[i]! < 0x80; i++)
+    if (buffer[i] === 0) return buffer.toString('latin1', 0, i);
   return null;
 }
 
-/** Writes to memory that the process itself may write; false where it may not. */
+/** Writes to a process's memory. Returns false if the memory is not writable by that process. */
 export function writeMemory(pid: number, address: number, bytes: Uint8Array): boolean {
-  for (let at = 0; at < bytes.length; at += ROOM) {
-    const part = bytes.length <= ROOM ? bytes : bytes.subarray(at, at + ROOM);
-    room.set(part);
+  for (let at = 0; at < bytes.length; at += BUFFER_BYTES) {
+    const part = bytes.length <= BUFFER_BYTES ? bytes : bytes.subarray(at, at + BUFFER_BYTES);
+    buffer.set(part);
     if (transfer(vmWrite, pid, address + at, part.length) !== part.length) return false;
   }
   return true;
@@ -232,8 +233,8 @@ function strings(texts: readonly string[]): { readonly array: Uint8Array; readon
 }
 
 /**
- * Starts a shell that waits until `free` is called, and ends by itself when this process is gone. It is a child of this process
- * of which Node knows nothing, so that nobody else takes the news of its stops.
+ * Starts a shell that blocks until `free` is called or this process exits. Node.js does not know about this child, so it cannot consume the
+ * child's wait statuses.
  */
 export function spawnWaiting(): { readonly pid: number; free(): void } {
   const O_CLOEXEC = 0o2000000;
@@ -244,7 +245,7 @@ export function spawnWaiting(): { readonly pid: number; free(): void } {
   const pid = new Int32Array(1);
   const args = strings(['sh', '-c', `read x </proc/self/fd/${output}`]);
   const env = strings([]);
-  const error = posixSpawn(pid, '/bin/sh', null, NEW_SIGNALS, args.array, env.array);
+  const error = posixSpawn(pid, '/bin/sh', null, DEFAULT_SIGNALS, args.array, env.array);
   closeDescriptor(output);
   if (error !== 0) {
     closeDescriptor(input);
@@ -253,7 +254,7 @@ export function spawnWaiting(): { readonly pid: number; free(): void } {
   return { pid: pid[0]!, free: () => void closeDescriptor(input) };
 }
 
-/** Memory of this process that is also the content of a file. */
+/** Maps a file into this process as shared memory. */
 export function mapFile(path: string, length: number): { readonly bytes: ArrayBuffer; unmap(): void } {
   const READ_WRITE = 3;
   const MAP_SHARED = 1;

@@ -1,21 +1,21 @@
 import { SHARED_AT } from './shared-place.ts';
 
-/** Offset in the shared memory of all that belongs to calls about plain files, and the places of its parts from there. */
+/** The offset of the `PlainCalls` area in the shared page, and the offsets of its fields. */
 export const PLAIN_AT = 1_024;
 export const PLAIN_PARTS = { times: 0, address: 8, code: 16, simulated: 32 };
 
-/** Where programs find the code for such calls. */
+/** The address of the system call stub in the tracee. */
 export const PLAIN_CODE_AT = SHARED_AT + PLAIN_AT + PLAIN_PARTS.code;
 
-/** Descriptors that are known there: the first ones. Databases have hundreds. */
+/** The number of descriptors that the bitmap covers. Databases use hundreds. */
 export const FIRST_DESCRIPTORS = 1_024;
 
-/** So many calls pass until the next one stops: a program may wait for others to write to a file. */
-const TIMES = 256;
+/** Force a stop after this many calls, because the program may be waiting for another process to write to a file. */
+const MAX_CALLS = 256;
 
 /**
- * The descriptors of a program behind which there are real files. The real kernel reads, copies and closes these without a stop, since that concerns nobody else. The filter lets these calls pass where
- * they are made by `code`: a system call, and the way back.
+ * Lets a program read, duplicate and close real files without a stop, since no other process is affected. The shared page holds a bitmap of the
+ * emulated descriptors, and a stub (`code`: a system call and a return) from which the seccomp filter allows these calls.
  */
 export class PlainCalls {
   private readonly times: Int32Array;
@@ -28,9 +28,9 @@ export class PlainCalls {
     new Uint8Array(shared, PLAIN_AT + PLAIN_PARTS.code).set(code);
   }
 
-  /** To be called before a thread goes on. `simulated`: a bit for each of the first descriptors at which its program has to stop; null: it stops at all. */
+  /** Starts a time slice. `simulated` is the bitmap of descriptors that still require a stop, or null if all do. */
   begin(simulated: Int32Array | null): void {
     if (simulated !== null) this.simulated.set(simulated);
-    this.times[0] = simulated === null ? 0 : TIMES;
+    this.times[0] = simulated === null ? 0 : MAX_CALLS;
   }
 }

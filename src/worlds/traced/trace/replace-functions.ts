@@ -9,7 +9,7 @@ const [DT_STRTAB, DT_SYMTAB] = [5, 6];
 const STT_FUNC = 2;
 const PF_READ_EXECUTE = 5;
 
-/** The largest page size of the supported processors. */
+/** The largest page size of the supported architectures. */
 const ALIGNMENT = 0x1_0000;
 
 interface Segment {
@@ -22,7 +22,7 @@ interface Segment {
 
 /**
  * A copy of a shared library in which each exported function that has a label in `replacements` runs that code. The copy gets a new segment with the
- * code and a longer table of program headers. Throws if the file is no shared library, or defines none of these functions.
+ * code and a longer table of program headers. Throws if the file is not a shared library, or defines none of these functions.
  */
 export function replaceFunctions(library: Buffer, replacements: MachineCode): Buffer {
   if (!library.subarray(0, MAGIC.length).equals(MAGIC)) throw new Error('it is not a 64-bit ELF file');
@@ -75,7 +75,7 @@ function loadHeader(start: number, size: number): Buffer {
   return header;
 }
 
-/** The functions that a library exports, with the offsets of their symbols. Linkers put the table of names after the symbols, at most behind small tables of hashes and versions. */
+/** The functions that a library exports, with the offsets of their symbols. Relies on linkers placing the string table after the symbols, with at most small hash and version tables between. */
 function definedFunctions(library: Buffer, segments: readonly Segment[]): { name: string; at: number }[] {
   const symbols = dynamicTable(library, segments, DT_SYMTAB);
   const names = dynamicTable(library, segments, DT_STRTAB);

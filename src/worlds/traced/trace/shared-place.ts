@@ -1,14 +1,14 @@
-/** Where every program finds the memory that it shares with Momus: far from where Linux puts anything by itself. It begins with the monotonic time, which each look moves on that isn't free. */
+/** The address of the shared page in every program, far from Linux's own mappings. Its first word is the monotonic time, which clock reads advance. */
 export const SHARED_AT = 0x6fff_0000_0000;
 export const SHARED_BYTES = 1 << 16;
 
-/** Offset of how far the wall clock is ahead of the monotonic one, ns. */
+/** Offset of the difference between the wall clock and the monotonic clock, ns. */
 export const AHEAD_AT = 8;
 
-/** Offset of the number of looks at a clock that still take no time. */
+/** Offset of the number of remaining free clock reads, which take no virtual time. */
 export const FREE_LOOKS_AT = 2048;
 
-/** How the vDSO treats a thread that reads a clock again and again. */
+/** How the vDSO treats a thread that reads a clock repeatedly. */
 export interface ClockRules {
   /** The time that each read takes once the free ones are used up, ns. */
   readonly look: number;

@@ -5,42 +5,42 @@ import type { Stop, Tracee } from './tracee.ts';
 
 const { instructions, registers } = PROCESSOR;
 
-/** Instructions that are followed to see whether a thread comes back to where it was. */
+/** The maximum number of single steps in the search for a repeated register state. */
 const MAX_STEPS = 4_096;
 
 /** Enough for the usual spin loops. A step is a ptrace stop, and most threads that are examined do not spin. */
 export const FEW_STEPS = 128;
 
-/** How far to follow a thread that has run for this many ticks of CPU time, so that a thread that computes is hardly slowed down. */
+/** The step limit for a thread that has run for this many CPU ticks. It grows slowly, so that a computing thread is barely slowed down. */
 export function stepsAfter(ticks: number): number {
   return Math.min(MAX_STEPS, (1 + ticks) * 2 * FEW_STEPS);
 }
 
-/** Rounds with the same registers after which nothing is taken to change in a loop: a counter in memory would show in the flags by then. */
+/** A loop counts as spinning after this many iterations with identical registers. By then, a counter in memory would have changed the flags. */
 export const ROUNDS = 8;
 
-/** A thread does the same again and again, and will until another one changes what it looks at. */
+/** A loop that repeats without progress until another thread changes the memory that it reads. */
 export interface SpinLoop {
-  /** The address of its only pause, the instruction by which it lets the processor know that it waits; null where it has none, or several. */
+  /** The address of the loop's pause instruction (the CPU's spin-wait hint). Null unless it has exactly one. */
   readonly pause: number | null;
 }
 
 /**
- * Looks whether a thread that makes no calls waits in such a loop. Leaves it at a place of the loop that is the same in each run. Null: it computes something. A `Stop`: something
- * else has stopped it meanwhile.
+ * Single-steps a thread to check whether it is in a spin loop. If so, leaves it at a point of the loop that is the same in every run. Returns null
+ * if the thread is making progress, or a `Stop` if something else stopped it.
  */
 export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Stop | null {
-  let before = registersOf(tracee);
+  let reference = registersOf(tracee);
   let length = 0;
-  // Brent 1980: what it is compared with is taken anew after twice as many steps each time.
-  for (let steps = 1, kept = 0; length === 0; steps++) {
+  // Cycle detection (Brent 1980): take a new reference state after each power of two of steps.
+  for (let steps = 1, referenceStep = 0; length === 0; steps++) {
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
     if (steps === maxSteps) return null;
-    if (areAlike(tracee.look(), before)) length = steps - kept;
+    if (areEqual(tracee.look(), reference)) length = steps - referenceStep;
     else if ((steps & (steps - 1)) === 0) {
-      before = registersOf(tracee);
-      kept = steps;
+      reference = registersOf(tracee);
+      referenceStep = steps;
     }
   }
   const round: Registers[] = [];
@@ -53,18 +53,18 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
     if (stop !== null) return stop;
     const first = round[steps % length];
     if (first !== undefined) {
-      if (!areAlike(tracee.look(), first)) return null;
+      if (!areEqual(tracee.look(), first)) return null;
       continue;
     }
-    const now = registersOf(tracee);
-    round.push(now);
-    if (isPause) pauses.push(now);
+    const state = registersOf(tracee);
+    round.push(state);
+    if (isPause) pauses.push(state);
   }
   // A loop over floating-point numbers may change no other register.
   if (!tracee.vectorRegisters.equals(vectorRegisters)) return null;
   const pause = pauses.length === 1 ? pauses[0]! : null;
-  const place = pause ?? round.reduce((a, b) => (a.bytes.compare(b.bytes) < 0 ? a : b));
-  for (let steps = 0; steps < length && !areAlike(tracee.look(), place); steps++) {
+  const parkingState = pause ?? round.reduce((a, b) => (a.bytes.compare(b.bytes) < 0 ? a : b));
+  for (let steps = 0; steps < length && !areEqual(tracee.look(), parkingState); steps++) {
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
   }
@@ -75,6 +75,6 @@ function registersOf(tracee: Tracee): Registers {
   return new Registers().copy(tracee.look());
 }
 
-function areAlike(a: Registers, b: Registers): boolean {
+function areEqual(a: Registers, b: Registers): boolean {
   return a.bytes.equals(b.bytes);
 }

@@ -1,24 +1,24 @@
-/** Offset in the shared memory of the question about a path that a program has asked last, and the places of its parts from there. */
+/** The offset of the cached path query in the shared page, and the offsets of its fields. */
 export const QUESTION_AT = 61_440;
 export const PARTS = { times: 0, call: 4, flags: 8, length: 12, result: 16, path: 32, attributes: 512 };
 
-/** How often the program may answer it by itself before it stops again: it may wait for another one to change the answer. */
-const TIMES = 64;
+/** Force a stop after this many cache hits, because the program may be waiting for another process to change the file. */
+const MAX_HITS = 64;
 
-/** A question about a file, with its answer. */
+/** A system call on a path, and its result. */
 export interface PathQuestion {
   /** The number of `openat` or `newfstatat`. */
   readonly call: number;
   readonly flags: number;
-  /** From the root. */
+  /** An absolute path. */
   readonly path: string;
-  /** 0, or an error. */
+  /** 0 or an errno. */
   readonly result: number;
-  /** Where the result is 0: a `struct stat`. */
+  /** The `struct stat`, if the call succeeded. */
   readonly attributes?: Uint8Array;
 }
 
-/** The question that a program may answer itself when it asks it again: nothing can have changed since. The C library looks for the time zone whenever a local time is wanted. */
+/** Lets a program repeat its last path query without a stop, while nothing else has run. For example, libc stats the time zone file at every local time conversion. */
 export class StatCache {
   private readonly words: Int32Array;
   private readonly bytes: Buffer;
@@ -28,7 +28,7 @@ export class StatCache {
     this.bytes = Buffer.from(shared, QUESTION_AT);
   }
 
-  /** To be called before a thread goes on; null: it may answer nothing. */
+  /** Publishes the cached query before a thread resumes. Null clears the cache. */
   show(question: PathQuestion | null): void {
     const { words, bytes } = this;
     words[PARTS.times / 4] = 0;
@@ -43,7 +43,7 @@ export class StatCache {
       ['flags', flags],
       ['length', length],
       ['result', result],
-      ['times', TIMES],
+      ['times', MAX_HITS],
     ] as const)
       words[PARTS[part] / 4] = value;
   }

@@ -5,10 +5,10 @@ import { SIGTRAP, type Stop, type Tracee } from './tracee.ts';
 
 const { counter } = PROCESSOR.registers;
 
-/** Bytes from the load of an atomic operation to its store, at most: Arm promises no success beyond. */
+/** The maximum distance in bytes from a load-exclusive to its store-exclusive. Arm guarantees no progress beyond that. */
 const LONGEST_ATOMIC = 128;
 
-/** Lets a thread go on for so many instructions, of which an atomic operation is one. Gives null once they are done, or what stopped it before that. */
+/** Single-steps a thread, counting an atomic sequence as one instruction. Returns null when done, or the stop that came first. */
 export function step(tracee: Tracee, instructions: number): Stop | null {
   const { exclusives } = PROCESSOR.stepping;
   for (let done = 0; done < instructions; done++) {
@@ -19,7 +19,7 @@ export function step(tracee: Tracee, instructions: number): Stop | null {
   return null;
 }
 
-/** So many bytes of the code at which a thread stands; null where there is none. */
+/** Reads `length` bytes at the thread's program counter. Returns null if they are not mapped. */
 export function codeAt(tracee: Tracee, length: number): Buffer | null {
   const bytes = readMemory(tracee.tid, tracee.look().get(counter), length);
   return bytes.length === length ? bytes : null;
@@ -30,20 +30,20 @@ function isAtLoad(tracee: Tracee, { length, isLoad }: Exclusives): boolean {
   return instruction !== null && isLoad(instruction);
 }
 
-/** Goes from a load to its store, and makes that in the thread's place: it would fail for ever, and the thread would seem to wait in a loop. No other thread runs meanwhile. */
+/** Steps from a load-exclusive to its store-exclusive, and emulates the store. Under single-stepping the store would always fail, which would look like a spin loop. */
 function stepAtomically(tracee: Tracee, { length, storeOf }: Exclusives): Stop | null {
   const begin = tracee.look().get(counter);
   for (let at = begin; ; ) {
     const stop = tracee.step();
     if (stop !== null) return stop;
     const next = tracee.look().get(counter);
-    // It has given up, or tries anew.
+    // The thread has left the sequence or is retrying it.
     if (next <= at || next > begin + LONGEST_ATOMIC) return null;
     at = next;
     const instruction = codeAt(tracee, length);
     const store = instruction === null ? null : storeOf(instruction, tracee.look());
     if (store === null) continue;
-    // Where it may not write, its next step ends in the fault.
+    // If the memory is not writable, the next step raises the fault.
     if (!writeMemory(tracee.tid, store.address, store.bytes)) return null;
     const registers = tracee.change();
     if (store.status !== null) registers.set(store.status, 0);
@@ -53,8 +53,8 @@ function stepAtomically(tracee: Tracee, { length, storeOf }: Exclusives): Stop |
 }
 
 /**
- * A program that saves the flags while it goes on step by step, and restores them later, goes on so by itself, which the processor reports after each instruction. Ends that;
- * false: the signal has another reason. A step over a call that the filter refuses by SIGSYS is reported late, when the thread is no longer stepped: that is passed over, too.
+ * Swallows a SIGTRAP left over from single-stepping, and returns false for any other signal. There are two cases. A program that saved its flags
+ * while being stepped later restores the trap flag, which is cleared here. A step over a call that the filter traps with SIGSYS is reported late.
  */
 export function endStepping(tracee: Tracee): boolean {
   const { overCall, flag } = PROCESSOR.stepping;

@@ -1,4 +1,4 @@
-/** Offset in the shared memory of the words by which programs answer system calls themselves (`fast-path-code.ts`), and the place of each word. */
+/** The offset of the fast path's control words in the shared page (`fast-path-code.ts`), and the index of each word. */
 export const OWN_CALLS_AT = 16;
 export const WORDS = {
   idleRead: 0,
@@ -10,35 +10,41 @@ export const WORDS = {
   thread: 6,
   writable: 7,
 };
-/** Descriptors to which a program may write by itself, at most. */
+/** The maximum number of descriptors that are writable through the fast path. */
 export const WRITABLE = 16;
 
-/** Offsets and sizes of the bytes that a program may read by itself, and of those that it writes: each write has its descriptor and its length before it. */
+/** Offsets and sizes of the input and output buffers. Each write in the output buffer has a header with its descriptor and length. */
 export const INCOMING_AT = 20_480;
 const MAX_INCOMING = 16_384;
 export const OUTGOING_AT = INCOMING_AT + MAX_INCOMING;
 export const OUTGOING_BYTES = 24_576;
 export const HEADER = 8;
 
-/** The most bytes that a program writes by itself at once. */
+/** The maximum size of one write through the fast path. */
 export const MAX_WRITTEN = 4_096;
 
-/** Time that a call takes which a program answers itself, ns. */
+/** The virtual duration of a call on the fast path, ns. */
 export const TAKES = 600;
 
-/** In the place of a descriptor: none. Programs do ask for -1, where the real kernel refuses them. */
+/** Marks an unused descriptor slot. It is not -1, because programs do pass -1, and must then get an error. */
 export const NONE = -(2 ** 31);
 
-/** Bytes that wait to be read from a connection. */
+/** The unread bytes of a connection. */
 export interface Waiting {
   readonly waiting: number;
   copy(into: Uint8Array): void;
 }
 
 /**
- * The calls that the programs of a machine answer themselves, since a stop of the thread costs far more. Nobody else runs until the thread stops, so Momus leaves these answers in the shared memory
- * beforehand: that there is nothing more to read, or no event, for which Go's scheduler asks again and again; the bytes that a connection has brought; that there is room for what is written. Each of the
- * first three is given once, so that a program that asks again and again still stops.
+ * Lets programs answer some system calls from the shared page, because a ptrace stop costs far more than the call. No other thread runs during a
+ * time slice, so these results are known in advance:
+ *
+ * - a descriptor has nothing to read;
+ * - an epoll instance has no events, which Go's scheduler checks constantly;
+ * - a connection has these bytes to read;
+ * - a connection has room for a write.
+ *
+ * Each of the first three can be used only once per time slice, so a program that polls still stops.
  */
 export class SyscallFastPath {
   private readonly words: Int32Array;
@@ -51,7 +57,7 @@ export class SyscallFastPath {
     this.outgoing = Buffer.from(shared, OUTGOING_AT, OUTGOING_BYTES);
   }
 
-  /** `thread`: the number of the one that goes on. `read`, `poll`: descriptors of which `read` would give EAGAIN now, and `epoll_wait` nothing, or `NONE`. Nothing else is known. */
+  /** Starts a time slice of the thread with this ID. `read` is a descriptor on which `read` would return EAGAIN, and `poll` an epoll instance without events. Either may be `NONE`. */
   begin(thread: number, read: number, poll: number): void {
     const { words } = this;
     words[WORDS.idleRead] = read;
@@ -62,7 +68,7 @@ export class SyscallFastPath {
     for (let i = 0; i < WRITABLE; i++) words[WORDS.writable + i] = NONE;
   }
 
-  /** Lets the program read by itself all bytes that wait at a descriptor; false if they are too many. */
+  /** Publishes all unread bytes of a connection. Returns false if they do not fit. */
   bring(fd: number, connection: Waiting): boolean {
     const { waiting } = connection;
     if (waiting > MAX_INCOMING) return false;
@@ -72,19 +78,19 @@ export class SyscallFastPath {
     return true;
   }
 
-  /** Lets the program write by itself to a descriptor, which has room for `OUTGOING_BYTES`. `i`: its place among such descriptors. */
+  /** Allows writes to a descriptor that has room for `OUTGOING_BYTES`. `i` is its slot. */
   allow(i: number, fd: number): void {
     this.words[WORDS.writable + i] = fd;
   }
 
-  /** How many bytes were read of what was brought. */
+  /** Returns and resets the number of published bytes that the program has read. */
   taken(): number {
     const taken = this.words[WORDS.taken]!;
     this.words[WORDS.taken] = 0;
     return taken;
   }
 
-  /** Hands over the writes of the program, in order. */
+  /** Passes the program's buffered writes to `write`, in order. */
   written(write: (fd: number, bytes: Buffer) => void): void {
     const { words, outgoing } = this;
     const end = words[WORDS.written]!;

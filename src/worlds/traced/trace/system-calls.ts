@@ -21,13 +21,13 @@ export function systemCall(name: CallName, ...args: readonly (number | Buffer)[]
   return numberedCall(CALL[name], ...numbers);
 }
 
-/** As `systemCall`, by the number of the call. */
+/** Like `systemCall`, but takes the call's number. */
 export function numberedCall(call: number, a = 0, b = 0, c = 0, d = 0, e = 0): number {
   const result = Number(syscall(call, a, b, c, d, e, 0));
   return result < 0 ? -koffi.errno() : result;
 }
 
-/** As `systemCall`, but throws if the call fails. */
+/** Like `systemCall`, but throws if the call fails. */
 export function checkedCall(name: CallName, ...args: readonly (number | Buffer)[]): number {
   const result = systemCall(name, ...args);
   if (result < 0) throw new Error(`${name} failed: errno ${-result}`);

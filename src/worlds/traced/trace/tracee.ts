@@ -16,13 +16,13 @@ const PTRACE_SETREGSET = 0x4205;
 const PTRACE_SEIZE = 0x4206;
 const PTRACE_INTERRUPT = 0x4207;
 
-const PTRACE_O_TRACESYSGOOD = 1; // marks their stops
+const PTRACE_O_TRACESYSGOOD = 1; // distinguishes syscall stops from SIGTRAP
 const PTRACE_O_TRACEFORK = 2;
 const PTRACE_O_TRACEVFORK = 4;
 const PTRACE_O_TRACECLONE = 8;
 const PTRACE_O_TRACEEXEC = 0x10;
 const PTRACE_O_TRACESECCOMP = 0x80;
-/** Everything that is traced ends with this process, however that ends. */
+/** Kills all tracees when this process exits, for any reason. */
 const PTRACE_O_EXITKILL = 0x100000;
 
 export const __WALL = 0x40000000;
@@ -32,21 +32,22 @@ const EINTR = 4;
 
 const SIGKILL = 9;
 export const SIGTRAP = 5;
-/** Sent to a process with each second of processor time that it has used; programs never see it. */
+/** Arrives after each second of a process's CPU time. Programs never see it. */
 export const SIGXCPU = 24;
 
+/** The kinds of ptrace stop. */
 export type Stop =
-  /** At the beginning of a system call that the filter reports. */
+  /** A seccomp stop, at the entry of a system call that the filter reports. */
   | 'call'
-  /** At the end of one, or at any end when it was asked for. */
+  /** A syscall-entry or syscall-exit stop, after PTRACE_SYSCALL. */
   | 'syscall'
   | 'fork'
   | 'vfork'
   | 'clone'
   | 'exec'
-  /** Asked to stop, or new. */
+  /** PTRACE_EVENT_STOP: the thread was interrupted, or is new. */
   | 'stop'
-  /** It is to get a signal. */
+  /** A signal-delivery stop. */
   | 'signal'
   | 'ended';
 
@@ -62,7 +63,7 @@ const EVENTS: Readonly<Record<number, Stop>> = {
 /** A thread that has run for this many ticks (`cpu-ticks.ts`) without a system call is stopped, since it may be spinning. */
 const CHECKED_AT: readonly number[] = [4, 24];
 
-const PLACES = PROCESSOR.registers;
+const REGISTERS = PROCESSOR.registers;
 
 const status = new Int32Array(new ArrayBuffer(128));
 const statusAt = addressOf(status);
@@ -72,28 +73,28 @@ const message = Buffer.allocUnsafeSlow(128);
 /** The registers of the thread into which a call is being injected. */
 const injected = new Registers();
 
-/** One thread of a traced program. Unless it runs within a call of `resume`, it is stopped. */
+/** The ptrace handle of one real thread. The thread is stopped except while a method resumes it. */
 export class Tracee {
   /** Changes when a snapshot replaces the thread by a copy. */
   tid: number;
   readonly registers = new Registers();
-  /** The parts of `registers` that the kernel gives and takes. */
-  private readonly sets = PLACES.sets.map(({ kind, at, bytes }) => ({
+  /** The register sets for PTRACE_GETREGSET and PTRACE_SETREGSET, as ranges of `registers`. */
+  private readonly sets = REGISTERS.sets.map(({ kind, at, bytes }) => ({
     kind,
     range: new Iovec(addressOf(this.registers.bytes) + 8 * at, bytes),
   }));
-  /** With `signal`: which. */
+  /** The signal of the current signal-delivery stop. */
   signal = 0;
-  /** Once ended: its exit code, or the number of the signal that ended it plus 128. */
+  /** After exit: the exit code, or 128 plus the number of the fatal signal. */
   exitCode = 0;
-  /** Signals that it blocks as far as its program knows, and that the kernel must let through. */
+  /** Signals that the program believes are blocked, but that stay unblocked in the real kernel. */
   alsoBlocked = 0n;
-  /** How it ended, as the kernel says it (wait(2)). */
+  /** After exit: the wait status (wait(2)). */
   status = 0;
-  /** Ticks of CPU time since its last system call. */
+  /** CPU ticks since the last system call. */
   ticks = 0;
   private changed = false;
-  /** Whether `registers` were read since it stopped. */
+  /** Whether `registers` were read since the thread stopped. */
   private isRead = false;
   private isOver = false;
 
@@ -101,7 +102,7 @@ export class Tracee {
     this.tid = tid;
   }
 
-  /** Takes hold of a process that runs, and stops it. */
+  /** Attaches to a running process, and stops it. */
   seize(): void {
     const options =
       PTRACE_O_TRACESYSGOOD |
@@ -114,11 +115,11 @@ export class Tracee {
     if (Number(ptrace(PTRACE_SEIZE, this.tid, 0, options)) !== 0)
       throw new Error('ptrace is refused: another program can not be traced here');
     ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
-    // Its parent may have gone on before its `execve` was over.
+    // The parent may have resumed before the child's `execve` finished.
     if (this.wait() === 'exec') this.resume('syscall');
   }
 
-  /** Lets it go on until it stops again, with a signal if there is one. `until`: at the next call that is reported, or at any end of one. */
+  /** Resumes the thread, optionally with a signal, and waits for its next stop. `until` selects PTRACE_CONT ('call') or PTRACE_SYSCALL ('syscall'). */
   resume(until: 'call' | 'syscall' = 'call', signal = 0): Stop {
     this.letGo(until, signal);
     return this.wait();
@@ -132,7 +133,7 @@ export class Tracee {
     }
   }
 
-  /** Lets it run to the next entry or exit of a system call, past all other stops. Returns false if it has ended. */
+  /** Runs to the next entry or exit of a system call, past all other stops. Returns false if the thread has exited. */
   runToSyscall(): boolean {
     for (;;) {
       const stop = this.advance(PTRACE_SYSCALL, 0) ?? this.wait();
@@ -155,25 +156,25 @@ export class Tracee {
     return stop;
   }
 
-  /** Lets it go on for one instruction. Gives null once that is done, or what stopped it before. */
+  /** Executes one instruction. Returns null when done, or the stop that came first. */
   step(): Stop | null {
     this.putChanges();
     for (;;) {
       ptrace(PTRACE_SINGLESTEP, this.tid, 0, 0);
       const stop = this.wait();
-      // After an interruption for its CPU time, the instruction is still to come.
+      // A CPU-time interruption came before the instruction, so step again.
       if (stop === 'stop' || (stop === 'signal' && this.signal === SIGXCPU)) continue;
       return stop === 'signal' && this.signal === SIGTRAP ? null : stop;
     }
   }
 
-  /** Lets it go on without waiting for it. */
+  /** Resumes the thread without waiting for it. */
   letGo(until: 'call' | 'syscall' = 'call', signal = 0): void {
     this.putChanges();
     ptrace(until === 'call' ? PTRACE_CONT : PTRACE_SYSCALL, this.tid, 0, signal);
   }
 
-  /** Waits until it has stopped. */
+  /** Waits for the next stop. */
   wait(): Stop {
     for (;;) {
       const stop = this.waitForTick();
@@ -181,13 +182,13 @@ export class Tracee {
     }
   }
 
-  /** Waits until it has stopped, or until the next tick of CPU time: then null. */
+  /** Waits for the next stop. Returns null if a CPU tick comes first. */
   private waitForTick(): Stop | null {
     const tid = waitpid(this.tid, statusAt, __WALL);
     return tid < 0 && wasInterrupted() ? null : this.found(tid);
   }
 
-  /** Looks whether it has stopped: null while it runs. */
+  /** Checks for a stop without blocking. Returns null while the thread runs. */
   poll(): Stop | null {
     return this.found(waitpid(this.tid, statusAt, __WALL | WNOHANG));
   }
@@ -201,30 +202,30 @@ export class Tracee {
     return stop;
   }
 
-  /** It ends: waits until it has. Should it go on instead, it is killed: nothing runs without being traced. */
+  /** Waits for an exiting thread. If it stops instead, it is killed, so that nothing runs untraced. */
   waitForEnd(): void {
     if (this.isOver) return;
     while (this.wait() !== 'ended') kill(this.tid, SIGKILL);
   }
 
-  /** Changes what the program gets to know of the signal that it is to get now (`siginfo_t`). */
+  /** Replaces the `siginfo_t` of the signal that is about to be delivered. */
   describeSignal(info: Uint8Array): void {
     ptraceWith(PTRACE_SETSIGINFO, this.tid, 0, info);
   }
 
-  /** Why it is to get its signal (`si_code` of `siginfo_t`). */
+  /** The `si_code` of the signal that is about to be delivered. */
   get signalCode(): number {
     ptraceWith(PTRACE_GETSIGINFO, this.tid, 0, message);
     return message.readInt32LE(8);
   }
 
-  /** The number that comes with an event of the kernel: that of a new thread. */
+  /** The message of the current ptrace event, such as the ID of a new thread. */
   get message(): number {
     ptraceWith(PTRACE_GETEVENTMSG, this.tid, 0, message);
     return message.readUInt32LE(0);
   }
 
-  /** Its floating-point and vector registers, up to 128 bits of each. */
+  /** The floating-point and vector registers, up to 128 bits of each. */
   get vectorRegisters(): Buffer {
     const NT_PRFPREG = 2;
     const bytes = Buffer.allocUnsafeSlow(1024).fill(0);
@@ -233,51 +234,51 @@ export class Tracee {
     return bytes;
   }
 
-  /** Its registers, with what was changed there. */
+  /** Returns the registers, including pending changes. Reads them from the kernel if necessary. */
   look(): Registers {
     if (!this.changed && !this.isRead) this.transfer(PTRACE_GETREGSET);
     this.isRead = true;
     return this.registers;
   }
 
-  /** Its registers, for changes that hold when it goes on. */
+  /** Returns the registers for modification. They are written back when the thread resumes. */
   change(): Registers {
     this.changed = true;
     return this.registers;
   }
 
-  /** At the beginning of a call: it is not made, and has this result. */
+  /** At a system call entry, skips the call and sets its result. */
   answer(result: number): void {
     const registers = this.change();
-    registers.set(PLACES.result, result);
-    registers.set(PLACES.call, -1);
+    registers.set(REGISTERS.result, result);
+    registers.set(REGISTERS.call, -1);
   }
 
-  /** At the beginning or the end of a call, whose arguments it has: once it goes on, it makes this call from the beginning. */
+  /** At a system call entry or exit, makes the thread restart the call with its current arguments when it resumes. */
   rewind(call: number): void {
-    this.aim(this.registers.get(PLACES.counter) - PROCESSOR.instructions.call.length, call);
+    this.aim(this.registers.get(REGISTERS.counter) - PROCESSOR.instructions.call.length, call);
   }
 
-  /** Once it goes on, it makes a call by the instruction at `gadget`, with these first arguments, and not the one at which it may stand. */
+  /** Cancels any current call, and sets the thread up to execute `call` through the system call instruction at `gadget`. */
   aim(gadget: number, call: number, ...args: readonly number[]): void {
     const registers = this.change();
-    PLACES.goTo(registers, gadget);
-    registers.set(PLACES.nextCall, call);
-    registers.set(PLACES.call, -1);
-    for (const [i, value] of args.entries()) registers.set(PLACES.arguments[i]!, value);
+    REGISTERS.goTo(registers, gadget);
+    registers.set(REGISTERS.nextCall, call);
+    registers.set(REGISTERS.call, -1);
+    for (const [i, value] of args.entries()) registers.set(REGISTERS.arguments[i]!, value);
   }
 
   /**
-   * Has it make a call of ours, and gives the result. `gadget`: where the instruction for a system call stands in its memory. It must not stand at the
-   * beginning of a call of its own.
+   * Runs a system call in the thread, and returns its result. `gadget` is the address of a system call instruction in its memory. The thread must
+   * not be stopped at a system call entry.
    */
   inject(gadget: number, call: number, ...args: readonly number[]): number {
     const before = injected.copy(this.look());
-    this.aim(gadget, call, ...PLACES.arguments.map((_, i) => args[i] ?? 0));
+    this.aim(gadget, call, ...REGISTERS.arguments.map((_, i) => args[i] ?? 0));
     // It stops at the entry of the call, and at its exit.
     if (!this.runToSyscall() || !this.runToSyscall())
       throw new Error('the program ended while it was prepared');
-    const result = this.look().long(PLACES.result);
+    const result = this.look().long(REGISTERS.result);
     this.change().copy(before);
     return result;
   }
@@ -298,17 +299,17 @@ export class Tracee {
       batch.add(CALL.ptrace, request, this.tid, sets[i]!.kind, sets[i]!.range.address);
   }
 
-  private read(state: number): Stop {
-    if ((state & 0xff) !== 0x7f) {
-      this.status = state;
-      const signal = state & 0x7f;
-      this.exitCode = signal === 0 ? (state >> 8) & 0xff : 128 + signal;
+  private read(waitStatus: number): Stop {
+    if ((waitStatus & 0xff) !== 0x7f) {
+      this.status = waitStatus;
+      const signal = waitStatus & 0x7f;
+      this.exitCode = signal === 0 ? (waitStatus >> 8) & 0xff : 128 + signal;
       return 'ended';
     }
-    this.signal = (state >> 8) & 0xff;
+    this.signal = (waitStatus >> 8) & 0xff;
     if (this.signal === (SIGTRAP | 0x80)) return 'syscall';
-    const event = EVENTS[state >> 16] ?? 'signal';
-    // Another program begins with registers of its own, also where another thread has started it.
+    const event = EVENTS[waitStatus >> 16] ?? 'signal';
+    // Discard pending register changes: after an exec by any thread, the new program has its own registers.
     if (event === 'exec') this.changed = false;
     return event;
   }
