@@ -7,14 +7,17 @@ import type { Case } from './judge.ts';
 import type { Counts, Knowledge } from './knowledge.ts';
 import type { Sight, Update } from './sights.ts';
 
-/** A sight that rightly shows the write of that number, and what its replica had delivered. */
+/** An observation in which `write` legitimately won, with the updates that the replica had delivered. */
 export interface Win {
   readonly sight: Sight;
   readonly counts: Counts;
   readonly write: number;
 }
 
-/** That one write came before another, because the other won where both were, or because its writer knew. */
+/**
+ * An ordering of two writes: `after` won on a replica that had both (`win`), or else causally follows
+ * `before`.
+ */
 interface Before {
   readonly before: number;
   readonly after: number;
@@ -22,8 +25,8 @@ interface Before {
 }
 
 /**
- * Reports writes whose winners no single order explains: a short cycle of each strongly connected component, the one
- * seen first before the others.
+ * Checks that one total order of the writes explains every winner. Reports a short cycle for each strongly
+ * connected component, earliest observation first.
  */
 export function judgeArbitration(object: Case, knowledge: Knowledge, wins: readonly Win[]): void {
   const edges = new Edges();
@@ -36,22 +39,24 @@ export function judgeArbitration(object: Case, knowledge: Knowledge, wins: reado
     for (let i = 1; i < line.length; i++)
       if (knowledge.knew(line[i]!, line[i - 1]!)) edges.add(line[i - 1]!, line[i]!);
   const graph = edges.graph(knowledge.updates.length);
-  const circles = cyclicComponents(graph).map((knot) => {
-    const cycle = shortCycle(graph, knot, (edge) => winOf[graph.label[edge]!] === undefined);
-    const steps = cycle.map((edge): Before => {
+  const cycles = cyclicComponents(graph).map((component) => {
+    const cycleEdges = shortCycle(graph, component, (edge) => winOf[graph.label[edge]!] === undefined);
+    const steps = cycleEdges.map((edge): Before => {
       const label = graph.label[edge]!;
       return { before: edges.from[label]!, after: edges.to[label]!, win: winOf[label] };
     });
     return shortened(steps, knowledge);
   });
-  const seenAt = (circle: readonly Before[]) =>
-    Math.max(...circle.map(({ win }) => win?.sight.op.event ?? 0));
-  for (const circle of circles.sort((a, b) => seenAt(a) - seenAt(b))) report(object, knowledge, circle);
+  const seenAt = (cycle: readonly Before[]) => Math.max(...cycle.map(({ win }) => win?.sight.op.event ?? 0));
+  for (const cycle of cycles.sort((a, b) => seenAt(a) - seenAt(b))) report(object, knowledge, cycle);
 }
 
-/** The circle with two steps joined where the evidence for the second holds for the first write too. */
-function shortened(circle: readonly Before[], knowledge: Knowledge): readonly Before[] {
-  let steps = circle;
+/**
+ * Shortens a cycle by merging adjacent steps whenever the evidence for the second also covers the first
+ * step's `before`.
+ */
+function shortened(cycle: readonly Before[], knowledge: Knowledge): readonly Before[] {
+  let steps = cycle;
   for (let i = 0; i < steps.length && steps.length > 2; i++) {
     const one = steps[i]!;
     const two = steps[(i + 1) % steps.length]!;
@@ -67,11 +72,11 @@ function shortened(circle: readonly Before[], knowledge: Knowledge): readonly Be
   return steps;
 }
 
-function report({ history, findings, key }: Case, { updates }: Knowledge, circle: readonly Before[]): void {
-  const writes = circle.map(({ before }) => updates[before]!.op.event);
-  const reads = circle.flatMap(({ win }) => (win === undefined ? [] : [win.sight.op.event]));
+function report({ history, findings, key }: Case, { updates }: Knowledge, cycle: readonly Before[]): void {
+  const writes = cycle.map(({ before }) => updates[before]!.op.event);
+  const reads = cycle.flatMap(({ win }) => (win === undefined ? [] : [win.sight.op.event]));
   const evidence = () => ({
-    edges: circle.map((step) => {
+    edges: cycle.map((step) => {
       const [from, to] = [updates[step.before]!.op, updates[step.after]!.op];
       const order = phrase`${describeOp(history, from.event)} comes before ${describeOp(history, to.event)}`;
       return step.win === undefined
@@ -79,21 +84,21 @@ function report({ history, findings, key }: Case, { updates }: Knowledge, circle
         : edge(from, to, 'ww', phrase`${order}, as ${describeOp(history, step.win.sight.op.event)} shows.`);
     }),
   });
-  const say = () => circleText(history, updates, circle);
+  const say = () => cycleText(history, updates, cycle);
   findings.add('arbitration', [...writes, ...reads], say, key, evidence);
 }
 
-function circleText(history: History, updates: readonly Update[], circle: readonly Before[]): Words {
+function cycleText(history: History, updates: readonly Update[], cycle: readonly Before[]): Words {
   const value = (u: number) => formatValue(updates[u]!.op.argument);
-  const sights = circle.flatMap(({ win }) =>
+  const sights = cycle.flatMap(({ win }) =>
     win === undefined ? [] : [describeOp(history, win.sight.op.event)],
   );
-  if (circle.length === 2 && sights.length === 2) {
-    const [one, two] = circle.map(({ before }) => value(before));
+  if (cycle.length === 2 && sights.length === 2) {
+    const [one, two] = cycle.map(({ before }) => value(before));
     return phrase`Both replicas had delivered the writes of ${one} and ${two},
         but they disagree which came last: ${sights[0]}, and ${sights[1]}.`;
   }
-  const steps = circle.map(({ before, after, win }) =>
+  const steps = cycle.map(({ before, after, win }) =>
     win === undefined
       ? `${value(before)} before ${value(after)}, as its writer knew ${value(before)}`
       : phrase`${value(before)} before ${value(after)}, as ${describeOp(history, win.sight.op.event)}, whose replica had delivered both`,

@@ -18,11 +18,11 @@ import { phrase } from '../history/phrase.ts';
  * first) for registers; `add` (value: the element) and `read` (completion value: the array of elements) for
  * sets; the key identifies the object.
  *
- * Once the nemesis has healed everything (function `heal`) and the last update has completed, the last read
- * from each node must agree (*unconverged*); the value must have been written (*thin-air*); a value must be
- * there, and each acknowledged element, if any update was acknowledged (*missing*, or *lost* if no node has it); and the write that won
- * must not be causally before an acknowledged one (*lost-update*). The time from the healing to the moment
- * after which all reads agree is reported.
+ * These checks apply once the nemesis has healed all faults (function `heal`) and the last update has
+ * completed. *unconverged*: the nodes' last reads differ. *thin-air*: a read returned a value that was never
+ * written. *missing*: a node lacks an acknowledged element, or has no value although a write was
+ * acknowledged; *lost* if no node has it. *lost-update*: the winning write causally precedes an acknowledged
+ * one. The verdict also gives the time from the heal until all reads agreed.
  */
 export function convergence(deadline: Deadline = AT_ONCE): Checker {
   return {
@@ -36,14 +36,14 @@ export function convergence(deadline: Deadline = AT_ONCE): Checker {
 
 const FUNCTIONS = new Set(['read', 'write', 'cas', 'delete', 'add']);
 
-/** One object and what is known about its end. */
+/** One object, with its operations and final reads. */
 interface Subject {
   readonly history: History;
   readonly findings: Findings;
   readonly key: Key | undefined;
   readonly ops: readonly Operation[];
   readonly finals: FinalReads;
-  /** Whether every node that still exists has a final read, so that a value that all of them lack is gone. */
+  /** Whether every surviving node has a final read, so that a value that all of them lack is lost. */
   readonly isComplete: boolean;
 }
 
@@ -110,7 +110,7 @@ function whyVacuous(
   return out;
 }
 
-/** The content that a read shows, in a form that is equal for equal contents. */
+/** Maps a read to a canonical form of its result. */
 type Content = (read: Operation) => unknown;
 
 const registerContent: Content = (read) => identity(read.result);
@@ -162,7 +162,10 @@ function oneDifference(history: History, a: Operation, b: Operation): string {
   return 'they differ';
 }
 
-/** From the healing (or the last update, without faults) to the end of the last final read that showed something else. */
+/**
+ * Time from the heal (or, without faults, the last update) to the completion of the last final read that
+ * disagreed.
+ */
 function convergenceTime(history: History, finals: FinalReads, healing: Healing, content: Content): Nanos {
   const last = finals.all[finals.all.length - 1]!;
   const agreed = content(last);
@@ -172,7 +175,7 @@ function convergenceTime(history: History, finals: FinalReads, healing: Healing,
   return time;
 }
 
-/** Reports each value that a read showed though no update can have put it there. */
+/** Reports each value that was read but that no update can have written. */
 function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean): void {
   const updates = groupBy(
     ops.filter((op) => op.f !== 'read'),
@@ -183,24 +186,24 @@ function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean)
     if (read.f !== 'read' || read.outcome !== 'ok') continue;
     for (const value of isSet ? elementsOf(history, read) : [read.result]) {
       const id = identity(value);
-      const rivals = updates.get(id) ?? [];
-      if (reported.has(id) || rivals.some((op) => op.outcome !== 'fail' && op.begin < read.end)) continue;
+      const writers = updates.get(id) ?? [];
+      if (reported.has(id) || writers.some((op) => op.outcome !== 'fail' && op.begin < read.end)) continue;
       reported.add(id);
-      const rival = rivals[0];
+      const writer = writers[0];
       const say = () => {
-        const sight = phrase`${describeOp(history, read.event)} shows ${formatValue(value)}, `;
-        if (rival === undefined) return phrase`${sight}which nobody wrote.`;
-        const why = rival.outcome === 'fail' ? 'surely had no effect' : 'began only later';
-        return phrase`${sight}though ${describeOp(history, rival.event)} ${why}.`;
+        const observed = phrase`${describeOp(history, read.event)} shows ${formatValue(value)}, `;
+        if (writer === undefined) return phrase`${observed}which nobody wrote.`;
+        const why = writer.outcome === 'fail' ? 'surely had no effect' : 'began only later';
+        return phrase`${observed}though ${describeOp(history, writer.event)} ${why}.`;
       };
-      findings.add('thin-air', rival === undefined ? [read.event] : [rival.event, read.event], say, key);
+      findings.add('thin-air', writer === undefined ? [read.event] : [writer.event, read.event], say, key);
     }
   }
 }
 
 function reportMissingElements({ history, findings, key, ops, finals, isComplete }: Subject): void {
   const held = new Map<Operation, Set<unknown>>();
-  // What only a node had that has crashed for good is lost with it.
+  // An element added on a permanently crashed node may be lost with that node.
   const gone = goneForGood(history);
   for (const read of finals.byNode.values()) held.set(read, new Set(elementsOf(history, read).map(identity)));
   for (const add of ops) {

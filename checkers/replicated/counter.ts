@@ -10,15 +10,15 @@ import { type Case, replicatedType } from './judge.ts';
 import type { Sight } from './sights.ts';
 
 /**
- * A replicated counter: `increment` and `decrement` (value: by how much) and `read`, whose state is the sum of all that the
- * replica has delivered, no more and no less (*wrong-sum*).
+ * Checks a replicated counter. Operations: `increment` and `decrement` (value: the amount) and `read`. A
+ * read's state must equal the sum of the updates that its replica has delivered (*wrong-sum*).
  */
 export function replicatedCounter(): Checker {
   return replicatedType(
     'replicated-counter',
     'each read of a replicated counter is the sum of what its replica had delivered',
     (object) => {
-      // One wrong sum is enough, and the one of the fewest updates is the easiest to see through.
+      // Report only one wrong sum: the one with the fewest updates, which is the easiest to verify.
       const size = new Map(object.sights.map((sight) => [sight, total(sight.seen)]));
       const sights = object.sights.slice().sort((a, b) => size.get(a)! - size.get(b)!);
       sights.some((sight) => isWrong(object, sight));
@@ -31,7 +31,7 @@ function deltaOf(history: History, { f, argument, begin }: Operation): number {
   return f === 'decrement' ? -argument : argument;
 }
 
-/** Whether a sight shows what it can't; reports it. */
+/** Checks the sum in one observation. Reports it and returns true if it is wrong. */
 function isWrong({ history, findings, key, updates, maybe }: Case, sight: Sight): boolean {
   if (typeof sight.state !== 'number')
     throw malformed(history, sight.op.event, 'an object with a number as state');
@@ -47,7 +47,7 @@ function isWrong({ history, findings, key, updates, maybe }: Case, sight: Sight)
     const makes = total(seen) === 1 ? 'makes' : 'make';
     return phrase`${describeOp(history, sight.op.event)}: its replica had delivered ${all}, which ${makes} ${sum}${some}.`;
   };
-  // A few updates are a proof that a person can follow; the sum of many is only stated.
+  // List the updates only if there are few enough to add up by hand.
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];
   findings.add('wrong-sum', [...few, sight.op.event], say, key);
   return true;

@@ -9,14 +9,14 @@ import {
   vectorText,
 } from '../structures/version-vector.ts';
 
-/** The updates that a replica says it has delivered. */
+/** The set of updates that a replica reports as delivered. */
 export interface Delivered {
-  /** A text that is equal for equal sets of updates. */
+  /** Canonical text, equal for equal sets. */
   readonly key: string;
   readonly size: number;
-  /** By the identity of the update's name. */
+  /** Whether the set contains the update whose name has this identity. */
   has(id: unknown): boolean;
-  /** Names of the latest updates: a replica that has these has all of them. */
+  /** Names of the latest updates. A replica that has these has the whole set. */
   readonly latest: readonly unknown[];
 }
 

@@ -5,19 +5,20 @@ import { Findings } from '../findings.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import { type ReplicatedObject, replicatedObject, type Sight, Unsure } from './sights.ts';
 
-/** One object of a history, for the judge of its data type. */
+/** One replicated object, with the context that the check of its data type needs. */
 export interface Case extends ReplicatedObject {
   readonly history: History;
   readonly findings: Findings;
   readonly key: Key | undefined;
-  /** Updates of unknown outcome that a sight may show. */
+  /** The indeterminate updates that an observation may include. */
   maybe(sight: Sight): readonly Operation[];
 }
 
 /**
- * A checker of a replicated data type by its specification (Burckhardt, Gotsman, Yang and Zawirski, Replicated data
- * types, 2014): what a replica shows is a function of the updates that it has delivered and of what each of those knew.
- * So every single read is judged, not only those after everything is quiet. Operations: see `replicatedObject`.
+ * Creates a checker for a replicated data type from its specification (Burckhardt, Gotsman, Yang and
+ * Zawirski, Replicated data types, 2014). A replica's state is a function of the updates that it has
+ * delivered and of their causal contexts, so every read can be checked, not only the final ones. See
+ * `replicatedObject` for the operations.
  */
 export function replicatedType(name: string, about: string, judge: (object: Case) => void): Checker {
   return {

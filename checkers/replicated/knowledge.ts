@@ -1,13 +1,16 @@
 import type { VersionVector } from '../structures/version-vector.ts';
 import type { Update } from './sights.ts';
 
-/** How many updates of each origin, by the number of the origin. */
+/** A version vector as an array, indexed by origin number. */
 export type Counts = Int32Array;
 
-/** The updates of one object, numbered, by their origins: answers fast who knew of whom. */
+/**
+ * Index of one object's updates for fast causality queries. Updates are identified by their index in
+ * `updates`.
+ */
 export class Knowledge {
   readonly updates: readonly Update[];
-  /** Of each origin the numbers of its updates, in the order in which it made them. */
+  /** Each origin's updates, in the order in which it made them. */
   readonly lines: readonly (readonly number[])[];
   private readonly origins = new Map<string, number>();
   private readonly originOf: Int32Array;
@@ -38,11 +41,12 @@ export class Knowledge {
     return counts[this.originOf[u]!]! >= this.countOf[u]!;
   }
 
+  /** Whether `earlier` is in the causal context of `later`. */
   knew(later: number, earlier: number): boolean {
     return later !== earlier && this.includes(this.saw[later]!, earlier);
   }
 
-  /** Of each origin the count of its first update that knew of `u`; infinite where none did. */
+  /** For each origin, the sequence number of its first update that has `u` in its context, or infinity. */
   firstKnowers(u: number): readonly number[] {
     return this.lines.map((line) => {
       const first = line.find((other) => this.knew(other, u));
@@ -50,14 +54,14 @@ export class Knowledge {
     });
   }
 
-  /** The updates that an update's replica had delivered. */
+  /** The causal context of `u`: the updates that its replica had delivered. */
   sawOf(u: number): Counts {
     return this.saw[u]!;
   }
 
   /**
-   * Of the updates that the counts include, all but `except`, those from which the others follow: each of the others leads to
-   * one of them from one update of its origin to the next, every one of which knew the one before it.
+   * Yields the updates in `counts`, other than `except`, that are not covered by their origin's next update.
+   * An update is covered if that next update is also in `counts`, is not `except`, and has it in its context.
    */
   *latest(counts: Counts, except: number): IterableIterator<number> {
     for (const line of this.lines) {

@@ -12,11 +12,14 @@ import { elementsOf, type Sight } from './sights.ts';
  */
 export type ListLevel = 'weak' | 'strong';
 
-/** Elements are numbered in the order in which they were first seen; with each pair, the first sight that shows it. */
+/**
+ * Numbers the elements in order of first appearance, and records each pair's order with the first observation
+ * that shows it.
+ */
 class Orders {
   private readonly numbers = new Map<unknown, number>();
   readonly elements: unknown[] = [];
-  /** Of `a`, what was seen behind it, and where. */
+  /** For each element, the elements that were observed after it, and in which observation. */
   readonly behind: Map<number, Sight>[] = [];
 
   number(element: unknown): number {
@@ -73,7 +76,10 @@ function isOf(argument: unknown, element: unknown): boolean {
   return identity((argument as { element?: unknown }).element) === identity(element);
 }
 
-/** No two states contradict each other, but perhaps several do: the shortest circle of elements, each behind the last. */
+/**
+ * Reports a shortest cycle in the pairwise orders, which can exist although no two states contradict each
+ * other.
+ */
 function reportCycle({ history, findings }: Case, orders: Orders): void {
   const cycle = shortestCycle(orders.behind.map((behind) => [...behind.keys()]));
   if (cycle === undefined) return;
@@ -120,12 +126,15 @@ function shortestCycle(successors: readonly (readonly number[])[]): number[] | u
   return best;
 }
 
-/** Nodes that are left when those without predecessors are taken away again and again (Kahn 1962). */
+/**
+ * The nodes that remain after repeatedly removing nodes without predecessors (Kahn 1962). They include all
+ * cycles.
+ */
 function onCycles(successors: readonly (readonly number[])[]): number[] {
-  const waiting = new Int32Array(successors.length);
-  for (const next of successors) for (const v of next) waiting[v]!++;
-  const free = [...successors.keys()].filter((v) => waiting[v] === 0);
+  const inDegree = new Int32Array(successors.length);
+  for (const next of successors) for (const v of next) inDegree[v]!++;
+  const free = [...successors.keys()].filter((v) => inDegree[v] === 0);
   for (let v = free.pop(); v !== undefined; v = free.pop())
-    for (const next of successors[v]!) if (--waiting[next]! === 0) free.push(next);
-  return [...successors.keys()].filter((v) => waiting[v]! > 0);
+    for (const next of successors[v]!) if (--inDegree[next]! === 0) free.push(next);
+  return [...successors.keys()].filter((v) => inDegree[v]! > 0);
 }

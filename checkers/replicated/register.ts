@@ -8,11 +8,12 @@ import { type Counts, Knowledge } from './knowledge.ts';
 import type { Sight } from './sights.ts';
 
 /**
- * A replicated register in which the last writer wins (Johnson and Thomas 1975; Shapiro et al. 2011): `write` (value;
- * unique) and `read`, whose state is a value, null at first. The value must have been written by an update that the replica
- * has delivered (*thin-air*; *lost* if there is none though a write was delivered), which no other write that it has
- * delivered knew of (*resurrected*); and one order of all writes explains which of them won on each replica, so that of two
- * the same wins wherever both are (*arbitration*).
+ * Checks a last-writer-wins register (Johnson and Thomas 1975; Shapiro et al. 2011). Operations: `write`
+ * (value: unique) and `read`, whose state is the value, initially null.
+ *
+ * *thin-air*: the replica has delivered no write of the value. *lost*: there is no value, although it has
+ * delivered a write. *resurrected*: it has delivered a causally later write. *arbitration*: no total order of
+ * the writes explains the winners on all replicas.
  */
 export function replicatedRegister(): Checker {
   return replicatedType(
@@ -43,7 +44,7 @@ function judge(object: Case): void {
   judgeArbitration(object, knowledge, wins);
 }
 
-/** The sight shows what no write that its replica had delivered can have written. */
+/** Reports an observation of a value that no delivered write has, unless an indeterminate write explains it. */
 function reportUnwritten(
   { history, findings, key, maybe }: Case,
   sight: Sight,
@@ -66,7 +67,7 @@ function reportUnwritten(
   findings.add('lost', [last.op.event, op.event], say, key);
 }
 
-/** The sight shows a write, though its replica had delivered another that knew of it. */
+/** Reports an observation of a write although the replica had delivered a causally later one. */
 function reportReplaced(
   { history, findings, key }: Case,
   { op, state }: Sight,

@@ -7,11 +7,11 @@ import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { elementsOf, knewOf, type Sight, type Update } from './sights.ts';
 
-/** The effect of updates: elements that they put in and take out. */
+/** Describes which elements a data type's updates add and remove. */
 interface Effect {
   /** The elements that an update adds. */
   adds(op: Operation): readonly unknown[];
-  /** Whether it takes out this element, of the adds that it knew. */
+  /** Whether the update removes this element. It affects only the adds in its causal context. */
   clears(op: Operation, element: unknown): boolean;
 }
 
@@ -21,17 +21,18 @@ const SET: Effect = {
   clears: ({ f, argument }, element) => f === 'remove' && identity(argument) === identity(element),
 };
 
-/** `put` (value; unique) replaces what was known, `delete` leaves nothing of it. */
+/** `put` (value: unique) replaces the values in its causal context, and `delete` removes them. */
 const REGISTER: Effect = {
   adds: ({ f, argument }) => (f === 'put' ? [argument] : []),
   clears: () => true,
 };
 
 /**
- * A replicated set in which adds win (Shapiro et al. 2011, observed-remove set): `add` and `remove` (value: the element)
- * and `read`, whose state is the sorted array of elements. An element must be there if the replica has delivered an add of
- * it that none of the delivered removes knew of (*lost*), and must not be there otherwise (*resurrected*, or *thin-air* if
- * there was no add), nor twice (*duplicated*). Without removes this is a grow-only set.
+ * Checks an add-wins set (the observed-remove set of Shapiro et al. 2011). Operations: `add` and `remove`
+ * (value: the element) and `read`, whose state is the sorted array of elements. An element must be present if
+ * the replica has delivered an add that no delivered remove observed (*lost*). Otherwise it must be absent
+ * (*resurrected*, or *thin-air* if there was no add). No element may appear twice (*duplicated*). Without
+ * removes, this is a grow-only set.
  */
 export function replicatedSet(): Checker {
   return replicatedType(
@@ -87,11 +88,12 @@ function judge(object: Case, effect: Effect): void {
         reportLost(object, sight, element, live.add, clearing.filter(delivered));
       if (live === undefined && isShown && !may(element, 'add')) {
         const visible = adds.map(({ add }) => add).filter(delivered);
-        reportBack(object, sight, element, visible, clearing.filter(delivered));
+        reportUnexpected(object, sight, element, visible, clearing.filter(delivered));
       }
     }
     for (const element of elementsOf(history, sight))
-      if (shown.has(identity(element)) && !may(element, 'add')) reportBack(object, sight, element, [], []);
+      if (shown.has(identity(element)) && !may(element, 'add'))
+        reportUnexpected(object, sight, element, [], []);
   }
 }
 
@@ -124,21 +126,24 @@ function reportLost(
   findings.add('lost', [...events, op.event], say, key);
 }
 
-/** `adds`: those that the replica had delivered. */
-function reportBack(
+/**
+ * Reports an element that should be absent. `adds` and `clearing` are the updates that the replica had
+ * delivered.
+ */
+function reportUnexpected(
   { history, findings, key }: Case,
   { op }: Sight,
   element: unknown,
   adds: readonly Update[],
   clearing: readonly Update[],
 ): void {
-  const sight = () => phrase`${describeOp(history, op.event)} shows ${formatValue(element)}${ofKey(key)}`;
+  const shows = () => phrase`${describeOp(history, op.event)} shows ${formatValue(element)}${ofKey(key)}`;
   const add = adds.at(-1);
   if (add === undefined) {
     findings.add(
       'thin-air',
       [op.event],
-      () => phrase`${sight()}, but its replica had delivered nothing that put it there.`,
+      () => phrase`${shows()}, but its replica had delivered nothing that put it there.`,
       key,
     );
     return;
@@ -146,7 +151,7 @@ function reportBack(
   const remover = clearing.find((update) => knewOf(update, add))!;
   const say = () => {
     const others = adds.length === 1 ? '' : ', and every other add of it was taken out likewise';
-    return phrase`${sight()}, though its replica had delivered ${describeOp(history, remover.op.event)}, which knew of
+    return phrase`${shows()}, though its replica had delivered ${describeOp(history, remover.op.event)}, which knew of
         ${describeOp(history, add.op.event)}${others}.`;
   };
   findings.add('resurrected', [add.op.event, remover.op.event, op.event], say, key);

@@ -9,31 +9,34 @@ import {
   type VersionVector,
 } from '../structures/version-vector.ts';
 
-/** An acknowledged update, and what its replica had delivered when it was made (its context; Burckhardt et al. 2014). */
+/**
+ * An acknowledged update and its causal context: the updates that its replica had delivered (Burckhardt et
+ * al. 2014).
+ */
 export interface Update extends UpdateName {
   readonly op: Operation;
   readonly saw: VersionVector;
 }
 
-/** The state that a replica showed, and the updates that it had delivered by then. */
+/** A state that a replica returned, and the updates that it had delivered by then. */
 export interface Sight {
   readonly op: Operation;
   readonly seen: VersionVector;
   readonly state: unknown;
 }
 
-/** One replicated object: what was done to it and what was seen of it. */
+/** The updates and observations of one replicated object. */
 export interface ReplicatedObject {
   readonly updates: readonly Update[];
   readonly sights: readonly Sight[];
-  /** Updates of unknown outcome: their names are unknown too. */
+  /** Indeterminate updates, whose names are unknown. */
   readonly unsure: readonly Operation[];
 }
 
 /**
- * Takes apart the operations on one object. `read` completes with `{ updates, state }`, `updates` being a version vector;
- * every other operation is an update and completes with `{ update, saw }`: its name (`n1:5`) and the version vector of its
- * replica before it; and, if the replica shows what came of it, `state`.
+ * Parses the operations on one object. `read` returns `{ updates, state }`, where `updates` is a version
+ * vector. Every other operation is an update and returns `{ update, saw }`: its name (such as `n1:5`) and its
+ * replica's version vector before it. An update may also return the resulting `state`.
  */
 export function replicatedObject(history: History, ops: readonly Operation[]): ReplicatedObject {
   const updates: Update[] = [];
@@ -75,29 +78,32 @@ function fieldsOf({ result }: Operation): Readonly<Record<string, unknown>> {
   return typeof result === 'object' && result !== null ? (result as Record<string, unknown>) : {};
 }
 
-/** The elements that a sight of a collection shows. */
+/** The elements in an observation of a collection. */
 export function elementsOf(history: History, { op, state }: Sight): readonly unknown[] {
   if (!Array.isArray(state)) throw malformed(history, op.event, 'an object with an array as state');
   return state;
 }
 
-/** Whether the one who made `later` knew of `earlier`. */
+/** Whether `earlier` is in the causal context of `later`. */
 export function knewOf(later: Update, earlier: Update): boolean {
   return later !== earlier && includes(later.saw, earlier);
 }
 
-/** Updates of unknown identity whose effects a sight may show too. */
+/** Determines which indeterminate updates an observation may include. */
 export class Unsure {
   private readonly unsure: readonly Operation[];
   private readonly known: ReadonlyMap<string, readonly Update[]>;
 
-  /** `all`: every update of the history, of whatever object: one vector counts them all. */
+  /** `all` must hold the updates of all objects, because they share one version vector. */
   constructor(all: readonly Update[], unsure: readonly Operation[]) {
     this.unsure = unsure;
     this.known = groupBy(all, ({ origin }) => origin);
   }
 
-  /** Updates of unknown outcome that the sight may show, because it counts updates that nobody has a name for. */
+  /**
+   * Returns the indeterminate updates that may account for the unnamed updates in the observation's version
+   * vector.
+   */
   in({ op, seen }: Sight): readonly Operation[] {
     if (this.unsure.length === 0) return [];
     const nameless = new Set<string>();

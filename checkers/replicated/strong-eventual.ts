@@ -12,16 +12,15 @@ import { phrase } from '../history/phrase.ts';
 import { type Delivered, deliveredOf } from './delivered.ts';
 
 /**
- * Strong eventual consistency (Shapiro, Preguiça, Baquero and Zawirski, Conflict-free replicated data types, 2011).
- * Operations: `read` (completion value: `{ updates, state }`: names of all updates that the replica has delivered, in any
- * order, or a version vector `{ n1: 5, n2: 0 }` for `n1:1` to `n1:5`; and its state, in a form in which equal states are
- * equal JSON but for the order of an object's fields: a set is a sorted array). Every other operation is an update, whose
- * completion value is the name of the update, unique, or null, or an object with the name as its `update`. The key says
- * which object.
+ * Checks strong eventual consistency (Shapiro, Preguiça, Baquero and Zawirski, Conflict-free replicated data
+ * types, 2011). The key identifies the object. `read` returns `{ updates, state }`. `updates` lists the names
+ * of the delivered updates in any order, or is a version vector: `{ n1: 5, n2: 0 }` means `n1:1` to `n1:5`.
+ * Equal states must have equal JSON apart from field order, so a set must be a sorted array. Every other
+ * operation is an update, which returns its unique name, null, or an object with the name in `update`.
  *
- * *divergence*: two reads, at whatever times and replicas, with the same updates and different states (strong
- * convergence; safety). Once every update and every fault are over, in the last read of each replica: *undelivered*: an update
- * that was acknowledged, or that another replica has, is not there (eventual delivery; liveness); *lost*: no replica has it (safety).
+ * *divergence* (safety): two reads have the same updates but different states. *undelivered* (liveness):
+ * after all updates and faults have ended, a replica's last read lacks an update that was acknowledged or
+ * that another replica has. *lost* (safety): no replica has it.
  */
 export function strongEventual(deadline: Deadline = AT_ONCE): Checker {
   return {
@@ -33,7 +32,7 @@ export function strongEventual(deadline: Deadline = AT_ONCE): Checker {
   };
 }
 
-/** A read, taken apart. */
+/** A parsed read. */
 interface Sight {
   readonly read: Operation;
   readonly updates: Delivered;
@@ -82,13 +81,16 @@ function sightOf(history: History, read: Operation): Sight {
   return { read, updates, state: (value as { state: unknown }).state };
 }
 
-/** The name of an update that was acknowledged; null where it has none. */
+/** The name of an acknowledged update, or null. */
 function nameOf({ result }: Operation): unknown {
   const named = typeof result === 'object' && result !== null && 'update' in result;
   return (named ? result.update : result) ?? null;
 }
 
-/** Returns how many reads could be compared with one of another replica. */
+/**
+ * Reports reads with equal updates and different states. Returns the number of reads compared with another
+ * replica's.
+ */
 function reportDivergence(history: History, findings: Findings, sights: readonly Sight[]): number {
   const first = new Map<string, Sight>();
   let comparable = 0;
@@ -118,7 +120,7 @@ function nodesOf(a: Sight, b: Sight): string {
   return one === two ? `${one} had twice` : `${one} and ${two} had both`;
 }
 
-/** The JSON of a value with the fields of each object in one order. */
+/** Serializes a value as JSON with sorted fields. */
 function canonical(value: unknown): string {
   return JSON.stringify(value ?? null, (_, each: unknown) =>
     typeof each === 'object' && each !== null && !Array.isArray(each)
@@ -127,7 +129,7 @@ function canonical(value: unknown): string {
   );
 }
 
-/** For each update that must be everywhere in the end: whether it is. */
+/** Reports the updates that are missing from a final read. */
 function reportUndelivered(
   history: History,
   findings: Findings,
@@ -135,7 +137,7 @@ function reportUndelivered(
   finals: readonly Sight[],
 ): void {
   const sources = new Map<unknown, { readonly update: unknown; readonly op: Operation }>();
-  // What only a replica had that has crashed for good is lost with it: delivery is owed between those that live.
+  // An update made on a permanently crashed replica may be lost with it. Only survivors must deliver.
   const gone = goneForGood(history);
   for (const op of ops) {
     const kept = op.f !== 'read' && op.outcome === 'ok' && !gone.has(placeOf(op));

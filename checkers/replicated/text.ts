@@ -9,11 +9,14 @@ import { judgeOrder, type ListLevel } from './list-order.ts';
 import { elementsOf, type Sight, type Update } from './sights.ts';
 
 /**
- * A replicated text: `insert` (value: `{ element, at }`, elements unique), `delete` (value: `{ at }`; the completion says
- * which `element`) and `read`; each completes also with the `state`, an array of elements, of its replica. The state must
- * hold the elements that the replica has seen inserted and not deleted (*lost*, *resurrected*, *thin-air*, *duplicated*),
- * an insert must put its element at place `at`, or last if that is too far (*misplaced*), and all states must fit an order
- * (*list-order*). As the state just after an insert counts like any other, what was put between two elements stays there.
+ * Checks a replicated text. Operations: `insert` (value: `{ element, at }`, with unique elements), `delete`
+ * (value: `{ at }`; returns the deleted `element`) and `read`. Each also returns its replica's `state`, an
+ * array of elements.
+ *
+ * A state must contain exactly the elements whose insert, but no delete, the replica has delivered (*lost*,
+ * *resurrected*, *thin-air*, *duplicated*). An insert must put its element at index `at`, or last if `at` is
+ * out of range (*misplaced*). All states, including those after inserts, must agree on an order
+ * (*list-order*).
  */
 export function replicatedText({ level = 'strong' }: { readonly level?: ListLevel } = {}): Checker {
   return replicatedType(
@@ -22,9 +25,9 @@ export function replicatedText({ level = 'strong' }: { readonly level?: ListLeve
       ? 'a replicated text: nothing lost or invented, and one order of all elements ever inserted'
       : 'a replicated text: nothing lost or invented, and elements seen together have the same order',
     (object) => {
-      const lives = livesOf(object);
+      const elements = elementHistories(object);
       for (const sight of object.sights) {
-        judgeContent(object, lives, sight);
+        judgeContent(object, elements, sight);
         judgePlace(object, sight);
       }
       judgeOrder(object, level);
@@ -32,14 +35,14 @@ export function replicatedText({ level = 'strong' }: { readonly level?: ListLeve
   );
 }
 
-/** An insert and the deletions of its element, usually one. */
-interface Life {
+/** An element with its insert and its deletes. */
+interface ElementHistory {
   readonly insert: Update;
   readonly element: unknown;
   readonly deletes: readonly Update[];
 }
 
-function livesOf({ updates }: Case): Life[] {
+function elementHistories({ updates }: Case): ElementHistory[] {
   const deletes = groupBy(
     updates.filter(({ op }) => op.f === 'delete'),
     ({ op }) => identity(elementOf(op.result)),
@@ -52,7 +55,7 @@ function livesOf({ updates }: Case): Life[] {
     });
 }
 
-function judgeContent(object: Case, lives: readonly Life[], sight: Sight): void {
+function judgeContent(object: Case, elements: readonly ElementHistory[], sight: Sight): void {
   const { history, findings } = object;
   const { op } = sight;
   const shows = () => describeOp(history, op.event);
@@ -70,7 +73,7 @@ function judgeContent(object: Case, lives: readonly Life[], sight: Sight): void 
   const delivered = (update: Update) => includes(sight.seen, update);
   const maybe = object.maybe(sight);
   let mayBeDeleted = maybe.filter(({ f }) => f === 'delete').length;
-  for (const { insert, element, deletes } of lives) {
+  for (const { insert, element, deletes } of elements) {
     if (!delivered(insert)) continue;
     const isShown = shown.delete(identity(element));
     const deleted = deletes.find(delivered);

@@ -2,13 +2,14 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { readSessions } from '../causal/sessions.ts';
 
-/** Histories with more operations than this are not made smaller. */
+/** Size, in operations, of the largest history that is minimized. */
 const MAX_OPERATIONS = 2000;
 
 /**
- * A part of a history that has no legal sequence either, from which no operation can be left out: whole keys go first, then
- * ever smaller runs of operations (delta debugging, Zeller and Hildebrandt 2002). A write goes with the reads of its value.
- * `illegal` decides, and may give up with false. Null when the history is too large.
+ * Minimizes a history that is not sequentially consistent, by removing whole keys and then ever smaller runs
+ * of operations (delta debugging; Zeller and Hildebrandt 2002). Removing a write also removes its reads.
+ * `illegal` tests a candidate, and returns false if it cannot decide. Returns null if the history is too
+ * large.
  */
 export function illegalCore(history: History, illegal: (part: History) => boolean): History | null {
   let core = compact(history);
@@ -27,7 +28,7 @@ export function illegalCore(history: History, illegal: (part: History) => boolea
   return core;
 }
 
-/** The operations that matter, without those that failed or whose outcome nobody learnt. */
+/** Drops the operations that cannot affect the verdict, such as failed and unobserved indeterminate ones. */
 function compact(history: History): History {
   const sessions = readSessions(history);
   if ('reason' in sessions) return history;
@@ -36,7 +37,7 @@ function compact(history: History): History {
   return history.select((i) => keep.has(i) && history.process[i] !== NEMESIS);
 }
 
-/** Leaves out the operations that begin at the events `from` to `to - 1`, the reads of what they wrote, and so on. */
+/** Removes the operations invoked at events `from` to `to - 1` and, transitively, the reads of their values. */
 function without(history: History, from: number, to: number): History {
   const { pair, type } = history.columns;
   const begins = (i: number): number => (type[i] === INVOKE ? i : pair[i]!);

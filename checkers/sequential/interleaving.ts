@@ -6,18 +6,18 @@ import { isCasRead, type MustPrecede } from './must-precede.ts';
 
 export type Interleaving =
   | 'found'
-  /** There is none; the next operations of the sessions where the longest attempt got stuck. */
+  /** No valid order exists. `stuckAt` has each session's next operation at the end of the longest valid prefix. */
   | { readonly stuckAt: readonly number[]; readonly longest: number }
   | { readonly reason: string };
 
-/** Bytes that one remembered state takes besides two for each two sessions' places. */
+/** Overhead of one memoized state in bytes, in addition to four bytes per session. */
 const STATE_BYTES = 80;
 
 /**
- * Looks for one sequence of all operations that keeps each session's order and explains every read: depth-first over how
- * far each session has come. That alone is the state: a value that is still to be read can't be overwritten, and of values
- * that nobody will read any more it does not matter which one is held. Taken without a choice: a read that fits, a write
- * that nobody reads, and a write that all other writes to its key that are left must follow.
+ * Depth-first search for an order of all operations that respects session order and explains every read. The
+ * state is only each session's position, because a value with remaining readers cannot be overwritten, and
+ * values without readers are interchangeable. It takes three kinds of operation without branching: a read of
+ * the current value, a write without readers, and a write that must precede all remaining writes to its key.
  */
 export function findInterleaving(
   sessions: Sessions,
@@ -33,14 +33,14 @@ class Search {
   private readonly writes: WritesByKey;
   private readonly clocks: Int32Array;
   private readonly successors: Digraph;
-  /** Of each operation, how many of the extra edges to it begin at operations not taken yet. */
+  /** For each operation, the number of its predecessors in `must.edges` that are not placed yet. */
   private readonly blockers: Int32Array;
-  /** Of each write, how many reads of its value are left. */
+  /** For each write, the number of its reads that are not placed yet. */
   private readonly readersLeft: Int32Array;
-  /** By key: the write whose value it holds. */
+  /** The current write of each key. */
   private readonly held: Int32Array;
   private readonly next: Int32Array;
-  /** Operations taken, and beside them what their keys held before. */
+  /** The operations placed so far, and the write that each one's key held before it. */
   private readonly trail: number[] = [];
   private readonly heldBefore: number[] = [];
   private steps = 0;
@@ -127,7 +127,7 @@ class Search {
     }
   }
 
-  /** Writes that could come now, the one begun first at the end. */
+  /** The writes that can come next, sorted so that `pop` returns the earliest in the history. */
   private choices(): number[] {
     const { count, start, event } = this.sessions;
     const out: number[] = [];
@@ -152,7 +152,7 @@ class Search {
     );
   }
 
-  /** Whether taking `op` now loses nothing. */
+  /** Whether `op` can be placed now without ruling out any valid order. */
   private isForced(op: number): boolean {
     const { writer, key, start } = this.sessions;
     if (!this.isPossible(op)) return false;

@@ -3,7 +3,7 @@ import type { WritesByKey } from '../causal/writes-by-key.ts';
 import type { Budget } from '../checker.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
 
-/** Why `from` must come before `to` in any sequence that explains the reads. */
+/** An ordering constraint: `from` must precede `to` in every order that explains the reads. */
 export interface Must {
   readonly from: number;
   readonly to: number;
@@ -12,20 +12,23 @@ export interface Must {
    * comes before `read`, which returned the value of `to`; `read-first`: `from` read a value that `to` replaced.
    */
   readonly why: 'session' | 'read' | 'initial' | 'overwritten' | 'read-first';
-  /** Of `overwritten` the read. */
+  /** For `overwritten`, the read that implies the constraint. */
   readonly read: number;
 }
 
-/** The order that every sequence must keep: session order, reads-from, and these edges on top. */
+/** The constraints that every valid order must respect: session order, reads-from and these edges. */
 export interface MustPrecede {
   readonly edges: Edges;
-  /** The clock of each operation, a row of one entry a session: how many of its operations come before it or are it. */
+  /**
+   * Vector clock of each operation under these constraints, with one row per operation and one entry per
+   * session.
+   */
   readonly clocks: Int32Array;
 }
 
 export type Saturation =
   | MustPrecede
-  /** No sequence can explain the reads: each step must come before the next, around. */
+  /** The constraints form a cycle, so no valid order exists. */
   | { readonly cycle: readonly Must[] }
   | { readonly reason: string };
 
@@ -34,15 +37,19 @@ export function isCasRead({ event, size }: Sessions, op: number): boolean {
   return op + 1 < size && event[op] === event[op + 1];
 }
 
-/** Of the read of a cas its write, since nothing comes between the two; any other operation itself. */
+/** For the read half of a cas, returns its write half, which follows it immediately. Otherwise returns `op`. */
 function lastHalf(sessions: Sessions, op: number): number {
   return isCasRead(sessions, op) ? op + 1 : op;
 }
 
 /**
- * The least relation that any sequence of all operations must keep: a write before a read of another write's value of the
- * key comes before that write; a read comes before the writes that follow its source; a read of the initial value before
- * every write. Nothing comes between the two halves of a cas. Repeats until nothing is new.
+ * Derives the constraints that every sequentially consistent order must respect, by applying these rules to
+ * each key until a fixed point:
+ * - A write that precedes a read of another write precedes that other write.
+ * - A read precedes the writes that follow its source.
+ * - A read of the initial value precedes every write.
+ *
+ * The two halves of a cas are always adjacent.
  */
 export function mustPrecede(sessions: Sessions, writes: WritesByKey, budget: Budget): Saturation {
   const entries = sessions.size * sessions.count;
@@ -86,7 +93,7 @@ class Saturator {
     }
   }
 
-  /** False when the relation has a cycle. */
+  /** Recomputes the vector clocks. Returns false if the constraints have a cycle. */
   computeClocks(): boolean {
     const { size, count, start, session, writer } = this.sessions;
     const { clocks } = this;
@@ -123,7 +130,7 @@ class Saturator {
     return done === size;
   }
 
-  /** Adds what follows from the clocks; false when nothing does. */
+  /** Adds the edges that the current clocks imply. Returns whether there were any. */
   extend(): boolean {
     const { size, writer } = this.sessions;
     const before = this.edges.count;
@@ -191,7 +198,7 @@ class Saturator {
     this.read[e] = read;
   }
 
-  /** A short cycle, session order for free. */
+  /** Finds a short cycle, counting session-order edges as free. */
   cycle(): Must[] {
     const { size, session, writer } = this.sessions;
     const all = new Edges();
