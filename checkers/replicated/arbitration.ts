@@ -5,11 +5,11 @@ import { joined, phrase, type Words } from '../history/phrase.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
 import type { Case } from './judge.ts';
 import type { Counts, Knowledge } from './knowledge.ts';
-import type { Sight, Update } from './sights.ts';
+import type { Observation, Update } from './sights.ts';
 
 /** An observation in which `write` legitimately won, with the updates that the replica had delivered. */
 export interface Win {
-  readonly sight: Sight;
+  readonly observation: Observation;
   readonly counts: Counts;
   readonly write: number;
 }
@@ -47,7 +47,8 @@ export function judgeArbitration(object: Case, knowledge: Knowledge, wins: reado
     });
     return shortened(steps, knowledge);
   });
-  const seenAt = (cycle: readonly Before[]) => Math.max(...cycle.map(({ win }) => win?.sight.op.event ?? 0));
+  const seenAt = (cycle: readonly Before[]) =>
+    Math.max(...cycle.map(({ win }) => win?.observation.op.event ?? 0));
   for (const cycle of cycles.sort((a, b) => seenAt(a) - seenAt(b))) report(object, knowledge, cycle);
 }
 
@@ -74,14 +75,19 @@ function shortened(cycle: readonly Before[], knowledge: Knowledge): readonly Bef
 
 function report({ history, findings, key }: Case, { updates }: Knowledge, cycle: readonly Before[]): void {
   const writes = cycle.map(({ before }) => updates[before]!.op.event);
-  const reads = cycle.flatMap(({ win }) => (win === undefined ? [] : [win.sight.op.event]));
+  const reads = cycle.flatMap(({ win }) => (win === undefined ? [] : [win.observation.op.event]));
   const evidence = () => ({
     edges: cycle.map((step) => {
       const [from, to] = [updates[step.before]!.op, updates[step.after]!.op];
       const order = phrase`${describeOp(history, from.event)} comes before ${describeOp(history, to.event)}`;
       return step.win === undefined
         ? edge(from, to, 'causal', phrase`${order}, whose writer knew it.`)
-        : edge(from, to, 'ww', phrase`${order}, as ${describeOp(history, step.win.sight.op.event)} shows.`);
+        : edge(
+            from,
+            to,
+            'ww',
+            phrase`${order}, as ${describeOp(history, step.win.observation.op.event)} shows.`,
+          );
     }),
   });
   const say = () => cycleText(history, updates, cycle);
@@ -90,18 +96,18 @@ function report({ history, findings, key }: Case, { updates }: Knowledge, cycle:
 
 function cycleText(history: History, updates: readonly Update[], cycle: readonly Before[]): Words {
   const value = (u: number) => formatValue(updates[u]!.op.argument);
-  const sights = cycle.flatMap(({ win }) =>
-    win === undefined ? [] : [describeOp(history, win.sight.op.event)],
+  const observations = cycle.flatMap(({ win }) =>
+    win === undefined ? [] : [describeOp(history, win.observation.op.event)],
   );
-  if (cycle.length === 2 && sights.length === 2) {
+  if (cycle.length === 2 && observations.length === 2) {
     const [one, two] = cycle.map(({ before }) => value(before));
     return phrase`Both replicas had delivered the writes of ${one} and ${two},
-        but they disagree which came last: ${sights[0]}, and ${sights[1]}.`;
+        but they disagree which came last: ${observations[0]}, and ${observations[1]}.`;
   }
   const steps = cycle.map(({ before, after, win }) =>
     win === undefined
       ? `${value(before)} before ${value(after)}, as its writer knew ${value(before)}`
-      : phrase`${value(before)} before ${value(after)}, as ${describeOp(history, win.sight.op.event)}, whose replica had delivered both`,
+      : phrase`${value(before)} before ${value(after)}, as ${describeOp(history, win.observation.op.event)}, whose replica had delivered both`,
   );
   return phrase`No order of the writes explains which of them won: ${joined(steps, '; ')}.`;
 }

@@ -7,7 +7,7 @@ import { phrase } from '../history/phrase.ts';
 import { isSumOfSome } from '../structures/sums.ts';
 import { includes, total } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
-import type { Sight } from './sights.ts';
+import type { Observation } from './sights.ts';
 
 /**
  * Checks a replicated counter. Operations: `increment` and `decrement` (value: the amount) and `read`. A
@@ -19,9 +19,9 @@ export function replicatedCounter(): Checker {
     'each read of a replicated counter is the sum of what its replica had delivered',
     (object) => {
       // Report only one wrong sum: the one with the fewest updates, which is the easiest to verify.
-      const size = new Map(object.sights.map((sight) => [sight, total(sight.seen)]));
-      const sights = object.sights.slice().sort((a, b) => size.get(a)! - size.get(b)!);
-      sights.some((sight) => isWrong(object, sight));
+      const size = new Map(object.observations.map((observation) => [observation, total(observation.seen)]));
+      const observations = object.observations.slice().sort((a, b) => size.get(a)! - size.get(b)!);
+      observations.some((observation) => isWrong(object, observation));
     },
   );
 }
@@ -32,23 +32,23 @@ function deltaOf(history: History, { f, argument, begin }: Operation): number {
 }
 
 /** Checks the sum in one observation. Reports it and returns true if it is wrong. */
-function isWrong({ history, findings, key, updates, maybe }: Case, sight: Sight): boolean {
-  if (typeof sight.state !== 'number')
-    throw malformed(history, sight.op.event, 'an object with a number as state');
-  const { state, seen } = sight;
+function isWrong({ history, findings, key, updates, maybe }: Case, observation: Observation): boolean {
+  if (typeof observation.state !== 'number')
+    throw malformed(history, observation.op.event, 'an object with a number as state');
+  const { state, seen } = observation;
   const delivered = updates.filter((update) => includes(seen, update));
   const sum = delivered.reduce((up, { op }) => up + deltaOf(history, op), 0);
-  const unsure = maybe(sight).map((op) => deltaOf(history, op));
+  const unsure = maybe(observation).map((op) => deltaOf(history, op));
   if (isSumOfSome(unsure, state - sum)) return false;
   const say = () => {
     const some =
       unsure.length === 0 ? '' : ` and perhaps some of ${count(unsure.length, 'update')} of unknown outcome`;
     const all = total(seen) === 0 ? 'nothing' : count(total(seen), 'update');
     const makes = total(seen) === 1 ? 'makes' : 'make';
-    return phrase`${describeOp(history, sight.op.event)}: its replica had delivered ${all}, which ${makes} ${sum}${some}.`;
+    return phrase`${describeOp(history, observation.op.event)}: its replica had delivered ${all}, which ${makes} ${sum}${some}.`;
   };
   // List the updates only if there are few enough to add up by hand.
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];
-  findings.add('wrong-sum', [...few, sight.op.event], say, key);
+  findings.add('wrong-sum', [...few, observation.op.event], say, key);
   return true;
 }

@@ -3,7 +3,7 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
-import { type ReplicatedObject, replicatedObject, type Sight, Unsure } from './sights.ts';
+import { type Observation, type ReplicatedObject, replicatedObject, Unsure } from './sights.ts';
 
 /** One replicated object, with the context that the check of its data type needs. */
 export interface Case extends ReplicatedObject {
@@ -11,7 +11,7 @@ export interface Case extends ReplicatedObject {
   readonly findings: Findings;
   readonly key: Key | undefined;
   /** The indeterminate updates that an observation may include. */
-  maybe(sight: Sight): readonly Operation[];
+  maybe(observation: Observation): readonly Operation[];
 }
 
 /**
@@ -34,9 +34,9 @@ export function replicatedType(name: string, about: string, judge: (object: Case
       const nothingIsUnsure = objects.every(([, { unsure }]) => unsure.length === 0);
       for (const [key, object] of objects) {
         counts.unknown += object.unsure.length;
-        counts.reads += object.sights.length;
+        counts.reads += object.observations.length;
         const unsure = new Unsure(everything, object.unsure);
-        const maybe = nothingIsUnsure ? () => [] : (sight: Sight) => unsure.in(sight);
+        const maybe = nothingIsUnsure ? () => [] : (observation: Observation) => unsure.in(observation);
         judge({ history, findings, key, ...object, maybe });
       }
       const vacuous = [];

@@ -2,7 +2,7 @@ import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { listed, phrase } from '../history/phrase.ts';
 import type { Case } from './judge.ts';
-import { elementsOf, type Sight } from './sights.ts';
+import { elementsOf, type Observation } from './sights.ts';
 
 /**
  * The list specification to check. `strong`: one order of all elements ever inserted, deleted ones too,
@@ -20,7 +20,7 @@ class Orders {
   private readonly numbers = new Map<unknown, number>();
   readonly elements: unknown[] = [];
   /** For each element, the elements that were observed after it, and in which observation. */
-  readonly behind: Map<number, Sight>[] = [];
+  readonly behind: Map<number, Observation>[] = [];
 
   number(element: unknown): number {
     const id = identity(element);
@@ -38,17 +38,19 @@ class Orders {
 /** Reports the first states that contradict each other on the order of elements. */
 export function judgeOrder(object: Case, level: ListLevel): void {
   const orders = new Orders();
-  for (const sight of object.sights) {
-    const row = [...new Set(elementsOf(object.history, sight).map((element) => orders.number(element)))];
+  for (const observation of object.observations) {
+    const row = [
+      ...new Set(elementsOf(object.history, observation).map((element) => orders.number(element))),
+    ];
     for (let i = 0; i < row.length; i++) {
       const behind = orders.behind[row[i]!]!;
       for (let j = i + 1; j < row.length; j++) {
         const other = orders.behind[row[j]!]!.get(row[i]!);
         if (other !== undefined) {
-          reportReversal(object, orders.elements[row[i]!], orders.elements[row[j]!], other, sight);
+          reportReversal(object, orders.elements[row[i]!], orders.elements[row[j]!], other, observation);
           return;
         }
-        if (!behind.has(row[j]!)) behind.set(row[j]!, sight);
+        if (!behind.has(row[j]!)) behind.set(row[j]!, observation);
       }
     }
   }
@@ -59,8 +61,8 @@ function reportReversal(
   { history, findings, updates }: Case,
   a: unknown,
   b: unknown,
-  one: Sight,
-  two: Sight,
+  one: Observation,
+  two: Observation,
 ): void {
   const inserts = updates.filter(({ op }) => op.f === 'insert' && [a, b].some((x) => isOf(op.argument, x)));
   const say = () =>
@@ -86,17 +88,17 @@ function reportCycle({ history, findings }: Case, orders: Orders): void {
   const steps = cycle.map((a, i) => ({
     a: formatValue(orders.elements[a]),
     b: formatValue(orders.elements[cycle[(i + 1) % cycle.length]!]),
-    sight: orders.behind[a]!.get(cycle[(i + 1) % cycle.length]!)!,
+    observation: orders.behind[a]!.get(cycle[(i + 1) % cycle.length]!)!,
   }));
   const say = () => {
     const seen = steps.map(
-      ({ a, b, sight }) => phrase`${a} before ${b} in ${describeOp(history, sight.op.event)}`,
+      ({ a, b, observation }) => phrase`${a} before ${b} in ${describeOp(history, observation.op.event)}`,
     );
     return phrase`No order of all elements explains what was seen: ${listed(seen)}.`;
   };
   findings.add(
     'list-order',
-    steps.map(({ sight }) => sight.op.event),
+    steps.map(({ observation }) => observation.op.event),
     say,
   );
 }

@@ -5,7 +5,7 @@ import { phrase } from '../history/phrase.ts';
 import { judgeArbitration, type Win } from './arbitration.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { type Counts, Knowledge } from './knowledge.ts';
-import type { Sight } from './sights.ts';
+import type { Observation } from './sights.ts';
 
 /**
  * Checks a last-writer-wins register (Johnson and Thomas 1975; Shapiro et al. 2011). Operations: `write`
@@ -28,18 +28,18 @@ function judge(object: Case): void {
   const writes = new Map(object.updates.map(({ op }, u) => [identity(op.argument), u]));
   const knowers = new Map<number, readonly number[]>();
   const wins: Win[] = [];
-  for (const sight of object.sights) {
-    const counts = knowledge.counts(sight.seen);
-    const write = writes.get(identity(sight.state));
+  for (const observation of object.observations) {
+    const counts = knowledge.counts(observation.seen);
+    const write = writes.get(identity(observation.state));
     if (write === undefined || !knowledge.includes(counts, write)) {
-      reportUnwritten(object, sight, knowledge, counts);
+      reportUnwritten(object, observation, knowledge, counts);
       continue;
     }
     let first = knowers.get(write);
     if (first === undefined) knowers.set(write, (first = knowledge.firstKnowers(write)));
     if (first.some((count, origin) => count <= counts[origin]!))
-      reportReplaced(object, sight, knowledge, counts, write);
-    else wins.push({ sight, counts, write });
+      reportReplaced(object, observation, knowledge, counts, write);
+    else wins.push({ observation, counts, write });
   }
   judgeArbitration(object, knowledge, wins);
 }
@@ -47,13 +47,13 @@ function judge(object: Case): void {
 /** Reports an observation of a value that no delivered write has, unless an indeterminate write explains it. */
 function reportUnwritten(
   { history, findings, key, maybe }: Case,
-  sight: Sight,
+  observation: Observation,
   knowledge: Knowledge,
   counts: Counts,
 ): void {
-  const { op, state } = sight;
+  const { op, state } = observation;
   const id = identity(state);
-  if (maybe(sight).some((unsure) => identity(unsure.argument) === id)) return;
+  if (maybe(observation).some((unsure) => identity(unsure.argument) === id)) return;
   const shows = () => describeOp(history, op.event);
   if (id !== null) {
     const why = 'but its replica had delivered no write of that';
@@ -70,7 +70,7 @@ function reportUnwritten(
 /** Reports an observation of a write although the replica had delivered a causally later one. */
 function reportReplaced(
   { history, findings, key }: Case,
-  { op, state }: Sight,
+  { op, state }: Observation,
   knowledge: Knowledge,
   counts: Counts,
   write: number,

@@ -5,7 +5,7 @@ import { groupBy, type Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
-import { elementsOf, knewOf, type Sight, type Update } from './sights.ts';
+import { elementsOf, knewOf, type Observation, type Update } from './sights.ts';
 
 /** Describes which elements a data type's updates add and remove. */
 interface Effect {
@@ -74,41 +74,41 @@ function judge(object: Case, effect: Effect): void {
     add: effect.adds(op).some((each) => identity(each) === identity(element)),
     clear: effect.clears(op, element),
   });
-  for (const sight of object.sights) {
-    const shown = new Set(elementsOf(history, sight).map(identity));
-    if (shown.size < elementsOf(history, sight).length) reportDuplicated(object, sight);
-    const maybe = unsure.length === 0 ? [] : object.maybe(sight);
+  for (const observation of object.observations) {
+    const shown = new Set(elementsOf(history, observation).map(identity));
+    if (shown.size < elementsOf(history, observation).length) reportDuplicated(object, observation);
+    const maybe = unsure.length === 0 ? [] : object.maybe(observation);
     const may = (element: unknown, what: 'add' | 'clear') =>
       maybe.some((op) => touchesUnsure(op, element)[what]);
-    const delivered = (update: Update) => includes(sight.seen, update);
+    const delivered = (update: Update) => includes(observation.seen, update);
     for (const [id, { element, adds, clearing }] of elements) {
       const live = adds.findLast(({ add, knowing }) => delivered(add) && !knowing.some(delivered));
       const isShown = shown.delete(id);
       if (live !== undefined && !isShown && !may(element, 'clear'))
-        reportLost(object, sight, element, live.add, clearing.filter(delivered));
+        reportLost(object, observation, element, live.add, clearing.filter(delivered));
       if (live === undefined && isShown && !may(element, 'add')) {
         const visible = adds.map(({ add }) => add).filter(delivered);
-        reportUnexpected(object, sight, element, visible, clearing.filter(delivered));
+        reportUnexpected(object, observation, element, visible, clearing.filter(delivered));
       }
     }
-    for (const element of elementsOf(history, sight))
+    for (const element of elementsOf(history, observation))
       if (shown.has(identity(element)) && !may(element, 'add'))
-        reportUnexpected(object, sight, element, [], []);
+        reportUnexpected(object, observation, element, [], []);
   }
 }
 
-function reportDuplicated({ history, findings, key }: Case, sight: Sight): void {
-  const [element] = [...groupBy(elementsOf(history, sight), identity).values()].find(
+function reportDuplicated({ history, findings, key }: Case, observation: Observation): void {
+  const [element] = [...groupBy(elementsOf(history, observation), identity).values()].find(
     ({ length }) => length > 1,
   )!;
   const say = () =>
-    phrase`${describeOp(history, sight.op.event)} shows ${formatValue(element)}${ofKey(key)} more than once.`;
-  findings.add('duplicated', [sight.op.event], say, key);
+    phrase`${describeOp(history, observation.op.event)} shows ${formatValue(element)}${ofKey(key)} more than once.`;
+  findings.add('duplicated', [observation.op.event], say, key);
 }
 
 function reportLost(
   { history, findings, key }: Case,
-  { op }: Sight,
+  { op }: Observation,
   element: unknown,
   add: Update,
   clearing: readonly Update[],
@@ -132,7 +132,7 @@ function reportLost(
  */
 function reportUnexpected(
   { history, findings, key }: Case,
-  { op }: Sight,
+  { op }: Observation,
   element: unknown,
   adds: readonly Update[],
   clearing: readonly Update[],

@@ -19,7 +19,7 @@ export interface Update extends UpdateName {
 }
 
 /** A state that a replica returned, and the updates that it had delivered by then. */
-export interface Sight {
+export interface Observation {
   readonly op: Operation;
   readonly seen: VersionVector;
   readonly state: unknown;
@@ -28,7 +28,7 @@ export interface Sight {
 /** The updates and observations of one replicated object. */
 export interface ReplicatedObject {
   readonly updates: readonly Update[];
-  readonly sights: readonly Sight[];
+  readonly observations: readonly Observation[];
   /** Indeterminate updates, whose names are unknown. */
   readonly unsure: readonly Operation[];
 }
@@ -40,12 +40,12 @@ export interface ReplicatedObject {
  */
 export function replicatedObject(history: History, ops: readonly Operation[]): ReplicatedObject {
   const updates: Update[] = [];
-  const sights: Sight[] = [];
+  const observations: Observation[] = [];
   const unsure: Operation[] = [];
   for (const op of ops) {
     if (op.outcome === 'fail') continue;
     if (op.f === 'read') {
-      if (op.outcome === 'ok') sights.push(sightOf(history, op));
+      if (op.outcome === 'ok') observations.push(observationOf(history, op));
     } else if (op.outcome === 'info') {
       unsure.push(op);
     } else {
@@ -53,13 +53,13 @@ export function replicatedObject(history: History, ops: readonly Operation[]): R
       updates.push(update);
       const { state } = op.result as { readonly state?: unknown };
       if (state !== undefined)
-        sights.push({ op, seen: { ...update.saw, [update.origin]: update.number }, state });
+        observations.push({ op, seen: { ...update.saw, [update.origin]: update.number }, state });
     }
   }
-  return { updates, sights, unsure };
+  return { updates, observations, unsure };
 }
 
-function sightOf(history: History, op: Operation): Sight {
+function observationOf(history: History, op: Operation): Observation {
   const { updates, state } = fieldsOf(op);
   if (!isVersionVector(updates) || state === undefined)
     throw malformed(history, op.event, 'an object { updates: { NODE: COUNT }, state }');
@@ -79,7 +79,7 @@ function fieldsOf({ result }: Operation): Readonly<Record<string, unknown>> {
 }
 
 /** The elements in an observation of a collection. */
-export function elementsOf(history: History, { op, state }: Sight): readonly unknown[] {
+export function elementsOf(history: History, { op, state }: Observation): readonly unknown[] {
   if (!Array.isArray(state)) throw malformed(history, op.event, 'an object with an array as state');
   return state;
 }
@@ -104,7 +104,7 @@ export class Unsure {
    * Returns the indeterminate updates that may account for the unnamed updates in the observation's version
    * vector.
    */
-  in({ op, seen }: Sight): readonly Operation[] {
+  in({ op, seen }: Observation): readonly Operation[] {
     if (this.unsure.length === 0) return [];
     const nameless = new Set<string>();
     for (const [origin, count] of Object.entries(seen)) {

@@ -33,7 +33,7 @@ export function strongEventual(deadline: Deadline = AT_ONCE): Checker {
 }
 
 /** A parsed read. */
-interface Sight {
+interface Observation {
   readonly read: Operation;
   readonly updates: Delivered;
   readonly state: unknown;
@@ -47,14 +47,14 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
   let tooSoon = 0;
   for (const ops of byKey(operationsOf(history)).values()) {
     const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
-    const sights = new Map(reads.map((read) => [read, sightOf(history, read)]));
+    const observations = new Map(reads.map((read) => [read, observationOf(history, read)]));
     counts.reads += reads.length;
     counts.updates += ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail').length;
-    counts.comparable += reportDivergence(history, findings, [...sights.values()]);
+    counts.comparable += reportDivergence(history, findings, [...observations.values()]);
     const { byNode, early } = finalReadsOf(history, ops, healing, deadline.within);
     if (byNode.size === 0) tooSoon += early;
     for (const node of ops.map(placeOf)) if (!byNode.has(node)) silent.add(node);
-    const finals = healing.faulty ? [] : [...byNode.values()].map((read) => sights.get(read)!);
+    const finals = healing.faulty ? [] : [...byNode.values()].map((read) => observations.get(read)!);
     reportUndelivered(history, findings, ops, finals);
   }
   const details = { silentNodes: [...silent].sort() };
@@ -73,7 +73,7 @@ function whyVacuous({ reads, updates, comparable }: Readonly<Record<string, numb
   return comparable === 0 ? ['no two replicas were ever read with the same updates'] : [];
 }
 
-function sightOf(history: History, read: Operation): Sight {
+function observationOf(history: History, read: Operation): Observation {
   const value = read.result;
   const isLabelled = typeof value === 'object' && value !== null && 'updates' in value && 'state' in value;
   const updates = isLabelled ? deliveredOf(value.updates) : undefined;
@@ -91,31 +91,35 @@ function nameOf({ result }: Operation): unknown {
  * Reports reads with equal updates and different states. Returns the number of reads compared with another
  * replica's.
  */
-function reportDivergence(history: History, findings: Findings, sights: readonly Sight[]): number {
-  const first = new Map<string, Sight>();
+function reportDivergence(
+  history: History,
+  findings: Findings,
+  observations: readonly Observation[],
+): number {
+  const first = new Map<string, Observation>();
   let comparable = 0;
-  for (const sight of sights) {
-    const other = first.get(sight.updates.key);
+  for (const observation of observations) {
+    const other = first.get(observation.updates.key);
     if (other === undefined) {
-      first.set(sight.updates.key, sight);
+      first.set(observation.updates.key, observation);
       continue;
     }
-    if (placeOf(other.read) !== placeOf(sight.read)) comparable++;
-    if (canonical(other.state) === canonical(sight.state)) continue;
+    if (placeOf(other.read) !== placeOf(observation.read)) comparable++;
+    if (canonical(other.state) === canonical(observation.state)) continue;
     const say = () => {
-      const n = sight.updates.size;
+      const n = observation.updates.size;
       const same =
         n === 0 ? 'no update at all' : n === 1 ? 'the very same update' : `the very same ${n} updates`;
-      return phrase`${nodesOf(other, sight)} delivered ${same}${ofKey(sight.read.key)}, but the states differ,
-          ${formatValue(other.state)} and ${formatValue(sight.state)}: see ${describeOp(history, other.read.event)} and
-          ${describeOp(history, sight.read.event)}.`;
+      return phrase`${nodesOf(other, observation)} delivered ${same}${ofKey(observation.read.key)}, but the states differ,
+          ${formatValue(other.state)} and ${formatValue(observation.state)}: see ${describeOp(history, other.read.event)} and
+          ${describeOp(history, observation.read.event)}.`;
     };
-    findings.add('divergence', [other.read.event, sight.read.event], say, sight.read.key);
+    findings.add('divergence', [other.read.event, observation.read.event], say, observation.read.key);
   }
   return comparable;
 }
 
-function nodesOf(a: Sight, b: Sight): string {
+function nodesOf(a: Observation, b: Observation): string {
   const [one, two] = [placeOf(a.read), placeOf(b.read)];
   return one === two ? `${one} had twice` : `${one} and ${two} had both`;
 }
@@ -134,7 +138,7 @@ function reportUndelivered(
   history: History,
   findings: Findings,
   ops: readonly Operation[],
-  finals: readonly Sight[],
+  finals: readonly Observation[],
 ): void {
   const sources = new Map<unknown, { readonly update: unknown; readonly op: Operation }>();
   // An update made on a permanently crashed replica may be lost with it. Only survivors must deliver.
@@ -150,7 +154,7 @@ function reportUndelivered(
       if (!sources.has(id)) sources.set(id, { update, op: read });
     }
   }
-  const read = new Set(finals.map((sight) => placeOf(sight.read)));
+  const read = new Set(finals.map((observation) => placeOf(observation.read)));
   const replicas = [...history.columns.nodeNames, ...ops.map(placeOf)];
   const isComplete = replicas.every((node) => read.has(node) || gone.has(node));
   for (const [id, { update, op }] of sources) {

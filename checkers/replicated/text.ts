@@ -6,7 +6,7 @@ import { phrase } from '../history/phrase.ts';
 import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { judgeOrder, type ListLevel } from './list-order.ts';
-import { elementsOf, type Sight, type Update } from './sights.ts';
+import { elementsOf, type Observation, type Update } from './sights.ts';
 
 /**
  * Checks a replicated text. Operations: `insert` (value: `{ element, at }`, with unique elements), `delete`
@@ -26,9 +26,9 @@ export function replicatedText({ level = 'strong' }: { readonly level?: ListLeve
       : 'a replicated text: nothing lost or invented, and elements seen together have the same order',
     (object) => {
       const elements = elementHistories(object);
-      for (const sight of object.sights) {
-        judgeContent(object, elements, sight);
-        judgePlace(object, sight);
+      for (const observation of object.observations) {
+        judgeContent(object, elements, observation);
+        judgePlace(object, observation);
       }
       judgeOrder(object, level);
     },
@@ -55,12 +55,12 @@ function elementHistories({ updates }: Case): ElementHistory[] {
     });
 }
 
-function judgeContent(object: Case, elements: readonly ElementHistory[], sight: Sight): void {
+function judgeContent(object: Case, elements: readonly ElementHistory[], observation: Observation): void {
   const { history, findings } = object;
-  const { op } = sight;
+  const { op } = observation;
   const shows = () => describeOp(history, op.event);
   const shown = new Set<unknown>();
-  for (const element of elementsOf(history, sight)) {
+  for (const element of elementsOf(history, observation)) {
     const id = identity(element);
     if (shown.has(id))
       findings.add(
@@ -70,8 +70,8 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], sight: 
       );
     shown.add(id);
   }
-  const delivered = (update: Update) => includes(sight.seen, update);
-  const maybe = object.maybe(sight);
+  const delivered = (update: Update) => includes(observation.seen, update);
+  const maybe = object.maybe(observation);
   let mayBeDeleted = maybe.filter(({ f }) => f === 'delete').length;
   for (const { insert, element, deletes } of elements) {
     if (!delivered(insert)) continue;
@@ -96,17 +96,17 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], sight: 
   }
 }
 
-function judgePlace(object: Case, sight: Sight): void {
-  if (sight.op.f !== 'insert') return;
+function judgePlace(object: Case, observation: Observation): void {
+  if (observation.op.f !== 'insert') return;
   const { history, findings } = object;
-  const { element, at } = sight.op.argument as { readonly element: unknown; readonly at: number };
-  const state = elementsOf(history, sight);
+  const { element, at } = observation.op.argument as { readonly element: unknown; readonly at: number };
+  const state = elementsOf(history, observation);
   const place = state.findIndex((each) => identity(each) === identity(element));
   const due = Math.min(at, state.length - 1);
   if (place < 0 || place === due) return;
   const say = () =>
-    phrase`${describeOp(history, sight.op.event)} put ${formatValue(element)} at place ${place} of its own replica's text instead of ${due}.`;
-  findings.add('misplaced', [sight.op.event], say);
+    phrase`${describeOp(history, observation.op.event)} put ${formatValue(element)} at place ${place} of its own replica's text instead of ${due}.`;
+  findings.add('misplaced', [observation.op.event], say);
 }
 
 function elementOf(value: unknown): unknown {
