@@ -2,8 +2,9 @@ import type { Verdict } from './checker.ts';
 import { type AnomalyKind, REFUTES, refutedBy } from './transactions/anomalies.ts';
 
 /**
- * The verdict with its strongest anomaly before the others, which stand by the size of their proofs: of transactions one that refutes
- * all that another refutes, and more; of other objects a loss.
+ * Moves the most severe anomaly to the front, and keeps the order of the rest. A transactional anomaly is
+ * more severe if it refutes a strict superset of models. Otherwise, data loss is more severe than any other
+ * anomaly.
  */
 export function strongestFirst(verdict: Verdict): Verdict {
   const [first, ...others] = verdict.anomalies;
@@ -14,12 +15,12 @@ export function strongestFirst(verdict: Verdict): Verdict {
 }
 
 function isStronger(kind: string, than: string): boolean {
-  if (!isOfTransactions(kind) || !isOfTransactions(than)) return isLoss(kind) && !isLoss(than);
+  if (!isTransactional(kind) || !isTransactional(than)) return isLoss(kind) && !isLoss(than);
   const [all, some] = [refutedBy(kind), refutedBy(than)];
   return all.size > some.size && [...some].every((model) => all.has(model));
 }
 
-function isOfTransactions(kind: string): kind is AnomalyKind {
+function isTransactional(kind: string): kind is AnomalyKind {
   return Object.hasOwn(REFUTES, kind);
 }
 

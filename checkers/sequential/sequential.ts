@@ -72,7 +72,7 @@ function decide(sessions: Sessions, budget: Budget): Decision {
   return found === 'found' ? 'legal' : found;
 }
 
-/** The budget of each attempt to make a violation smaller. */
+/** Step budget for each attempt to shrink a counterexample. */
 const SHRINKING_STEPS = 20_000;
 
 function report(
@@ -122,7 +122,7 @@ function reportDecision(
   findings.add('nonsequential', eventsOf(sessions, decision.stuckAt), say);
 }
 
-/** `sessions` holds just the operations of the core, a part of `history`. */
+/** Reports a minimized counterexample. `sessions` holds only its operations, a subset of `history`. */
 function reportCore(
   findings: Findings,
   history: History,
@@ -139,7 +139,7 @@ function reportCore(
     return phrase`No sequence of these ${events.length} operations, in the order of each process, explains every read${why}.`;
   };
   const wanted = new Map(events.map((i) => [sessions.history.origin(i), i]));
-  /** By the event in the core, the one in the history. */
+  /** Maps events of the minimized history to events of `history`. */
   const places = new Map<number, number>();
   for (let i = 0; i < history.length; i++) {
     const event = wanted.get(history.origin(i));

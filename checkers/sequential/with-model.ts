@@ -11,24 +11,25 @@ import { IMPOSSIBLE } from '../linearizable/search/problem.ts';
 interface Step {
   readonly object: number;
   readonly kind: number;
-  /** The event that begins it, and the one that proves it. */
+  /** Its invocation, and the event that represents it in a counterexample. */
   readonly call: number;
   readonly event: number;
-  /** Whether it may as well have had no effect. */
+  /** Whether it may have had no effect. */
   readonly isOptional: boolean;
   isLast: boolean;
 }
 
-/** Operations that are named where no sequence goes on. */
+/** Maximum number of blocked operations named in the message. */
 const MAX_NAMED = 6;
 
-/** Bytes that one remembered state takes besides its text. */
+/** Overhead of one memoized state in bytes, in addition to its key. */
 const STATE_BYTES = 80;
 
 /**
- * Sequential consistency (Lamport 1979) of objects with a model: looks for one sequence of all operations that keeps the order of each
- * process, depth-first over how far each process has come and what the objects then are. The process that began first is tried first, so what is
- * linearizable is found at once.
+ * Checks sequential consistency (Lamport 1979) against a model. It searches depth-first for an order of all
+ * operations that respects process order, where a search state is each process's position plus the objects'
+ * states. Operations are tried in invocation order, which quickly finds an order for most linearizable
+ * histories.
  */
 export function checkWithModel(history: History, model: AnyModel, budget: Budget): Verdict {
   const intervals = intervalsOf(history);
@@ -75,16 +76,16 @@ function sessionsOf(history: History, objects: readonly ModelProblem[]): readonl
 }
 
 interface Found {
-  /** `over`: the budget is. */
+  /** `over` means that the budget ran out. */
   readonly state: 'legal' | 'illegal' | 'over';
   readonly steps: number;
-  /** Of the longest sequence, how many operations it has, and what can't come next. */
+  /** Length of the longest valid prefix, and the operations that cannot follow it. */
   readonly longest: number;
   readonly stuckAt: readonly Step[];
 }
 
-interface Place {
-  /** How many operations of each process have been taken. */
+interface SearchState {
+  /** Number of operations placed from each process. */
   readonly next: readonly number[];
   readonly states: readonly number[];
   readonly taken: number;
@@ -96,10 +97,10 @@ function interleave(
   budget: Budget,
 ): Found {
   const seen = new Set<string>();
-  const stack: Place[] = [
+  const stack: SearchState[] = [
     { next: sessions.map(() => 0), states: objects.map(({ automaton }) => automaton.initial), taken: 0 },
   ];
-  const mostStates = budget.bytes / (STATE_BYTES + 8 * (sessions.length + objects.length));
+  const maxStates = budget.bytes / (STATE_BYTES + 8 * (sessions.length + objects.length));
   let steps = 0;
   let longest = -1;
   let stuckAt: readonly Step[] = [];
@@ -118,24 +119,24 @@ function interleave(
       longest = taken;
       stuckAt = needed.map(({ step }) => step);
     }
-    const goingOn: { readonly call: number; readonly place: Place }[] = [];
+    const successors: { readonly call: number; readonly place: SearchState }[] = [];
     for (const { s, step } of ahead) {
-      if (++steps > budget.steps || seen.size > mostStates) return { state: 'over', steps, longest, stuckAt };
+      if (++steps > budget.steps || seen.size > maxStates) return { state: 'over', steps, longest, stuckAt };
       const { object, kind, call } = step;
       const onward = { next: next.with(s, next[s]! + 1), taken: taken + 1 };
-      if (step.isOptional && !step.isLast) goingOn.push({ call, place: { ...onward, states } });
+      if (step.isOptional && !step.isLast) successors.push({ call, place: { ...onward, states } });
       const after = objects[object]!.automaton.step(kind, states[object]!);
       if (after === IMPOSSIBLE) continue;
-      goingOn.push({ call, place: { ...onward, states: states.with(object, after) } });
-      // What changes nothing can as well come now: no other choice is needed.
+      successors.push({ call, place: { ...onward, states: states.with(object, after) } });
+      // An operation that leaves the state unchanged is placed now, without trying the alternatives.
       if (after === states[object] && !step.isOptional) {
-        goingOn.splice(0, goingOn.length - 1);
+        successors.splice(0, successors.length - 1);
         break;
       }
     }
-    // The one that began first is on top.
-    goingOn.sort((a, b) => b.call - a.call);
-    for (const { place: one } of goingOn) stack.push(one);
+    // Push the earliest invocation last, so that it is tried first.
+    successors.sort((a, b) => b.call - a.call);
+    for (const { place: successor } of successors) stack.push(successor);
   }
   return { state: 'illegal', steps, longest, stuckAt };
 }

@@ -3,7 +3,7 @@ import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 
-/** Functions that put an element into a set; Maelstrom's clients call it `broadcast`. */
+/** Functions that add an element to a set. Maelstrom's name is `broadcast`. */
 export const ADDS: readonly string[] = ['add', 'broadcast'];
 
 /** The operations on one element of one set. */
@@ -13,27 +13,28 @@ export interface Element {
   readonly adds: Operation[];
   /** The add that was acknowledged first. */
   ack: Operation | undefined;
-  /** An add that surely had no effect. */
+  /** An add that definitely failed. */
   failed: Operation | undefined;
-  /** The read that completed first of those that saw it. */
+  /** Among the reads that saw it, the first to complete. */
   firstSeen: Operation | undefined;
-  /** The read that completed last of those that saw it. */
+  /** Among the reads that saw it, the last to complete. */
   lastSeen: Operation | undefined;
-  /** The read that began last of those that saw it. */
+  /** Among the reads that saw it, the last to be invoked. */
   latestSeen: Operation | undefined;
-  /** The read that began last of those that did not see it. */
+  /** Among the reads that missed it, the last to be invoked. */
   lastMissed: Operation | undefined;
-  /** The first read that holds it more than once, and how often. */
+  /** The first read that contains it more than once, and the number of occurrences. */
   duplicated: { read: Operation; times: number } | undefined;
-  /** The first read that saw it though it can't have been there. */
+  /** The first read that saw it before any add that may have succeeded had begun. */
   unexpected: Operation | undefined;
 }
 
-/** `lost` and `stable` elements were known once; `never-read`: no read shows whether the element is there. */
+/** An element's final status. `never-read` means that no read shows whether it is present. */
 export type Fate = 'stable' | 'lost' | 'never-read';
 
 /**
- * Follows each element through the adds and reads (in order of invocation) of one set. The cost is the size of the reads.
+ * Collects the adds and reads of each element of one set. `ops` must be in invocation order. The cost is
+ * linear in the total size of the reads.
  */
 export function followElements(history: History, ops: readonly Operation[]): Element[] {
   const elements = new Map<unknown, Element>();
@@ -45,14 +46,14 @@ export function followElements(history: History, ops: readonly Operation[]): Ele
   };
   for (const op of ops) if (ADDS.includes(op.f)) noteAdd(elementOf(op.argument), op);
   const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
-  // From the last read back: the first read to miss an element settles its `lastMissed`, so what is left to settle at a
-  // read was held by the read after it.
+  // Scan the reads backwards. The first read that misses an element fixes its `lastMissed`, so only the
+  // elements of the previously scanned read remain to be checked.
   let unsettled: Element[] | undefined;
   for (let r = reads.length - 1; r >= 0; r--) {
     const read = reads[r]!;
     const held = countElements(history, read, elementOf);
-    for (const [element, times] of held) noteSight(element, read, times);
-    // Elements that only an earlier read holds were never added; what misses them proves nothing.
+    for (const [element, times] of held) noteObservation(element, read, times);
+    // Elements first found in an earlier read were never added, so reads that miss them do not matter.
     unsettled ??= [...elements.values()];
     const left: Element[] = [];
     for (const element of unsettled) {
@@ -85,13 +86,13 @@ function noteAdd(element: Element, add: Operation): void {
   if (add.outcome === 'ok' && (element.ack === undefined || add.end < element.ack.end)) element.ack = add;
 }
 
-/** Each distinct element that a read holds, with the number of times that it stands there. */
+/** Counts the occurrences of each element in a read. */
 function countElements(
   history: History,
   read: Operation,
   elementOf: (value: unknown) => Element,
 ): Map<Element, number> {
-  // A set that nobody has made yet may be read as null.
+  // A set that does not exist yet may be read as null.
   const value = read.result ?? [];
   if (!Array.isArray(value)) throw malformed(history, read.event, 'an array of elements');
   const held = new Map<Element, number>();
@@ -102,7 +103,7 @@ function countElements(
   return held;
 }
 
-function noteSight(element: Element, read: Operation, times: number): void {
+function noteObservation(element: Element, read: Operation, times: number): void {
   if (element.firstSeen === undefined || read.end < element.firstSeen.end) element.firstSeen = read;
   if (element.lastSeen === undefined || read.end > element.lastSeen.end) element.lastSeen = read;
   if (element.latestSeen === undefined || read.begin > element.latestSeen.begin) element.latestSeen = read;
@@ -118,7 +119,10 @@ export function knownBy(element: Element): Operation | undefined {
   return ack.end <= firstSeen.end ? ack : firstSeen;
 }
 
-/** `lastCallDecides`: whether of two reads at the same time the one that began later says whether the element is there. */
+/**
+ * Classifies an element. With `lastCallDecides`, the later-invoked of two concurrent reads decides whether it
+ * is present.
+ */
 export function fateOf(element: Element, lastCallDecides = false): Fate {
   const known = knownBy(element);
   const { lastMissed, lastSeen, latestSeen } = element;
@@ -129,7 +133,7 @@ export function fateOf(element: Element, lastCallDecides = false): Fate {
   return seenUntil !== undefined && seenUntil > lastMissed.begin ? 'stable' : 'lost';
 }
 
-/** How long after the element was known a read began that missed it, in nanoseconds; 0 when none did. */
+/** Time in ns from when the element became known to the invocation of the last read that missed it, or 0. */
 export function staleLatency(element: Element): number {
   const known = knownBy(element);
   const missed = element.lastMissed;

@@ -28,13 +28,13 @@ export interface SetFullOptions {
  * Tracks every element of a set (Jepsen's `set-full`). Operations: `add` or `broadcast` (value: the element;
  * key: which set, if there are several) and `read` (completion value: the array of all elements).
  *
- * An element is known once its add was acknowledged or a read that saw it has completed. It is *lost* when a
- * read that began after that did not see it and no read that completed after that one's beginning did;
- * *stale* when such a read did see it again; *never-read* when no read decides. *duplicated*: twice in one
- * read. *unexpected*: read though nobody added it, its add definitely failed, or its add had not begun. Staleness
- * is a violation only when `linearizable`.
+ * An element is known once its add was acknowledged or a read that saw it has completed. If a read that
+ * begins after that misses the element, it is *stale* if a later or concurrent read sees it again, and *lost*
+ * otherwise. Staleness is a violation only with `linearizable`. *never-read*: no read shows whether it is
+ * present. *duplicated*: it appears twice in one read. *unexpected*: it was read although it was never added,
+ * its add failed, or its add had not begun.
  *
- * An element that was taken out again (`remove`) may be missing at any time, so it is not followed.
+ * Elements with a `remove` may be missing at any time, so they are not tracked.
  */
 export function setFull(options: SetFullOptions = {}): Checker {
   const { linearizable = false, lastCallDecides = false } = options;
@@ -65,7 +65,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
     }
     for (const element of followElements(history, ops)) {
       if (element.ack !== undefined) counts.acknowledged++;
-      reportWrongSights(history, findings, key, element);
+      reportInvalidReads(history, findings, key, element);
       if (element.adds.length === 0) continue;
       if (removed.has(identity(element.value))) {
         unfollowed++;
@@ -98,7 +98,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
   });
 }
 
-function reportWrongSights(
+function reportInvalidReads(
   history: History,
   findings: Findings,
   key: Key | undefined,
@@ -115,10 +115,10 @@ function reportWrongSights(
   if (unexpected !== undefined) {
     const add = element.adds[0] ?? element.failed;
     const say = () => {
-      const sight = phrase`${describeOp(history, unexpected.event)} holds ${value}, `;
-      if (add === undefined) return phrase`${sight}which nobody added.`;
+      const observation = phrase`${describeOp(history, unexpected.event)} holds ${value}, `;
+      if (add === undefined) return phrase`${observation}which nobody added.`;
       const why = add === element.failed ? 'surely had no effect' : 'began only later';
-      return phrase`${sight}though ${describeOp(history, add.event)} ${why}.`;
+      return phrase`${observation}though ${describeOp(history, add.event)} ${why}.`;
     };
     findings.add(
       'unexpected',
@@ -170,7 +170,7 @@ function howKnown(history: History, element: Element): { ops: number[]; sentence
   };
 }
 
-/** Whether a read began after every acknowledged add was acknowledged, and succeeded. */
+/** Whether a successful read began after the last acknowledged add had completed. */
 function hasFinalRead(ops: readonly Operation[]): boolean {
   let lastAck = -1;
   let lastRead = -1;

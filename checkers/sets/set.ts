@@ -14,9 +14,9 @@ import { ADDS } from './set-elements.ts';
  * `broadcast` (value: the element; key: which set) and `read` (completion value: the array of all elements),
  * of which only the last that succeeded counts.
  *
- * *lost*: the add was acknowledged before the read began, and the read lacks the element; *unexpected*: the
- * read holds what nobody added, or only an add that definitely failed or began later. Elements whose adds have
- * unknown outcome may be there.
+ * *lost*: the read lacks an element whose add was acknowledged before it began. *unexpected*: the read
+ * contains an element that was never added, or whose add failed or began later. Elements of indeterminate
+ * adds may be present or absent.
  *
  * With `remove` operations, an element may be absent if its removal may have followed its add. It is
  * *resurrected* if it is present although a removal was acknowledged after every add and before the read.
@@ -95,15 +95,15 @@ function reportResurrected(
   removals: ReadonlyMap<unknown, readonly Operation[]>,
 ): void {
   if (removals.size === 0) return;
-  /** When the last add of each element was over. */
+  /** The latest completion among each element's adds. */
   const added = new Map<unknown, number>();
   for (const { argument, outcome, end } of adds)
     if (outcome !== 'fail') added.set(identity(argument), Math.max(end, added.get(identity(argument)) ?? 0));
   for (const [id, element] of held) {
-    const over = added.get(id);
+    const lastAdded = added.get(id);
     const removal = removals
       .get(id)
-      ?.find(({ begin, end }) => begin > (over ?? Infinity) && end < last.begin);
+      ?.find(({ begin, end }) => begin > (lastAdded ?? Infinity) && end < last.begin);
     if (removal === undefined) continue;
     const say = () =>
       phrase`${describeOp(history, removal.event)} was acknowledged after every add of ${formatValue(element)},
@@ -132,9 +132,9 @@ function reportUnexpected(
       continue;
     }
     const say = () => {
-      const sight = phrase`The last read, ${describeOp(history, last.event)}, holds ${formatValue(element)}, `;
-      if (add === undefined) return phrase`${sight}which nobody added.`;
-      return phrase`${sight}though ${describeOp(history, add.event)} ${add.outcome === 'fail' ? 'surely had no effect' : 'began only later'}.`;
+      const observation = phrase`The last read, ${describeOp(history, last.event)}, holds ${formatValue(element)}, `;
+      if (add === undefined) return phrase`${observation}which nobody added.`;
+      return phrase`${observation}though ${describeOp(history, add.event)} ${add.outcome === 'fail' ? 'surely had no effect' : 'began only later'}.`;
     };
     findings.add('unexpected', add === undefined ? [last.event] : [add.event, last.event], say, key);
   }

@@ -33,7 +33,11 @@ function measureSpreading(history: History): Verdict {
             `${formatTime(Math.round(found.max / 1e6) * 1e6)} (longest) after it was acknowledged`,
         ];
   return {
-    ...{ checker: 'spreading', valid: true, anomalies: [], vacuous: [], notes },
+    checker: 'spreading',
+    valid: true,
+    anomalies: [],
+    vacuous: [],
+    notes,
     counts: { elements: latencies.length },
     details: { latency: found },
   };

@@ -24,9 +24,13 @@ export function resolveAmbiguities(
 
   function search(assumed: Assumptions): Resolution {
     if ((checksLeft -= 2) < 0) return 'undecided';
-    const verdict = check(new Map(ambiguities.map((one) => [one, assumed.get(one) ?? one.likelySawChange])));
+    const verdict = check(
+      new Map(
+        ambiguities.map((ambiguity) => [ambiguity, assumed.get(ambiguity) ?? ambiguity.likelySawChange]),
+      ),
+    );
     if (verdict.valid !== false) return { verdict };
-    const open = ambiguities.filter((one) => !assumed.has(one));
+    const open = ambiguities.filter((ambiguity) => !assumed.has(ambiguity));
     if (assumed.size > 0) {
       const certain = open.length === 0 ? verdict : check(assumed);
       if (certain.valid === false) return { anomaly: certain.anomalies[0]! };

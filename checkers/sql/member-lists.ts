@@ -35,7 +35,7 @@ interface Read {
 /** Translates micro-operations on members to those of `list-append`. Each member becomes the list of its writes, such as `["insert", "delete"]`. */
 export class MemberLists {
   readonly ambiguities: Ambiguity[] = [];
-  /** By event and by the place of the select in its transaction. */
+  /** Version set of each select, keyed by its event and its index in the transaction. */
   private readonly reads = new Map<string, Read[]>();
 
   /** `isAtomic`: whether the model makes all writes of a transaction visible at once. */

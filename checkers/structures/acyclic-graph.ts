@@ -1,28 +1,29 @@
 /**
- * A directed graph without cycles that keeps its nodes in a topological order while edges come and go (Pearce and Kelly
- * 2006, "A dynamic topological sort algorithm for directed acyclic graphs"). Edges are taken away last first.
+ * A directed acyclic graph that maintains a topological order as edges are added (Pearce and Kelly 2006, "A
+ * dynamic topological sort algorithm for directed acyclic graphs"). Edges are removed in reverse order of
+ * addition.
  */
 export class AcyclicGraph {
-  /** By node, its place in an order that all edges respect. */
+  /** Each node's index in the topological order. */
   readonly place: Int32Array;
-  /** By place, the node there. */
+  /** Inverse of `place`. */
   private readonly nodeAt: Int32Array;
   readonly from: number[] = [];
   readonly to: number[] = [];
-  /** Labels of the edges, by which callers know their reasons. */
+  /** Caller-defined label of each edge. */
   readonly label: number[] = [];
-  /** Edges looked at so far. */
+  /** Number of edges and nodes visited so far, for step budgets. */
   work = 0;
   private readonly out: Int32Array;
   private readonly in: Int32Array;
   private readonly nextOut: number[] = [];
   private readonly nextIn: number[] = [];
-  /** When each node was visited last, and by which edge. */
+  /** For each node, the last traversal that visited it, and the edge that led to it. */
   private readonly visited: Int32Array;
   private readonly by: Int32Array;
   private visit = 0;
 
-  /** `order`: the nodes in the order to begin with. */
+  /** `order` is the initial order of the nodes. */
   constructor(order: ArrayLike<number>) {
     const size = order.length;
     this.place = new Int32Array(size);
@@ -34,7 +35,10 @@ export class AcyclicGraph {
     this.by = new Int32Array(size);
   }
 
-  /** Adds an edge; where that would close a cycle it doesn't, and returns the edges that lead back. */
+  /**
+   * Adds an edge, unless it would close a cycle. In that case, returns the edges of the existing path from
+   * `to` to `from`.
+   */
   add(from: number, to: number, label: number): readonly number[] | undefined {
     if (from === to) return [];
     if (this.place[from]! > this.place[to]!) {
@@ -53,7 +57,7 @@ export class AcyclicGraph {
     return undefined;
   }
 
-  /** Takes away all edges but the first `count`. */
+  /** Removes all but the first `count` edges. */
   cut(count: number): void {
     while (this.from.length > count) {
       this.out[this.from.pop()!] = this.nextOut.pop()!;
@@ -62,7 +66,7 @@ export class AcyclicGraph {
     }
   }
 
-  /** Nodes that can be reached from `start` without passing the place of `end`, nearest first; ends when it meets that. */
+  /** Breadth-first search from `start` over the nodes not ordered after `end`. Stops early if it reaches `end`. */
   private reachable(start: number, end: number): number[] {
     const { place, out, nextOut, to, visited, by } = this;
     const last = place[end]!;
@@ -83,6 +87,7 @@ export class AcyclicGraph {
     return found;
   }
 
+  /** Backward search from `end` over the nodes not ordered before `start`. */
   private reaching(end: number, start: number): number[] {
     const { place, nextIn, from, visited } = this;
     const first = place[start]!;
@@ -107,7 +112,7 @@ export class AcyclicGraph {
     return edges;
   }
 
-  /** Puts those of `before` before those of `after`, all in the places that they have now. */
+  /** Reassigns the places of both node sets so that all of `before` precede all of `after`. */
   private reorder(before: readonly number[], after: readonly number[]): void {
     const { place, nodeAt } = this;
     const [first, second] = [before, after].map((nodes) => Int32Array.from(nodes, (v) => place[v]!).sort());

@@ -1,4 +1,4 @@
-/** A small immutable set of numbers from 0 on, 32 to a word; words that are missing hold nothing. */
+/** An immutable bit set of small non-negative integers. Missing words count as zero. */
 export type Bits = Int32Array;
 
 export const NO_BITS: Bits = new Int32Array(0);
@@ -20,7 +20,7 @@ export function withoutBits(bits: Bits, without: readonly number[]): Bits {
   return out;
 }
 
-/** Whether `a` holds all that `b` holds. */
+/** Whether `a` is a superset of `b`. */
 export function covers(a: Bits, b: Bits): boolean {
   for (let w = 0; w < b.length; w++) if ((b[w]! & ~(a[w] ?? 0)) !== 0) return false;
   return true;
@@ -32,7 +32,7 @@ export function countBits(bits: Bits): number {
   return count;
 }
 
-/** How many bits of a word are 1. */
+/** Population count of a 32-bit word. */
 export function countOnes(word: number): number {
   let count = 0;
   for (let left = word; left !== 0; left &= left - 1) count++;
