@@ -4,11 +4,11 @@ import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { placeOf } from '../local/programs/required.ts';
 import { isOwn } from './kernel/files/own-directories.ts';
 
-/** Throws a `UsageError` if a server is installed where each node has files of its own in place of the real ones: it would miss its libraries. */
+/** Throws a `UsageError` if a server is installed in a directory that is private to each node, where it would not find its libraries. */
 export function refuseOutOfSight(requires: readonly ServerBinary[] = []): void {
   const hidden = requires
-    .flatMap((one) => placeOf(one) ?? [])
-    .map((place) => realpathSync(place))
+    .flatMap((binary) => placeOf(binary) ?? [])
+    .map((path) => realpathSync(path))
     .find(isOwn);
   if (hidden !== undefined)
     throw new UsageError(

@@ -5,11 +5,11 @@ import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { versionCommand, versionIn } from '../local/programs/version.ts';
 
 /** How long a program may take to print its version, ms. */
-const VERSION_WITHIN = 10_000;
+const VERSION_TIMEOUT = 10_000;
 
 const known = new Map<string, string>();
 
-/** Everything on which a run of real programs depends besides its spec, each by its name: the kernel, the processor, and the versions of the servers. */
+/** The versions that a traced run depends on besides its spec, by name: the kernel, the CPU and the servers. */
 export function platformOf(programs: readonly ServerBinary[]): Record<string, string> {
   const versions = programs.flatMap((program) => {
     const version = versionOf(program);
@@ -18,7 +18,7 @@ export function platformOf(programs: readonly ServerBinary[]): Record<string, st
   return { ...hostPlatform(), ...Object.fromEntries(versions) };
 }
 
-/** The version of a program of this machine; empty where it prints none. */
+/** The version of an installed program, or an empty string if it prints none. */
 export function versionOf(program: ServerBinary): string {
   const key = `${program.installedIn ?? ''}:${program.binary}`;
   const version = known.get(key) ?? printedVersion(program);
@@ -32,7 +32,7 @@ function printedVersion(binary: ServerBinary): string {
   const { stdout, stderr } = spawnSync(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     encoding: 'utf8',
-    timeout: stretched(VERSION_WITHIN),
+    timeout: stretched(VERSION_TIMEOUT),
   });
   return versionIn(`${stdout}\n${stderr}`) ?? '';
 }

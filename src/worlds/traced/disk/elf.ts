@@ -1,16 +1,16 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { PROCESSOR } from '../processors/this-processor.ts';
 
-const HEADER = 64;
-/** Bytes of an entry in the program header. */
-const ENTRY = 56;
+const ELF_HEADER_BYTES = 64;
+/** The size of a program header. */
+const PROGRAM_HEADER_BYTES = 56;
 const PT_INTERP = 3;
 
-/** Bytes of an entry in the table of sections, and its flag for code (SHF_EXECINSTR). */
-const SECTION = 64;
+/** The size of a section header. */
+const SECTION_HEADER_BYTES = 64;
 const SHF_EXECINSTR = 4;
 
-/** Processors by their numbers in such files, as people call them. */
+/** Architecture names by `e_machine`. */
 const PROCESSORS: Readonly<Record<number, string>> = {
   3: '32-bit x86',
   8: 'MIPS',
@@ -23,17 +23,17 @@ const PROCESSORS: Readonly<Record<number, string>> = {
   258: 'LoongArch',
 };
 
-/** A program file (elf(5)). */
+/** The properties of an ELF executable that matter for running it (elf(5)). */
 export interface Elf {
-  /** The processor for which it was made, if that is not the one of this machine; else null. */
+  /** The file's architecture if it differs from this machine's, and otherwise null. */
   readonly foreign: string | null;
-  /** The file that loads its libraries, and where its entry in the program header stands; null: it needs none. */
+  /** The path of the dynamic loader and the file offset of its PT_INTERP header. Null for a static executable. */
   readonly interpreter: { readonly path: string; readonly entry: number } | null;
 }
 
 type Read = (at: number, length: number) => Buffer;
 
-/** Gives `act` the header of a program file, and a way to read more. Null: the file is something else. */
+/** Calls `act` with the ELF header and a function that reads the file. Returns null if it is not an ELF file. */
 function withElf<T>(path: string, act: (header: Buffer, read: Read) => T): T | null {
   const file = openSync(path, 'r');
   try {
@@ -43,8 +43,8 @@ function withElf<T>(path: string, act: (header: Buffer, read: Read) => T): T | n
       const bytes = Buffer.alloc(Math.max(0, Math.min(length, size - at)));
       return bytes.length === 0 ? bytes : bytes.subarray(0, readSync(file, bytes, 0, bytes.length, at));
     };
-    const header = read(0, HEADER);
-    return header.length === HEADER && header.toString('latin1', 0, 4) === '\x7fELF'
+    const header = read(0, ELF_HEADER_BYTES);
+    return header.length === ELF_HEADER_BYTES && header.toString('latin1', 0, 4) === '\x7fELF'
       ? act(header, read)
       : null;
   } finally {
@@ -52,7 +52,7 @@ function withElf<T>(path: string, act: (header: Buffer, read: Read) => T): T | n
   }
 }
 
-/** Reads what the kernel needs to run a program. Null: the file is something else. */
+/** Reads the architecture and the interpreter of an executable. Returns null if it is not a valid ELF file. */
 export function readElf(path: string): Elf | null {
   return withElf(path, (header, read): Elf | null => {
     const isLittle = header[5] === 1;
@@ -67,8 +67,8 @@ export function readElf(path: string): Elf | null {
     const [size, count] = [header.readUInt16LE(54), header.readUInt16LE(56)];
     for (let entry = at; entry < at + size * count; entry += size) {
       const bytes = read(entry, size);
-      // A power loss may have taken the rest.
-      if (bytes.length < ENTRY) return null;
+      // A power loss may have truncated the file.
+      if (bytes.length < PROGRAM_HEADER_BYTES) return null;
       if (bytes.readUInt32LE(0) !== PT_INTERP) continue;
       const name = read(Number(bytes.readBigUInt64LE(8)), Number(bytes.readBigUInt64LE(32)));
       return { foreign: null, interpreter: { path: name.toString().split('\0', 1)[0]!, entry } };
@@ -108,7 +108,7 @@ export interface ElfTables {
   read(part: { readonly at: number; readonly length: number }): Buffer;
 }
 
-/** Calls `act` with the tables of an ELF file, while the file is open. Null: the file is something else. */
+/** Calls `act` with the tables of an ELF file, while the file is open. Returns null if it is not an ELF file. */
 export function withElfTables<T>(path: string, act: (tables: ElfTables) => T): T | null {
   return withElf(path, (header, read) => {
     const entries = (at: number, size: number, expected: number, count: number): Buffer[] => {
@@ -116,7 +116,7 @@ export function withElfTables<T>(path: string, act: (tables: ElfTables) => T): T
       return Array.from({ length: Math.floor(table.length / expected) }, (_, i) => table.subarray(i * size));
     };
     const half = (at: number): number => header.readUInt16LE(at);
-    const headers = entries(wordAt(header, 40), half(58), SECTION, half(60));
+    const headers = entries(wordAt(header, 40), half(58), SECTION_HEADER_BYTES, half(60));
     const strings = headers[half(62)];
     const names = strings === undefined ? Buffer.alloc(0) : read(wordAt(strings, 24), wordAt(strings, 32));
     const sections = headers.map((entry) => ({
@@ -128,7 +128,7 @@ export function withElfTables<T>(path: string, act: (tables: ElfTables) => T): T
       length: wordAt(entry, 32),
       link: entry.readUInt32LE(40),
     }));
-    const segments = entries(wordAt(header, 32), half(54), ENTRY, half(56)).map((entry) => ({
+    const segments = entries(wordAt(header, 32), half(54), PROGRAM_HEADER_BYTES, half(56)).map((entry) => ({
       type: entry.readUInt32LE(0),
       at: wordAt(entry, 8),
       address: wordAt(entry, 16),

@@ -15,12 +15,12 @@ import { newRunFolder } from '../run-folder.ts';
 import { readElf } from './elf.ts';
 import { lookAt } from './look-at.ts';
 
-/** Characters before the name of a program in the path by which the kernel gets it: as many on each machine, since they take room on its stack. */
-const BEFORE_NAME = 120;
+/** The real prefix of an executable's path is padded to this length. The path goes on the program's stack, so its length must be equal on all machines. */
+const PREFIX_LENGTH = 120;
 
 const EXECUTABLE = 0o111;
 
-/** Copies of programs, for all machines that this process runs, and the folder with them. */
+/** Patched executables that all machines of this process share, and their directory. */
 const COPIES = new Map<string, string>();
 let store: string | null = null;
 
@@ -31,59 +31,59 @@ function storeOfCopies(): string {
 
 /** A program of an image. */
 interface Program {
-  /** Its path in the image, without links. */
+  /** The resolved path in the image. */
   readonly path: string;
-  /** The path by which it was called. */
+  /** The path by which it was invoked. */
   readonly called: string;
-  /** Its file on the real disk. */
+  /** The real path. */
   readonly real: string;
 }
 
 /** A program that the real kernel is to run. */
 export interface Executable {
-  /** Ends with the path by which the program was called, which that then sees. */
+  /** The real path to execute. It ends with the invoked path, so that the program sees its own name. */
   readonly path: string;
-  /** The processor for which it was made, if that is not the one of this machine; else null. */
+  /** The file's architecture if it differs from this machine's, and otherwise null. */
   readonly foreign: string | null;
 }
 
 /**
- * Programs of an image as the real kernel can run them. It looks for their interpreter (PT_INTERP) from the real root, so it gets a copy of each program that names the one of the image. Such
- * a copy is made once; only that name differs, which stands at the end of the file.
+ * Makes the programs of an image executable by the real kernel, which resolves the interpreter (PT_INTERP) from the real root. Each program is
+ * copied once, and the real path of the image's interpreter is appended to the copy and made its PT_INTERP.
  */
 export class Executables {
   private readonly folder: string;
   private readonly isOfMachine: (real: string) => boolean;
-  /** Paths for the kernel, by the names of programs and the files behind them. */
+  /** Cache of results, keyed by invoked path and file version. */
   private readonly known = new Map<string, Executable>();
 
-  /** `folder`: for what belongs to this machine alone. `isOfMachine`: whether that is so for a file. */
+  /** `folder` holds this machine's links and private copies. `isOfMachine` tests whether a real file is private to this machine. */
   constructor(folder: string, isOfMachine: (real: string) => boolean) {
     this.folder = folder;
     this.isOfMachine = isOfMachine;
   }
 
-  /** Finds what the kernel runs for a program. `place`: where a path of the image lies. Of a file that can't be run that is the file itself: the kernel knows why. */
-  find(program: Program, place: (path: string) => string): Executable {
+  /** Returns the file to execute for a program. `toReal` translates a path in the image. A non-executable file is returned as is, so that the kernel reports the error. */
+  find(program: Program, toReal: (path: string) => string): Executable {
     const { called, real } = program;
-    const about = lookAt(real);
-    if (!about?.isFile() || (about.mode & EXECUTABLE) === 0) return { path: real, foreign: null };
-    const version = `${called} ${real} ${about.ino} ${about.ctimeMs} ${about.size}`;
+    const stats = lookAt(real);
+    if (!stats?.isFile() || (stats.mode & EXECUTABLE) === 0) return { path: real, foreign: null };
+    const version = `${called} ${real} ${stats.ino} ${stats.ctimeMs} ${stats.size}`;
     const known = this.known.get(version);
     if (known !== undefined) return known;
     const { foreign, interpreter } = readElf(real) ?? { foreign: null, interpreter: null };
     const file =
-      interpreter === null ? real : this.copy(program, about, place(interpreter.path), interpreter.entry);
+      interpreter === null ? real : this.copy(program, stats, toReal(interpreter.path), interpreter.entry);
     const folder = join(this.folder, String(this.known.size).padStart(6, '0'));
     const link = join(folder, called);
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(file, link);
-    const found = { path: folder.padEnd(BEFORE_NAME, '/') + called, foreign };
+    const found = { path: folder.padEnd(PREFIX_LENGTH, '/') + called, foreign };
     this.known.set(version, found);
     return found;
   }
 
-  /** The name of a program, from the path by which the kernel knows it. Null: that is something else. */
+  /** Translates the real path of an executable back to its virtual path. Returns null for any other path. */
   nameOf(path: string): string | null {
     for (const folder of [this.folder, store])
       if (folder !== null && path.startsWith(`${folder}/`))
@@ -91,9 +91,9 @@ export class Executables {
     return null;
   }
 
-  private copy({ path, real }: Program, about: Stats, interpreter: string, entry: number): string {
+  private copy({ path, real }: Program, stats: Stats, interpreter: string, entry: number): string {
     const isOwn = this.isOfMachine(real) || this.isOfMachine(interpreter);
-    const key = [path, real, about.ino, about.ctimeMs, about.size, interpreter].join('\0');
+    const key = [path, real, stats.ino, stats.ctimeMs, stats.size, interpreter].join('\0');
     const known = isOwn ? undefined : COPIES.get(key);
     if (known !== undefined) return known;
     const folder = isOwn
@@ -107,7 +107,7 @@ export class Executables {
     appendFileSync(copy, text);
     const file = openSync(copy, 'r+');
     // p_offset and p_filesz of a program header
-    writeSync(file, wordOf(about.size), 0, 8, entry + 8);
+    writeSync(file, wordOf(stats.size), 0, 8, entry + 8);
     writeSync(file, wordOf(text.length), 0, 8, entry + 32);
     closeSync(file);
     if (!isOwn) COPIES.set(key, copy);

@@ -11,14 +11,14 @@ export interface FoundFile {
   readonly size: number;
 }
 
-/** The non-empty regular files below a directory, in the order of their names. Links to directories may lead off the simulated disk. */
+/** The non-empty regular files below a directory, sorted by name. With `followsLinks`, symlinks may lead off the simulated disk. */
 export function filesIn(folder: string, { followsLinks = false } = {}): FoundFile[] {
   if (lookAt(folder) === null) return [];
   const names = followsLinks ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : namesIn(folder);
   return names.sort().flatMap((name) => {
     const path = join(folder, name);
-    const about = lstatSync(path);
-    return about.isFile() && about.size > 0 ? [{ name, path, id: idOf(about), size: about.size }] : [];
+    const stats = lstatSync(path);
+    return stats.isFile() && stats.size > 0 ? [{ name, path, id: idOf(stats), size: stats.size }] : [];
   });
 }
 

@@ -20,39 +20,39 @@ import { removeFile } from '../../../core/runtime/remove.ts';
 import { newRunFolder, removeRunFolder } from '../run-folder.ts';
 import { lookAt } from './look-at.ts';
 
-/** A file, a link or a folder in an original. */
+/** A file, symlink or directory in the original tree. */
 interface Entry {
-  /** From the original on; that itself is ''. */
+  /** Relative to the root of the tree, whose own path is ''. */
   readonly path: string;
   readonly about: Stats;
   /** The names in a directory. */
   readonly names?: ReadonlySet<string>;
-  /** The bytes up to the last that is not zero, of a large file that is mostly zeros. */
+  /** For a large file that ends mostly in zeros: its content up to the last nonzero byte. */
   readonly filled?: Uint8Array | undefined;
 }
 
-/** A copy of a folder, which machines use one after the other. */
+/** A pooled copy of a directory tree, which machines use one at a time. */
 interface Copy {
   readonly place: string;
-  /** By path: which file was equal to the original, and when that last changed. */
+  /** For each path, the inode and ctime at which the file was last known to equal the original. */
   readonly equal: Map<string, string>;
 }
 
-/** From this size on files are looked through for zeros: the log of a new database is hardly more (bytes). */
+/** Files of at least this many bytes are checked for trailing zeros. The preallocated log of a new database is almost all zeros. */
 const LARGE = 1 << 20;
 
-/** No kernel takes longer to advance the clock by which files change (ms). */
-const TICK = 11;
+/** An upper bound on the granularity of file timestamps (ms). */
+const TIMESTAMP_GRANULARITY = 11;
 
-/** The time of files and folders that a run has not changed: later than any that the real clock shows, so that they get the date when the run begins. */
+/** The timestamp of unchanged files. It is in the future, so `MachineFiles.timesOf` reports the run's start date for them. */
 const UNCHANGED = new Date('2200-01-01');
 
 const originals = new Map<string, readonly Entry[]>();
 const idle = new Map<string, Copy[]>();
 
 /**
- * Puts a copy of a folder at a place. Returns the function that takes it back once no program uses it any more. The next machine gets the same copy, in which only the
- * files that have changed are copied anew: a database has a thousand, and a short run changes some thirty.
+ * Puts a copy of the directory `original` at `place`. Returns a function that moves the copy back to the pool once no program uses it. For the
+ * next machine, only the changed files are copied again: a database has about a thousand files, and a short run changes about thirty.
  */
 export function lendCopy(original: string, place: string): () => void {
   const copies = idle.get(original) ?? [];
@@ -60,8 +60,9 @@ export function lendCopy(original: string, place: string): () => void {
   const copy = copies.pop() ?? { place: join(newRunFolder(), 'copy'), equal: new Map() };
   const entries = originals.get(original) ?? entriesOf(original);
   originals.set(original, entries);
-  // A change in the same tick as the copying would not show.
-  if (makeEqual(copy, original, entries)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, TICK);
+  // Wait one tick, because a change with the same ctime as the copy would go unnoticed.
+  if (makeEqual(copy, original, entries))
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, TIMESTAMP_GRANULARITY);
   renameSync(copy.place, place);
   return () => {
     if (lookAt(place)?.isDirectory() !== true) return;
@@ -70,24 +71,24 @@ export function lendCopy(original: string, place: string): () => void {
   };
 }
 
-/** Returns whether anything had to be copied. */
+/** Restores a copy to the state of the original. Returns whether any file was copied. */
 function makeEqual({ place, equal }: Copy, original: string, entries: readonly Entry[]): boolean {
   let hasCopied = false;
   for (const entry of entries) {
     const to = entry.path === '' ? place : `${place}/${entry.path}`;
-    const there = lookAt(to);
+    const existing = lookAt(to);
     if (entry.about.isDirectory()) {
-      if (!there?.isDirectory()) makeFolder(to, there);
-      if (there?.mode !== entry.about.mode) chmodSync(to, entry.about.mode);
+      if (!existing?.isDirectory()) makeFolder(to, existing);
+      if (existing?.mode !== entry.about.mode) chmodSync(to, entry.about.mode);
       for (const name of readdirSync(to)) if (!entry.names!.has(name)) removeRunFolder(join(to, name));
       continue;
     }
-    if (there !== null && equal.get(entry.path) === stampOf(there)) continue;
-    copyFile(join(original, entry.path), to, entry, there);
+    if (existing !== null && equal.get(entry.path) === stampOf(existing)) continue;
+    copyFile(join(original, entry.path), to, entry, existing);
     equal.set(entry.path, stampOf(lstatSync(to)));
     hasCopied = true;
   }
-  // Last, since each name that comes or goes changes the time of its folder.
+  // Do this last, since adding or removing an entry changes a directory's mtime.
   for (const { path, about } of entries)
     if (about.isDirectory()) utimesSync(join(place, path), UNCHANGED, UNCHANGED);
   return hasCopied;
@@ -97,14 +98,14 @@ function stampOf({ ino, ctimeMs }: Stats): string {
   return `${ino} ${ctimeMs}`;
 }
 
-function makeFolder(path: string, there: Stats | null): void {
-  if (there !== null) removeFile(path);
+function makeFolder(path: string, existing: Stats | null): void {
+  if (existing !== null) removeFile(path);
   mkdirSync(path, { recursive: true });
 }
 
-function copyFile(from: string, to: string, { about, filled }: Entry, there: Stats | null): void {
-  // What has another name, too, or is something else, must not be written.
-  if (there !== null && (there.nlink > 1 || !there.isFile() || !about.isFile())) removeRunFolder(to);
+function copyFile(from: string, to: string, { about, filled }: Entry, existing: Stats | null): void {
+  // Do not overwrite in place if the file has other hard links or another type.
+  if (existing !== null && (existing.nlink > 1 || !existing.isFile() || !about.isFile())) removeRunFolder(to);
   if (about.isSymbolicLink()) {
     symlinkSync(readlinkSync(from), to);
     lutimesSync(to, UNCHANGED, UNCHANGED);
@@ -119,7 +120,7 @@ function copyFile(from: string, to: string, { about, filled }: Entry, there: Sta
   utimesSync(to, UNCHANGED, UNCHANGED);
 }
 
-/** Everything in a folder, each folder before what it holds. */
+/** Lists a tree in pre-order. */
 function entriesOf(original: string, path = ''): Entry[] {
   const place = join(original, path);
   const about = lstatSync(place);

@@ -1,33 +1,33 @@
 import { accessSync, constants, lstatSync, readlinkSync, realpathSync, type Stats, statSync } from 'node:fs';
 
-/** An exception takes much longer than an answer. */
-const NOTHING_THERE = { throwIfNoEntry: false } as const;
+/** Avoids an exception for a missing file, which is much slower than a return value. */
+const NO_THROW = { throwIfNoEntry: false } as const;
 
-/** Attributes of a file of the real disk, without following a link. Null if the path leads nowhere: below a file, through a loop, or too long. */
+/** lstat(2) of a real path. Returns null on any error. */
 export function lookAt(path: string): Stats | null {
   try {
-    return lstatSync(path, NOTHING_THERE) ?? null;
+    return lstatSync(path, NO_THROW) ?? null;
   } catch {
     return null;
   }
 }
 
-/** Attributes of a file of the real disk, or of the target if it is a link. Null if the path leads nowhere. */
+/** stat(2) of a real path, which follows symlinks. Returns null on any error. */
 export function lookBehind(path: string): Stats | null {
   try {
-    return statSync(path, NOTHING_THERE) ?? null;
+    return statSync(path, NO_THROW) ?? null;
   } catch {
     return null;
   }
 }
 
-/** The path without symbolic links. Throws if it leads nowhere. For a descriptor in /proc, one readlink(2) replaces one for each component. */
+/** Resolves symlinks, and throws if the file is missing. A descriptor link in /proc needs only one readlink(2) instead of one per component. */
 export function resolvedPath(path: string, readLink: (link: string) => string = readlinkSync): string {
   const target = /^\/proc\/\d+\/fd\/\d+$/.test(path) ? readLink(path) : '';
   return target.startsWith('/') && !target.endsWith(' (deleted)') ? target : realpathSync.native(path);
 }
 
-/** Whether the permissions of a file let its programs write it. */
+/** Whether the real permissions allow writing to a file. */
 export function isWritable(path: string): boolean {
   return isAllowed(path, constants.W_OK);
 }

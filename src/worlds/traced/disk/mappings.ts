@@ -10,7 +10,7 @@ export interface SharedMapping {
   readonly path: string;
 }
 
-/** The shared file mappings of a thread; none if it has ended. */
+/** The shared file mappings of a thread. Empty if it has exited. */
 export function sharedMappings(tid: number): SharedMapping[] {
   let text: string;
   try {

@@ -1,32 +1,32 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { Tracee } from '../trace/tracee.ts';
 
-/** Where a thread is in a file that it has open, and with which flags. */
+/** The position and flags of an open file. */
 export interface OpenState {
   readonly position: number;
   readonly flags: number;
 }
 
-/** So many files of `/proc/TID/fdinfo` stay open. */
+/** The maximum number of `/proc/TID/fdinfo` files that stay open. */
 const MAX_KEPT = 16;
 
 /**
- * Descriptors of the files that were opened last, by their paths: to open one takes several times as long as to read it, and that is done for each write to a file. The kernel looks the
- * descriptor up by its number at each read, so they stay right when the program closes it, or puts another file in its place.
+ * Descriptors of recently used fdinfo files, by path. Every file write reads one, and opening it takes several times as long as reading it. The
+ * kernel looks up the descriptor number at each read, so an entry stays correct when the program closes or replaces that descriptor.
  */
 const kept = new Map<string, number>();
 
-/** Room for the first two lines. */
+/** A buffer for the first two lines of an fdinfo file. */
 const lines = Buffer.allocUnsafeSlow(64);
 
-/** Asks the real kernel about a descriptor of a thread. Throws where there is none. */
+/** Reads the state of a thread's descriptor from the real kernel. Throws if it is not open. */
 export function openState({ tracee }: { readonly tracee: Pick<Tracee, 'tid'> }, fd: number): OpenState {
   const path = `/proc/${tracee.tid}/fdinfo/${fd}`;
   const known = kept.get(path);
   try {
     if (known !== undefined) return stateIn(known);
   } catch {
-    // The descriptor is closed, or the thread has ended and another has its number.
+    // The descriptor is closed, or the thread has exited and its ID was reused.
     forget(path);
   }
   const file = openSync(path, 'r');

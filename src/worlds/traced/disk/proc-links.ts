@@ -1,19 +1,19 @@
 import { readlinkSync, type Stats } from 'node:fs';
 import type { Tracee } from '../trace/tracee.ts';
 
-/** The most descriptors whose targets are cached. */
+/** The maximum number of cached descriptor links. */
 const MAX_FILES = 1_000;
 
 /**
- * Caches the targets of the links `/proc/TID/cwd` and `/proc/TID/fd/N`. Every relative path needs the first, and every write and sync
- * the second. Programs close descriptors without a stop, so a cached target is valid only for the same inode.
+ * Caches the targets of the links `/proc/TID/cwd`, which every relative path needs, and `/proc/TID/fd/N`, which every write and sync needs.
+ * Programs close descriptors without a stop, so a cached target is valid only for the same inode.
  */
 export class ProcLinks {
   private readonly isStable: (path: string) => boolean;
   private readonly files = new Map<string, { readonly about: Stats; readonly target: string }>();
   private directories = new WeakMap<object, string>();
 
-  /** `isStable`: whether `clear` is called whenever this real path changes its meaning. */
+  /** `isStable` tests whether a real path is cacheable, meaning that every change to it leads to a call of `clear`. */
   constructor(isStable: (path: string) => boolean) {
     this.isStable = (path) => isStable(path) && !path.endsWith(' (deleted)');
   }
@@ -27,18 +27,18 @@ export class ProcLinks {
     return target;
   }
 
-  /** The target of a descriptor's link. `about`: the current attributes of its file. */
+  /** The target of a descriptor link. `about` must be the file's current attributes. */
   target(link: string, about: Stats): string {
     const known = this.files.get(link);
     if (known?.about.ino === about.ino && known.about.dev === about.dev) return known.target;
     const target = readlinkSync(link);
     if (this.files.size === MAX_FILES) this.files.clear();
-    // With several names, the inode does not determine the target.
+    // With several hard links, the inode does not determine the target.
     if (about.nlink === 1 && this.isStable(target)) this.files.set(link, { about, target });
     return target;
   }
 
-  /** To be called when any name or working directory changes. */
+  /** Invalidates the cache. Call it when any name or working directory changes. */
   clear(): void {
     this.files.clear();
     this.directories = new WeakMap();

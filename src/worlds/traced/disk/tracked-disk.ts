@@ -23,7 +23,7 @@ import type { VolatileNamesOptions } from './volatile-names.ts';
 export interface VolatileFilesOptions extends VolatileNamesOptions {
   /** The directory with the files of the disk. */
   readonly folder: string;
-  /** Other directories whose changes a power loss can take. */
+  /** Other directories whose changes a power loss can undo. */
   readonly others?: readonly string[] | undefined;
   /** The directory that corruption hits; default: `folder`. */
   readonly data?: string | undefined;
@@ -59,7 +59,7 @@ export abstract class TrackedDisk implements MachineDisk {
   protected readonly tracked = new Map<string, TrackedFile>();
   /** Files that were truncated to zero and not closed since. */
   protected readonly rewritten = new Set<string>();
-  /** For those that were written since: whether the writer still has the file open. */
+  /** For each file in `rewritten` that has new data, a function that checks whether the writer still has it open. */
   protected readonly rewriters = new Map<string, () => boolean>();
   private currentPolicy: DiskPolicy = HEALTHY_DISK;
 
@@ -102,7 +102,7 @@ export abstract class TrackedDisk implements MachineDisk {
     });
   }
 
-  /** The run is over. */
+  /** Releases all tracked files at the end of the run. */
   close(): void {
     outside(() => {
       this.unsynced.syncAll();
@@ -111,7 +111,7 @@ export abstract class TrackedDisk implements MachineDisk {
     });
   }
 
-  /** Writes through mappings are not included. */
+  /** The unsynced byte ranges, excluding writes through mappings. */
   unsyncedData(): FileRanges[] {
     return outside(() => this.unsynced.unsyncedData(this.options.now()));
   }
@@ -208,7 +208,7 @@ export abstract class TrackedDisk implements MachineDisk {
   protected closeClean(): void {
     for (const [id, file] of this.tracked) {
       if (file.isMapped || this.unsynced.hasData(id)) continue;
-      // The real file system gives the inode of a removed file to another one.
+      // The real file system may reuse the inode of a removed file.
       if (this.space.hasLayout(id) && fstatSync(file.descriptor()).nlink === 0) this.space.forget(id);
       file.close();
       this.tracked.delete(id);

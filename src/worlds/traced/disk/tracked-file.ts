@@ -19,14 +19,14 @@ const scratch = Buffer.allocUnsafeSlow(CHUNK);
  * comparing the file with a copy of what the disk model last saw.
  */
 export class TrackedFile extends FileData {
-  /** The chunks that are not all zeros; null if the file is not mapped. */
+  /** The last seen content, as nonzero chunks by index. Null if the file is not mapped. */
   private seen: Map<number, Buffer> | null = null;
 
   get isMapped(): boolean {
     return this.seen !== null;
   }
 
-  /** The file's path on the real disk, or its last one if it was removed. The kernel names an O_TMPFILE after its real inode. */
+  /** The file's real path, or its last path if it was removed. An O_TMPFILE gets a fixed name, because the kernel names it after its real inode. */
   get realPath(): string {
     return readlinkSync(`/proc/self/fd/${this.descriptor()}`)
       .replace(/\/#\d+ \(deleted\)$/, '/(O_TMPFILE)')
@@ -47,7 +47,7 @@ export class TrackedFile extends FileData {
     this.seen = null;
   }
 
-  /** The writes through mappings since the last call, one for each block, in the chunks of a range. `peek`: they are reported again next time. */
+  /** Finds the writes through mappings since the last call, as one change per block, in the chunks that overlap a range. With `peek`, the next call reports them again. */
   mappedWrites(from: number, to: number, peek = false): DataChange[] {
     const { seen, size } = this;
     if (seen === null) return [];

@@ -10,7 +10,7 @@ import { lookAt, lookBehind, resolvedPath } from './look-at.ts';
 import { TrackedDisk, type VolatileFilesOptions } from './tracked-disk.ts';
 import { idOf, inodeOf, VolatileNames } from './volatile-names.ts';
 
-/** Called once the real kernel has changed a name, or has failed to. */
+/** A callback for the result of the real call that changes a name. */
 export type Made = (succeeded: boolean) => void;
 
 const NOTHING: Made = () => {};
@@ -18,7 +18,7 @@ const NOTHING: Made = () => {};
 /** With more mapped files than this, the disk checks which of them are still mapped. */
 const FEW_MAPPED = 64;
 
-/** The calls with which traced programs change their files. */
+/** Records the file operations of traced programs in the disk model, so that a power loss can undo them. */
 export class VolatileFiles extends TrackedDisk {
   private readonly folders: readonly string[];
   private readonly names: VolatileNames;
@@ -54,7 +54,7 @@ export class VolatileFiles extends TrackedDisk {
     return this.policy.full ? this.space.admit(idOf(about), about.size, at, length) : length;
   }
 
-  /** `about`: the attributes of the file, if they are known. `isOpen`: whether the writer's descriptor is still open, for `noteCloses`. */
+  /** Writes to a file and journals the change. `isOpen` checks whether the writer's descriptor is still open, for `noteCloses`. */
   write(path: string, bytes: Buffer, at: number, about = statSync(path), isOpen?: () => boolean): void {
     const id = idOf(about);
     const file = this.track(id, path, about.size);
@@ -81,7 +81,7 @@ export class VolatileFiles extends TrackedDisk {
     notify(this.observers, () => ({ call: 'truncate', file: this.shown(path, about), size }));
   }
 
-  /** A program is about to close this file. */
+  /** Called before a program closes this file. */
   closing(path: string): void {
     const about = this.rewritten.size === 0 ? null : outside(() => lookBehind(path));
     // A shell closes the first descriptor of a redirection before anything is written.
@@ -94,7 +94,7 @@ export class VolatileFiles extends TrackedDisk {
     for (const [id, isOpen] of this.rewriters) if (!outside(isOpen)) this.closed(id);
   }
 
-  /** A program has mapped this file shared and writable. */
+  /** Starts tracking a file that a program has mapped shared and writable. */
   mapped(path: string, about: Stats): void {
     const all = [...this.tracked].filter(([, { isMapped }]) => isMapped);
     if (all.length >= this.maxMapped) {
@@ -105,12 +105,12 @@ export class VolatileFiles extends TrackedDisk {
       this.closeClean();
     }
     const file = this.track(idOf(about), path, about.size);
-    // The path is a descriptor of the program, which may close it.
+    // Open the file now, because `path` is the program's descriptor, which it may close.
     file.descriptor();
     file.map();
   }
 
-  /** A program is about to be run from this file. */
+  /** Called before this file is executed. */
   running(path: string): void {
     const about = lookBehind(path);
     if (about === null) return;
@@ -118,18 +118,18 @@ export class VolatileFiles extends TrackedDisk {
     this.tracked.get(idOf(about))?.letRun();
   }
 
-  /** The offset of the first unreadable byte among these, or null. */
+  /** The offset of the first unreadable byte in a range, or null. */
   firstUnreadable(about: Stats, at: number, length: number): number | null {
     return this.unsynced.firstUnreadable(idOf(about), at, Math.max(0, Math.min(length, about.size - at)));
   }
 
-  /** The links of this file that programs must not see: removed names that a power loss may bring back, and that of snapshots. */
+  /** The number of hard links that programs must not see: removed names that a power loss may restore, and the link held by snapshots. */
   removedNames(dev: number | bigint, ino: number | bigint): number {
     const id = idOf({ dev, ino });
     return this.names.removedNames(id) + Number(this.pinned.has(id));
   }
 
-  /** The owner or permissions of a file have changed, which are kept elsewhere. */
+  /** Journals a change of virtual owner or mode, which `undo` reverts. */
   changed(about: Pick<Stats, 'dev' | 'ino'>, undo: () => void): void {
     this.unsynced.addName(this.stamp(), { folder: null, files: [idOf(about)], undo });
   }
@@ -181,23 +181,23 @@ export class VolatileFiles extends TrackedDisk {
   }
 
   /** To be called before two names swap their files. */
-  exchanging(one: string, other: string): Made {
-    if (this.isForgiving || !this.holds(one) || !this.holds(other)) return this.renaming(one, other);
+  exchanging(first: string, second: string): Made {
+    if (this.isForgiving || !this.holds(first) || !this.holds(second)) return this.renaming(first, second);
     return (succeeded) => {
       if (!succeeded) return;
-      this.names.exchanged(this.stamp(), one, other);
+      this.names.exchanged(this.stamp(), first, second);
       const { shown } = this.options;
-      notify(this.observers, () => ({ call: 'rename', file: shown(one), to: shown(other) }));
+      notify(this.observers, () => ({ call: 'rename', file: shown(first), to: shown(second) }));
     };
   }
 
-  /** A path to the dirty or mapped file with this inode number, whatever its names are. */
+  /** A path to the dirty or mapped file with this inode number, which works even after a rename or removal. */
   pathOfInode(inode: number): string | undefined {
     const file = [...this.tracked].find(([id]) => inodeOf(id) === inode)?.[1];
     return file && `/proc/self/fd/${file.descriptor()}`;
   }
 
-  /** A sync of a file or directory begins. Returns the number of the latest change that it covers. */
+  /** Starts a sync of a file or directory. Returns the number of the latest change that it covers. */
   beginSync(path: string, about: Stats, range?: ByteRange): number {
     const before = this.unsynced.latest;
     this.collect(idOf(about), range);

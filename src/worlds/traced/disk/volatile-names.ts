@@ -13,7 +13,7 @@ interface Directory {
 }
 
 /** A directory entry. */
-interface Place {
+interface DirectoryEntry {
   readonly directory: Directory;
   readonly name: string;
 }
@@ -21,7 +21,7 @@ interface Place {
 export interface VolatileNamesOptions {
   /** The directory for removed files, which a power loss may bring back. */
   readonly removed: string;
-  /** The path by which programs know a real path. A directory of the project and its private copy have the same one. */
+  /** Translates a real path to a virtual path. A real directory and its private copy have the same virtual path. */
   seen(real: string): string;
   /** The path that reports show. */
   shown(real: string): string;
@@ -29,16 +29,16 @@ export interface VolatileNamesOptions {
   readonly onRemoval?: ((removed: Stats) => (restored: Stats) => void) | undefined;
 }
 
-/** The errors of undoing a change whose directory has since changed durably. */
+/** Errors that are expected from an undo if a later change to the directory has become durable. */
 const OVERTAKEN = new Set(['ENOENT', 'ENOTDIR', 'EEXIST', 'ENOTEMPTY', 'EISDIR', 'EINVAL']);
 
-/** Records the changes of names in real directories, with the means to undo them. */
+/** Journals changes to directory entries, each with a function that undoes it on the real disk. */
 export class VolatileNames {
   private readonly unsynced: UnsyncedChanges<string>;
   private readonly options: VolatileNamesOptions;
-  /** By the paths that programs see. */
+  /** Keyed by virtual path. */
   private readonly directories = new Map<string, Directory>();
-  /** For each removed file, the number of its names that may come back. */
+  /** For each file, the number of removed names that a power loss may restore. */
   private readonly removedOf = new Map<string, number>();
   private count = 0;
 
@@ -51,75 +51,75 @@ export class VolatileNames {
     return this.removedOf.get(id) ?? 0;
   }
 
-  /** The key under which the entries of a directory are in the journal. */
+  /** The journal key of a directory's entries. */
   keyOf(real: string): string | undefined {
     return this.directories.get(this.options.seen(real))?.key;
   }
 
-  /** Whether a rename takes a file to another directory, under a name that it does not have yet. */
+  /** Whether a rename moves a non-directory to another directory, and the target is not already a link to it. */
   movesFile(from: string, to: string): boolean {
-    const about = lookAt(from);
+    const stats = lookAt(from);
     const isSameDirectory = this.options.seen(dirname(from)) === this.options.seen(dirname(to));
-    return about !== null && !about.isDirectory() && !isSameDirectory && about.ino !== lookAt(to)?.ino;
+    return stats !== null && !stats.isDirectory() && !isSameDirectory && stats.ino !== lookAt(to)?.ino;
   }
 
-  /** `creates`: false for another name of an existing file. */
-  created(stamp: Stamp, path: string, about: Stats, creates: boolean): void {
-    const place = this.placeOf(path);
-    const made = about.isDirectory() ? this.directoryAt(path) : null;
+  /** Journals a new entry. `creates` is false for a hard link to an existing file. */
+  created(stamp: Stamp, path: string, stats: Stats, creates: boolean): void {
+    const entry = this.placeOf(path);
+    const made = stats.isDirectory() ? this.directoryAt(path) : null;
     const undo = () => {
-      if (made === null) return removeFile(pathOf(place));
-      this.directories.delete(this.options.seen(pathOf(place)));
-      // Without a journal its entries may be durable, although nothing leads to them.
-      return this.isOrdered ? rmdirSync(pathOf(place)) : removeTree(pathOf(place));
+      if (made === null) return removeFile(pathOf(entry));
+      this.directories.delete(this.options.seen(pathOf(entry)));
+      // Without a journal, the directory may still contain durable entries, which become unreachable.
+      return this.isOrdered ? rmdirSync(pathOf(entry)) : removeTree(pathOf(entry));
     };
-    this.add(stamp, place, { files: [idOf(about)], movedFolder: made?.key ?? null, creates, undo });
+    this.add(stamp, entry, { files: [idOf(stats)], movedFolder: made?.key ?? null, creates, undo });
   }
 
   renamed(stamp: Stamp, from: string, to: string): void {
-    const about = lstatSync(to);
+    const stats = lstatSync(to);
     const [source, target] = [this.placeOf(from), this.placeOf(to)];
-    if (about.isDirectory()) this.move(from, to);
+    if (stats.isDirectory()) this.move(from, to);
     const shared = {
-      files: [idOf(about)],
-      movedFolder: about.isDirectory() ? this.directoryAt(to).key : null,
+      files: [idOf(stats)],
+      movedFolder: stats.isDirectory() ? this.directoryAt(to).key : null,
     };
     const undo = () => {
       renameSync(pathOf(target), pathOf(source));
-      if (about.isDirectory()) this.move(pathOf(target), pathOf(source));
+      if (stats.isDirectory()) this.move(pathOf(target), pathOf(source));
     };
     this.add(stamp, source, { ...shared, undo() {} });
     this.add(stamp, target, { ...shared, undo });
   }
 
-  /** Two names have swapped their files (`RENAME_EXCHANGE`). */
-  exchanged(stamp: Stamp, one: string, other: string): void {
-    const places = [this.placeOf(one), this.placeOf(other)] as const;
+  /** Journals a `RENAME_EXCHANGE`. */
+  exchanged(stamp: Stamp, first: string, second: string): void {
+    const entries = [this.placeOf(first), this.placeOf(second)] as const;
     const spare = join(this.options.removed, String(++this.count));
     const swap = (move: (from: string, to: string) => void): void => {
-      const [a, b] = [pathOf(places[0]), pathOf(places[1])];
+      const [a, b] = [pathOf(entries[0]), pathOf(entries[1])];
       move(a, spare);
       move(b, a);
       move(spare, b);
     };
     const follow = () => swap((from, to) => this.move(from, to));
     follow();
-    const files = [idOf(lstatSync(one)), idOf(lstatSync(other))];
+    const files = [idOf(lstatSync(first)), idOf(lstatSync(second))];
     const undo = () => {
       swap(renameSync);
       follow();
     };
-    this.add(stamp, places[0], { files, undo() {} });
-    this.add(stamp, places[1], { files, undo });
+    this.add(stamp, entries[0], { files, undo() {} });
+    this.add(stamp, entries[1], { files, undo });
   }
 
-  /** Keeps a file that is about to lose its name. The returned function gets the stamp of the change, or null if the call failed, and `NameChange.follows`. */
+  /** Preserves a file before it is unlinked. Call the returned function with the change's stamp, or null if the call failed, and optionally `NameChange.follows`. */
   keep(path: string): ((stamp: Stamp | null, follows?: number) => void) | null {
-    const about = lookAt(path);
-    if (about === null) return null;
-    const id = idOf(about);
-    const place = this.placeOf(path);
-    if (about.isDirectory()) return this.keepDirectory(place, about);
+    const stats = lookAt(path);
+    if (stats === null) return null;
+    const id = idOf(stats);
+    const entry = this.placeOf(path);
+    if (stats.isDirectory()) return this.keepDirectory(entry, stats);
     const kept = join(this.options.removed, String(++this.count));
     linkSync(path, kept);
     const count = (more: number) => {
@@ -136,22 +136,22 @@ export class VolatileNames {
       if (stamp === null) return forget();
       const undo = () => {
         try {
-          renameSync(kept, pathOf(place));
+          renameSync(kept, pathOf(entry));
         } finally {
           forget();
         }
       };
-      this.add(stamp, place, { files: [id], follows, undo, committed: forget });
+      this.add(stamp, entry, { files: [id], follows, undo, committed: forget });
     };
   }
 
-  private keepDirectory(place: Place, about: Stats): (stamp: Stamp | null) => void {
-    const onRestored = this.options.onRemoval?.(about);
-    const directory = this.directoryAt(pathOf(place));
+  private keepDirectory(entry: DirectoryEntry, stats: Stats): (stamp: Stamp | null) => void {
+    const onRestored = this.options.onRemoval?.(stats);
+    const directory = this.directoryAt(pathOf(entry));
     const undo = () => {
-      directory.real = pathOf(place);
+      directory.real = pathOf(entry);
       mkdirSync(directory.real);
-      chmodSync(directory.real, about.mode);
+      chmodSync(directory.real, stats.mode);
       this.directories.set(this.options.seen(directory.real), directory);
       onRestored?.(lstatSync(directory.real));
     };
@@ -159,8 +159,8 @@ export class VolatileNames {
       if (stamp === null) return;
       this.directories.delete(this.options.seen(directory.real));
       // The real file system may reuse the inode at once.
-      const files = this.isOrdered ? [idOf(about)] : [directory.key];
-      this.add(stamp, place, { files, movedFolder: directory.key, removesFolder: true, undo });
+      const files = this.isOrdered ? [idOf(stats)] : [directory.key];
+      this.add(stamp, entry, { files, movedFolder: directory.key, removesFolder: true, undo });
     };
   }
 
@@ -168,7 +168,7 @@ export class VolatileNames {
     return this.unsynced.rules.syncedNames === 'journal';
   }
 
-  private add(stamp: Stamp, place: Place, change: Omit<NameChange<string>, 'folder'>): void {
+  private add(stamp: Stamp, entry: DirectoryEntry, change: Omit<NameChange<string>, 'folder'>): void {
     const undo = () => {
       try {
         change.undo();
@@ -176,11 +176,11 @@ export class VolatileNames {
         if (this.isOrdered || !OVERTAKEN.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
       }
     };
-    const path = () => this.options.shown(pathOf(place));
-    this.unsynced.addName(stamp, { ...change, folder: place.directory.key, name: place.name, path, undo });
+    const path = () => this.options.shown(pathOf(entry));
+    this.unsynced.addName(stamp, { ...change, folder: entry.directory.key, name: entry.name, path, undo });
   }
 
-  private placeOf(real: string): Place {
+  private placeOf(real: string): DirectoryEntry {
     return { directory: this.directoryAt(dirname(real)), name: basename(real) };
   }
 
@@ -204,7 +204,7 @@ export class VolatileNames {
   }
 }
 
-function pathOf({ directory, name }: Place): string {
+function pathOf({ directory, name }: DirectoryEntry): string {
   return join(directory.real, name);
 }
 

@@ -19,18 +19,18 @@ import { LAYOUT } from './layout.ts';
 
 const EAGAIN = 11;
 
-/** Operands in the shared memory, to which x16 leads. */
+/** Memory operands in the shared page, whose address is in x16. */
 const word = (name: keyof typeof WORDS) => `[x16, #${OWN_CALLS_AT + 4 * WORDS[name]}]`;
 const plain = (name: keyof typeof PLAIN_PARTS) => `[x16, #${PLAIN_AT + PLAIN_PARTS[name]}]`;
 
-/** An operand in the last question, to which x13 leads. */
+/** A memory operand in the cached path query, whose address is in x13. */
 const asked = (name: keyof typeof PARTS) => `[x13, #${PARTS[name]}]`;
 
-/** The calls that programs may answer, and those that they may also answer if the fast path covers files. */
+/** The calls that the fast path handles, and the additional calls if it covers files. */
 export const ANSWERED = [CALL.read, CALL.write, CALL.epoll_pwait, CALL.recvfrom, CALL.sendto];
 export const ANSWERED_FOR_FILES = [CALL.close, CALL.dup, CALL.newfstatat];
 
-/** Calls that read, copy or close a real file pass without a stop (`plain-calls.ts`), and the last question about a path is answered again (`last-question.ts`). */
+/** The fast path for files: `read`, `dup` and `close` pass without a stop (`plain-calls.ts`), and a repeated `newfstatat` is cached (`stat-cache.ts`). */
 const ABOUT_FILES = `
   cmp w8, #${CALL.newfstatat}
   b.eq question
@@ -89,8 +89,8 @@ compare:
   b spend`;
 
 /**
- * A function that answers a system call within the program where it can (`syscall-fast-path.ts`). It takes the registers of the call, and changes none but x0, x16 and x30, as a call changes none but x0.
- * x16 is 0 where the call is still to be made.
+ * The assembly of the fast path (`syscall-fast-path.ts`). The function takes the registers of a system call and clobbers only x0, x16 and x30,
+ * because callers expect a system call to preserve everything but x0. It returns with x16 = 0 if the real call must still be made.
  */
 export const answerListing = (coversFiles: boolean) => `
 answer:

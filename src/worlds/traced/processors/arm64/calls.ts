@@ -1,6 +1,6 @@
 import { COMMON_CALLS } from '../common-calls.ts';
 
-/** System calls by their names (asm/unistd_64.h). The older ones that others do the work of are not there: `open`, `fork`, `poll`. */
+/** System call numbers (asm/unistd_64.h). arm64 lacks the legacy calls, such as `open`, `fork` and `poll`. */
 export const CALL = {
   ...{ io_setup: 0, io_destroy: 1, io_submit: 2, io_cancel: 3, io_getevents: 4, setxattr: 5, lsetxattr: 6 },
   ...{ fsetxattr: 7, getxattr: 8, lgetxattr: 9, fgetxattr: 10, listxattr: 11, llistxattr: 12 },

@@ -13,7 +13,7 @@ import { CALL } from './calls.ts';
 
 const ENOSYS = 38;
 
-/** Goes on at `advance`, or yields and begins again. The stop refills the free reads. */
+/** Continues at `advance`, or after too many reads yields and starts over. The stop refills the free reads. */
 const YIELDING = `
   movn x6, #${READS_PER_YIELD - 1}
   cmp x4, x6
@@ -24,7 +24,7 @@ const YIELDING = `
   mov x0, x3
   b look`;
 
-/** Stands in for the kernel's own routines in the vDSO. Clocks of CPU time are read by a system call. */
+/** The assembly that replaces the vDSO's functions. CPU-time clocks fall back to a system call. */
 export const listing = ({ look, yields }: ClockRules) => `
 clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
   cmp w0, #11

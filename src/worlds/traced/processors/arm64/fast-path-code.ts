@@ -6,22 +6,22 @@ import { ANSWERED, ANSWERED_FOR_FILES, answerListing } from './answer-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { REGISTERS } from './layout.ts';
 
-/** A system call in a program. */
+/** A system call instruction in a program. */
 interface CallSite {
   readonly at: number;
-  /** The instruction before it, in whose place a jump leads to our code; null: that can't be moved, and the jump takes the place of the call. */
+  /** The preceding instruction, which the jump to the stub replaces. Null if it cannot be relocated, in which case the jump replaces the system call. */
   readonly before: number | null;
 }
 
-/** At most so many instructions before a call its number is set. */
-const NEAR = 32;
+/** How many instructions to search backwards for the one that sets the call number. */
+const MAX_LOOKBACK = 32;
 
-/** A jump leads no farther, bytes. */
+/** The maximum distance of a jump, in bytes. */
 const REACH = 2 ** 27 - OWN_CODE_ROOM;
 
-/** The number of the call at a place. `any`: that of a function for all calls. Null: it is not to be seen. */
+/** The call number at a site: a constant, 'any' for a generic wrapper such as syscall(2), or null if it cannot be determined. */
 function numberAt(code: Buffer, call: number): number | 'any' | null {
-  const first = Math.max(0, call - NEAR * INSTRUCTION_BYTES);
+  const first = Math.max(0, call - MAX_LOOKBACK * INSTRUCTION_BYTES);
   for (let at = call - INSTRUCTION_BYTES; at >= first; at -= INSTRUCTION_BYTES) {
     const bits = code.readUInt32LE(at);
     if (isControl(bits) || (bits & 0b11111) !== REGISTERS.nextCall) continue;
@@ -46,7 +46,7 @@ function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
   return sites;
 }
 
-/** Code for one site. A call that gets no answer is made where it stands, if it still does: by that place C libraries decide whether a thread may be cancelled, and unwind its stack. */
+/** The stub for one site. An unanswered call returns to the original instruction if possible, because libc uses its address for thread cancellation and unwinding. */
 export const siteListing = (before: number | null) => `
   ${before === null ? '' : verbatim(before)}
   stp x16, x30, [sp, #-32]!         // Go keeps a frame pointer just below the stack

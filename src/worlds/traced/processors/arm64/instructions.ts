@@ -4,10 +4,10 @@ import { INSTRUCTION_BYTES as length } from '../../../local/clock/arm64/encoding
 import type { Instruction, Instructions } from '../processor.ts';
 import { PSTATE, ZERO } from './layout.ts';
 
-/** The bits of an instruction that name the register for its result. */
+/** The destination register field of an instruction. */
 const TARGET = 0b11111;
 
-/** The condition flags: all clear says that there was a random number. */
+/** The condition flags. RNDR clears them all on success. */
 const FLAGS = 0xf0000000;
 
 const counter =
@@ -20,7 +20,7 @@ const counter =
     },
   });
 
-const chance = (target: number): Instruction => ({
+const randomNumber = (target: number): Instruction => ({
   kind: 'chance',
   length,
   answer(registers, draw) {
@@ -29,19 +29,19 @@ const chance = (target: number): Instruction => ({
   },
 });
 
-/** Readings of system registers (`mrs`), without their targets. The counter ticks once a nanosecond. */
+/** The emulated `mrs` instructions, keyed by encoding without the destination. The counter ticks once per nanosecond. */
 const READINGS: ReadonlyMap<number, (target: number) => Instruction> = new Map([
   [0xd53be000, counter(() => SECOND)], // CNTFRQ_EL0, its frequency
   [0xd53be040, counter((time) => time)], // CNTVCT_EL0
   [0xd53be0c0, counter((time) => time)], // CNTVCTSS_EL0
-  [0xd53b2400, chance], // RNDR
-  [0xd53b2420, chance], // RNDRRS
+  [0xd53b2400, randomNumber], // RNDR
+  [0xd53b2420, randomNumber], // RNDRRS
 ]);
 
-/** The upper half of them all. */
+/** The upper two bytes that all these encodings share. */
 const READS = Uint8Array.of(0x3b, 0xd5);
 
-/** `yield`, `wfe`, and `isb`, which Rust, PostgreSQL and MySQL take for that since it lasts longer. */
+/** `yield`, `wfe`, and `isb`, which Rust, PostgreSQL and MySQL use as a spin-wait hint because it takes longer. */
 const PAUSES: readonly number[] = [0xd503203f, 0xd503205f, 0xd5033fdf];
 
 function readingAt(code: Buffer, at: number): Instruction | undefined {
@@ -53,7 +53,7 @@ export const INSTRUCTIONS: Instructions = {
   call: assemble('svc #0').code,
   return: assemble('ret').code,
   alignment: length,
-  // Linkers put constants into the segment of the code, and four bytes among millions are anything by chance.
+  // Linkers put constants into the code segment, and some of them would match an instruction by accident.
   needSections: true,
   find(code) {
     const found = new Map<number, Instruction>();
