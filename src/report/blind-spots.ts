@@ -3,7 +3,7 @@ import type { SharedBlindSpot } from '../core/spec/blind-spots.ts';
 import { counted } from '../core/text/counts.ts';
 import { cutMiddle } from './layout.ts';
 
-/** The most columns of a sentence, which may hold long names of the user's. */
+/** Maximum displayed length of a sentence, which may contain long user-defined names. */
 const LONGEST_SENTENCE = 400;
 
 /** A blind spot with the name by which a test can accept it. */
@@ -29,7 +29,7 @@ function acceptedText({ name, text, reason }: AcceptedBlindSpot): string {
   return `accepted [${name}]: ${cutMiddle(text, LONGEST_SENTENCE)}; reason: ${cutMiddle(reason, LONGEST_SENTENCE)}`;
 }
 
-/** Lines for what a pass did not verify, but needs no warning: accepted blind spots, and standing limits of the world. */
+/** Lines for unverified things that need no warning: accepted blind spots, and inherent limits of the world. */
 export function remarkLines({
   accepted = [],
   limits = [],

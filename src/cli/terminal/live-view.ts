@@ -3,7 +3,7 @@ import { widthOf } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { Terminal } from './terminal.ts';
 
-/** How often the view is drawn anew, and how often a line is printed without a terminal (ms). */
+/** The redraw interval on a terminal, and the interval between progress lines without one, in ms. */
 const DRAW_EVERY = 250;
 const LINE_EVERY = 10_000;
 
@@ -15,8 +15,8 @@ export interface LiveView {
 }
 
 /**
- * Shows a view of something that goes on while `body` does: lines that are drawn in place for someone who watches, else
- * one line now and then. `body` gets a function that prints a line above the view.
+ * Shows a live view while `body` runs. On an interactive terminal it is redrawn in place; otherwise one line is printed
+ * periodically. `body` receives a function that prints a line above the view.
  */
 export async function withLiveView<T>(
   view: LiveView,
@@ -28,16 +28,16 @@ export async function withLiveView<T>(
   const columns = () => stderr.columns ?? 80;
   let drawn: readonly string[] = [];
   const clear = () => {
-    // In a window that has become narrower since, a line may take several rows.
+    // If the window has become narrower since the last draw, a line may wrap to several rows.
     const height = drawn.reduce((sum, line) => sum + Math.max(1, Math.ceil(widthOf(line) / columns())), 0);
     moveCursor(stderr, 0, -height);
-    // A Ctrl-C leaves its ^C where the cursor was.
+    // Ctrl-C echoes ^C, which moves the cursor.
     cursorTo(stderr, 0);
     clearScreenDown(stderr);
     drawn = [];
   };
   const draw = (above = '') => {
-    // In one go, so that nobody sees half of it.
+    // Buffer the writes, to avoid flicker.
     stderr.cork();
     clear();
     if (above !== '') terminal.err(above);

@@ -1,9 +1,9 @@
 import { namespacesSupport } from '../../worlds/local/ordinary-user.ts';
 
-/** Thrown where the command line has to be run again as root, before anything is printed or written. */
+/** Thrown, before any output, if the command must be re-executed as root. */
 export class NeedsRoot extends Error {}
 
-/** Has the same command line run again as root of namespaces of its own, if this user is not root. Answers why that can't be. */
+/** Returns true if no re-execution is needed. Else throws `NeedsRoot` to rerun in a user namespace, or returns why it cannot. */
 export function becomeRoot(): true | string {
   if (process.platform !== 'linux' || process.getuid?.() === 0) return true;
   const support = namespacesSupport();

@@ -6,8 +6,8 @@ import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
 /**
- * Reports errors and exits of a user's module outside of any run, so that they don't pass for a verdict: after an exception in a timer or
- * a promise Node would end with code 1, that of a violation, and after `process.exit(0)` with that of a valid run.
+ * Reports errors and exits in user modules outside any run, so that they are not mistaken for verdicts. Otherwise an
+ * uncaught exception would exit with 1 (a violation), and `process.exit(0)` with 0 (valid).
  */
 export function reportWhatHappensOutsideRuns(terminal: Terminal): void {
   const end = process.exit.bind(process);
@@ -21,7 +21,7 @@ export function reportWhatHappensOutsideRuns(terminal: Terminal): void {
     if (place === undefined) return end(code);
     return refuse(`process.exit(${code ?? ''}) was called`, place);
   };
-  // Rejections that nobody handles come here too.
+  // This also receives unhandled rejections.
   process.on('uncaughtException', (error: unknown) => {
     if (error instanceof InvariantError) {
       terminal.err(`${terminal.paintErr.red('momus:')} ${error.message}`);

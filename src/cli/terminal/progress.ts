@@ -2,14 +2,14 @@ import { clearLine, cursorTo } from 'node:readline';
 import type { Terminal } from './terminal.ts';
 import { roughly } from './time-left.ts';
 
-/** How often a bar is drawn anew, and how often a line is printed without a terminal (ms). */
+/** The redraw interval of the bar, and the interval between progress lines without a terminal, in ms. */
 const BAR_EVERY = 100;
 const LINE_EVERY = 10_000;
 
-/** Prints something while progress is shown, so that neither stands in the other's line. */
+/** Prints something while progress is shown, without mixing it into the progress line. */
 export type PrintAbove = (print: () => void) => void;
 
-/** Shows how far something has come while `body` goes on: a bar for someone who watches, else a line now and then. */
+/** Shows progress while `body` runs: a bar on an interactive terminal, and otherwise a periodic line. */
 export async function withProgress<T>(
   what: { readonly total: number; readonly unit: string; readonly done: () => number },
   terminal: Terminal,
@@ -23,7 +23,7 @@ export async function withProgress<T>(
   }
 }
 
-/** The bar is drawn anew below. */
+/** Clears the bar and prints. The next update redraws the bar below. */
 function aboveBar(print: () => void): void {
   cursorTo(process.stderr, 0);
   clearLine(process.stderr, 0);

@@ -6,29 +6,29 @@ import { harmless, harmlessPainted, workflowCommand } from '../../report/harmles
 const NARROWEST = 40;
 const WIDEST = 100;
 
-/** Where a command prints, and how. */
+/** A command's output streams and their formatting. */
 export interface Terminal {
-  /** Prints text and a line end to standard output: what was asked for. `command`: a line that the CI system is to obey. */
+  /** Prints a line of results to standard output. With `command`, it is a workflow command for the CI system. */
   out(text: string, as?: 'command'): void;
-  /** Prints text and a line end to standard error: everything else. */
+  /** Prints a line to standard error, for everything but results. */
   err(text: string): void;
   /** Colours for `out`. */
   readonly paint: ChalkInstance;
   /** Colours for `err`. */
   readonly paintErr: ChalkInstance;
-  /** Columns to fill. */
+  /** The width to wrap text to. */
   readonly width: number;
-  /** Columns of the terminal; infinite where standard output is none, so that a file gets whole lines. */
+  /** The width of the terminal. Infinite if standard output is not a terminal, so that files get whole lines. */
   readonly columns: number;
-  /** Whether somebody watches standard error, so that a progress bar makes sense. */
+  /** Whether standard error is an interactive terminal, so that a progress bar is useful. */
   readonly watched: boolean;
-  /** How this user calls momus: `momus`, `npx momus`, `node dist/src/cli/main.js`. */
+  /** The command that the user runs Momus with: `momus`, `npx momus`, `node dist/src/cli/main.js`. */
   readonly momus: string;
 }
 
 /**
- * A terminal that escapes all text printed to it: control sequences in a name, a value or an error are shown, and have no
- * effect. Parts of sentences and tables are escaped before, so that a line break in them spoils neither.
+ * Wraps a terminal so that control sequences in names, values and errors are displayed instead of interpreted. Line
+ * breaks pass through, so values in sentences and tables must be escaped earlier.
  */
 export function guarded(terminal: Terminal): Terminal {
   return {
@@ -38,7 +38,7 @@ export function guarded(terminal: Terminal): Terminal {
   };
 }
 
-/** Without colours of our own, every escape sequence comes from outside. */
+/** Escapes a text. If colours are off, every escape sequence is untrusted. */
 function shown(text: string, { level }: ChalkInstance): string {
   return level === 0 ? harmless(text) : harmlessPainted(text);
 }
@@ -48,7 +48,7 @@ export function processTerminal(): Terminal {
   const { stdout, stderr } = process;
   for (const stream of [stdout, stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      // A reader has seen enough (`momus test ... | head`), or the terminal was closed: what is under way still ends, and its exit code is true.
+      // The reader has exited (`| head`) or the terminal was closed. Keep running, to end with the real exit code.
       if (error.code === 'EPIPE' || error.code === 'EIO') return;
       throw error;
     });

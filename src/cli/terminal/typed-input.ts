@@ -1,16 +1,16 @@
 import { createInterface, type Interface } from 'node:readline';
 
-/** Standard input of this process, given away piece by piece: line by line where somebody types it. */
+/** Reads standard input on demand: line by line from a terminal, and otherwise in chunks. */
 export class TypedInput {
   private lines: Interface | undefined;
-  /** Lines that were typed before anybody asked for them, as when several are pasted. */
+  /** Lines that were typed before they were requested, as when several are pasted. */
   private readonly early: string[] = [];
   private isOver = false;
   private waiting: ((line: string | null) => void) | undefined;
-  // Pieces may end within a character, which is then kept for the next one.
+  // With an encoding set, a character that is split between chunks is buffered until it is complete.
   private readonly pieces = process.stdin.setEncoding('utf8')[Symbol.asyncIterator]();
 
-  /** The next piece; null at the end. `prompt`: shown to somebody who types. */
+  /** The next line or chunk, or null at the end of input. `prompt` is shown only on a terminal. */
   async next(prompt: string): Promise<string | null> {
     if (process.stdin.isTTY) return this.nextLine(prompt);
     const { value, done } = await this.pieces.next();

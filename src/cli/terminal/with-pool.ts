@@ -3,7 +3,7 @@ import { interruptible } from './interrupt.ts';
 import { withLiveView } from './live-view.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Shows on a line how far `body` has come with its worker threads. Ctrl-C ends it early by `stop`, and afterwards the threads are closed. */
+/** Runs `body` with a one-line progress display, then closes the pool. Ctrl-C ends it early by calling `stop`. */
 export function withPool<T>(
   pool: RunPool,
   progress: () => string,

@@ -1,7 +1,7 @@
 /** Puts a text on the clipboard. */
 export function toClipboard(text: string): void {
-  // Pages from disk may have no clipboard of their own.
-  const byHand = () => {
+  // The Clipboard API may be unavailable to pages opened from disk.
+  const copyWithTextarea = () => {
     const area = document.createElement('textarea');
     area.value = text;
     document.body.append(area);
@@ -9,6 +9,6 @@ export function toClipboard(text: string): void {
     document.execCommand('copy');
     area.remove();
   };
-  if (navigator.clipboard === undefined) byHand();
-  else navigator.clipboard.writeText(text).catch(byHand);
+  if (navigator.clipboard === undefined) copyWithTextarea();
+  else navigator.clipboard.writeText(text).catch(copyWithTextarea);
 }

@@ -17,14 +17,14 @@ export const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ['?', 'these keys'],
 ];
 
-/** All that the mouse can do, by keys. Returns a function that ends this. */
+/** Installs keyboard shortcuts for everything that the mouse can do. Returns a function that removes them. */
 export function keyboard(store: Store): () => void {
   const actions = actionsOn(store);
   const press = (event: KeyboardEvent) => {
     const { target, key } = event;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (target instanceof HTMLSelectElement || target instanceof HTMLInputElement) return;
-    // A button is pressed by the space bar.
+    // Let the space bar press a focused button.
     if (key === ' ' && target instanceof HTMLButtonElement) return;
     const act = actions[key.length === 1 ? key.toLowerCase() : key];
     if (act === undefined) return;
@@ -36,8 +36,8 @@ export function keyboard(store: Store): () => void {
 }
 
 function actionsOn(store: Store): Readonly<Record<string, () => void>> {
-  const nearer = () => store.zoom(0.7);
-  const farther = () => store.zoom(1 / 0.7);
+  const zoomIn = () => store.zoom(0.7);
+  const zoomOut = () => store.zoom(1 / 0.7);
   return {
     ArrowLeft: () => store.step(-1),
     ArrowRight: () => store.step(1),
@@ -46,11 +46,11 @@ function actionsOn(store: Store): Readonly<Record<string, () => void>> {
     ' ': () => togglePlay(store),
     a: () => store.pan(-0.2),
     d: () => store.pan(0.2),
-    w: nearer,
-    '+': nearer,
-    '=': nearer,
-    s: farther,
-    '-': farther,
+    w: zoomIn,
+    '+': zoomIn,
+    '=': zoomIn,
+    s: zoomOut,
+    '-': zoomOut,
     p: () => store.open(store.view.finding),
     0: () => store.set({ ...wholeRun(store.run), lanes: 'all' }),
     n: () => store.open((store.view.finding + 1) % Math.max(1, store.run.header.findings.length)),
@@ -60,7 +60,7 @@ function actionsOn(store: Store): Readonly<Record<string, () => void>> {
   };
 }
 
-/** Selects the next operation of the proof, and stands at its end. */
+/** Selects the next or previous operation of the counterexample, which moves the cursor to its end. */
 function toOperation(store: Store, direction: 1 | -1): void {
   const { run, proof, view } = store;
   const ops = proof?.run === run ? proof.finding.ops : [];

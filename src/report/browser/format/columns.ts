@@ -1,16 +1,16 @@
-/** How the numbers of a column stand in a page: each by itself, or as its difference from the one before. */
+/** How a column's numbers are stored in a page: as they are, or as differences from the previous number. */
 export type Encoding = 'plain' | 'delta';
 
-/** Numbers as varints: short where they are small or near each other, so that gzip has little left to do. Whole numbers up to 2^52: as times, 52 days. */
+/** Encodes integers up to 2^52 (52 days in ns) as varints, which are short for small values or small differences. */
 export function encodeColumn(values: ArrayLike<number>, encoding: Encoding): Uint8Array {
   let bytes = new Uint8Array(Math.max(16, values.length * 2));
   let length = 0;
-  let before = 0;
+  let previous = 0;
   for (let i = 0; i < values.length; i++) {
     const value = values[i]!;
-    // No bit operations: times are nanoseconds, and soon pass 32 bits.
-    let rest = encoding === 'delta' ? zigzag(value - before) : value;
-    before = value;
+    // Avoid bitwise operations, since times in nanoseconds soon exceed 32 bits.
+    let rest = encoding === 'delta' ? zigzag(value - previous) : value;
+    previous = value;
     if (length + 10 > bytes.length) {
       const wider = new Uint8Array(bytes.length * 2);
       wider.set(bytes);
@@ -25,14 +25,14 @@ export function encodeColumn(values: ArrayLike<number>, encoding: Encoding): Uin
   return bytes.subarray(0, length);
 }
 
-/** Fills `into` with the numbers that `encodeColumn` made these bytes of. */
+/** The inverse of `encodeColumn`. Fills `into` with the decoded numbers. */
 export function decodeColumn<T extends Int32Array | Float64Array>(
   bytes: Uint8Array,
   into: T,
   encoding: Encoding,
 ): T {
   let at = 0;
-  let before = 0;
+  let previous = 0;
   for (let i = 0; i < into.length; i++) {
     let byte = bytes[at++]!;
     let value = byte & 127;
@@ -41,15 +41,15 @@ export function decodeColumn<T extends Int32Array | Float64Array>(
       value += (byte & 127) * scale;
     }
     if (encoding === 'delta') {
-      value = before + (value % 2 === 0 ? value / 2 : -(value + 1) / 2);
-      before = value;
+      value = previous + (value % 2 === 0 ? value / 2 : -(value + 1) / 2);
+      previous = value;
     }
     into[i] = value;
   }
   return into;
 }
 
-/** Negative numbers get the odd ones. */
+/** Zigzag encoding: maps 0, -1, 1, -2 ... to 0, 1, 2, 3 ... */
 function zigzag(value: number): number {
   return value < 0 ? -2 * value - 1 : 2 * value;
 }

@@ -1,9 +1,9 @@
 import type { TableName } from './tables.ts';
 
-/** The version of what a page holds of a run. `momus serve` also shows pages that other releases have written. */
+/** The version of a page's data format. `momus serve` also shows pages that other releases wrote. */
 export const PAGE_VERSION = 1;
 
-/** The header of a page, read before a single table is unpacked. Texts may hold anything: they are shown, never run. */
+/** The header of a page, read before any table is unpacked. Its texts are untrusted, and must only be displayed. */
 export interface Header {
   readonly version: typeof PAGE_VERSION;
   readonly title: string;
@@ -14,40 +14,40 @@ export interface Header {
   readonly checks: readonly Check[];
   /** Why a run without a violation may prove little. */
   readonly doubts: readonly string[];
-  /** Accepted blind spots, and standing limits of the world. */
+  /** Accepted blind spots, and inherent limits of the world. */
   readonly remarks?: readonly string[];
   readonly commands: readonly Command[];
-  /** When the failure became inevitable, where that was looked for. */
+  /** When the failure became inevitable, if `momus why` was run. */
   readonly turn?: Turn | undefined;
-  /** The trail of a lost value, where it was followed. */
+  /** The trail of a lost value, if one was traced. */
   readonly trail?: Trail | undefined;
-  /** When the run was over, ns. */
+  /** The end of the run, in ns. */
   readonly end: number;
-  /** Whether times are times, and not only the numbers of events. */
+  /** Whether times are real timestamps, as opposed to event numbers. */
   readonly timed: boolean;
-  /** Only messages within this time (ns) of a proof are kept; null: all are. */
+  /** Only messages within this time (ns) of a counterexample are kept. Null if all are. */
   readonly near: number | null;
   readonly nodes: readonly string[];
   readonly processes: readonly Process[];
   readonly functions: readonly string[];
   readonly keys: readonly string[];
   readonly messageKinds: readonly string[];
-  /** Names of the fields that are known of nodes' memories. */
+  /** The names of the fields in the nodes' exposed state. */
   readonly fields: readonly string[];
   readonly faults: readonly Fault[];
   readonly downs: readonly Down[];
   readonly tables: Readonly<Record<TableName, Packed>>;
-  /** How many texts there are, and how many bytes their lengths and they themselves take. */
+  /** The number of texts, the size in bytes of their encoded lengths, and the size of the texts themselves. */
   readonly texts: { readonly rows: number; readonly lengths: number; readonly bytes: number };
 }
 
-/** The moment after which a failure was inevitable, found by branches of the run: they start at a moment and have other randomness from there on. */
+/** The moment after which a failure was inevitable, found by branching the run with different randomness at various times. */
 export interface Turn {
-  /** Null: no single moment made the difference. */
+  /** Null if no single moment made the difference. */
   readonly time: number | null;
-  /** The answer, and what it rests on. */
+  /** The conclusion and its evidence. */
   readonly text: readonly string[];
-  /** How many branches from a moment failed, in the order of time. */
+  /** For each branch point in time order, how many of its branches failed. */
   readonly shares: readonly { readonly at: number; readonly failed: number; readonly runs: number }[];
 }
 
@@ -61,46 +61,46 @@ export interface Trail {
 export type Fact = readonly [name: string, value: string];
 export type Command = readonly [does: string, command: string];
 
-/** A table within the page: its rows, the bytes of each column, and by what times must be multiplied. */
+/** The layout of a table in the page: its row count, the size of each column in bytes, and the multiplier for times. */
 export interface Packed {
   readonly rows: number;
   readonly bytes: readonly number[];
   readonly scale: number;
 }
 
-/** The field of a finding that holds its message, by the name that it has in stored pages. */
+/** The name of a finding's message field. Stored pages depend on it. */
 export const MESSAGE = 'told';
 
-/** One violation: in words, and the few operations that prove it. */
+/** One violation: its description, and the operations of its counterexample. */
 export interface Finding {
   readonly checker: string;
-  /** The field's name for it: `stale-read`. */
+  /** The standard name of the anomaly: `stale-read`. */
   readonly kind: string;
-  /** The meaning of the kind in a line; empty where the name is not known. */
+  /** A one-line definition of the kind. Empty if the kind is unknown. */
   readonly meaning: string;
-  /** The checker's own sentences; operations among the words are those of `ops`. */
+  /** The checker's message, as text interleaved with mentions of the operations in `ops`. */
   readonly [MESSAGE]: readonly (string | Mention)[];
-  /** Operations by their numbers, in the order in which they began. */
+  /** The indexes of the operations, in order of invocation. */
   readonly ops: readonly number[];
   /** Names of the operations in the message, where they have any: `T51`. */
   readonly names: readonly string[];
   /** Operations that only show how the others are related, perhaps much later. */
   readonly witnesses: readonly number[];
-  /** The objects that it is about. */
+  /** The keys of the objects involved. */
   readonly keys: readonly string[];
-  /** Why the operations can't have had an order. */
+  /** The dependencies that rule out a valid order of the operations. */
   readonly edges: readonly Edge[];
-  /** Entries of nodes' own logs that prove it; `ops` has the operations that read these logs. */
+  /** The entries of node logs that show the violation. `ops` has the operations that read those logs. */
   readonly logged: readonly Logged[];
-  /** Of a program that went wrong: the lines that say where. */
+  /** The stack trace, if a program failed. */
   readonly stack: readonly string[];
-  /** Where and when it showed, if no operation proves it. */
+  /** Where and when the violation showed, if it involves no operations. */
   readonly event: { readonly node: number; readonly time: number } | null;
-  /** Of a broken promise: when it held last, ns; `ops` are of the time from then on. Absent in pages of older releases. */
+  /** For an invariant: when it last held, in ns. `ops` are the operations since then. Absent in pages of older releases. */
   readonly since?: number | undefined;
-  /** The values that it speaks of. */
+  /** The values that the violation involves. */
   readonly values?: readonly string[] | undefined;
-  /** The faults that may have caused it, by their numbers, the most likely first. Absent: those that were active during `ops`. */
+  /** The indexes of the faults that may have caused it, likeliest first. Default: the faults active during `ops`. */
   readonly suspects?: { readonly title: string; readonly faults: readonly number[] } | undefined;
 }
 
@@ -114,9 +114,9 @@ export interface Logged {
   /** The operation that read it. */
   readonly op: number;
   readonly node: number;
-  /** `deliver 66`; empty: the log has no such entry. */
+  /** For example `deliver 66`. Empty if the log has no such entry. */
   readonly text: string;
-  /** The time of the entry, ns; null where it is not known. */
+  /** The time of the entry in ns, or null if it is unknown. */
   readonly time: number | null;
 }
 
@@ -135,22 +135,22 @@ export interface Check {
 
 export interface Process {
   readonly name: string;
-  /** The lane that it is drawn in: processes that follow each other share one. */
+  /** The lane that it is drawn in. A process shares the lane of the one that it replaced. */
   readonly lane: number;
-  /** The node that it lives on, where it is a program of a test and no client beside the nodes; else -1. */
+  /** The node that it runs on, if it is a program of a function test. -1 for a separate client. */
   readonly home: number;
 }
 
 export interface Fault {
   readonly kind: string;
   readonly text: string;
-  /** The nodes that it hit, by their numbers; none: links. */
+  /** The indexes of the affected nodes. Empty for a fault of links. */
   readonly nodes: readonly number[];
   readonly begin: number;
   readonly end: number;
 }
 
-/** A time in which a node did nothing. */
+/** A period in which a node was not running. */
 export interface Down {
   readonly node: number;
   readonly begin: number;

@@ -28,8 +28,8 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'in-doubt': 'Transaction in doubt',
 };
 
-/** Kinds that are called after the promise that was broken. */
-const PROMISES = new Set([
+/** Kinds that are named after the guarantee that was violated. */
+const GUARANTEES = new Set([
   ...['agreement', 'validity', 'integrity', 'termination', 'mutual-exclusion', 'token-order'],
   ...['delivery', 'self-delivery', 'delivery-agreement', 'fifo-order', 'causal-order', 'total-order'],
   ...['clock-bound', 'clock-condition', 'time-order', 'session-order', 'list-order', 'arbitration'],
@@ -43,18 +43,18 @@ const STATES = new Set([
   ...['CyclicCF', 'CyclicHB', 'NoView', 'WriteCOInitRead', 'WriteHBInitRead'],
 ]);
 
-/** `Stale read of x0`, `Agreement violated for x9`, `Not linearizable: x3`. */
+/** The two parts of a headline, kind and keys: `Stale read of x0`, `Agreement violated for x9`, `Not linearizable: x3`. */
 export function headlineOf({ kind, keys }: Pick<Finding, 'kind' | 'keys'>): readonly [string, string] {
-  const between = PROMISES.has(kind) ? ' for ' : STATES.has(kind) ? ': ' : ' of ';
+  const between = GUARANTEES.has(kind) ? ' for ' : STATES.has(kind) ? ': ' : ' of ';
   return [`${headline(kind)}${keys.length === 0 ? '' : between}`, keys.join(', ')];
 }
 
-/** `stale-read` as a headline. Cycles that count session order or real time are called after those without. */
+/** The headline for a kind. The `-process` and `-realtime` variants of a cycle use the headline of the plain cycle. */
 export function headline(kind: string): string {
   const known = [kind, kind.replace(/-(process|realtime)$/, '')].find((name) =>
     Object.hasOwn(HEADLINES, name),
   );
   if (known !== undefined) return HEADLINES[known]!;
   const plain = kind.replaceAll('-', ' ');
-  return `${plain.charAt(0).toUpperCase()}${plain.slice(1)}${PROMISES.has(kind) ? ' violated' : ''}`;
+  return `${plain.charAt(0).toUpperCase()}${plain.slice(1)}${GUARANTEES.has(kind) ? ' violated' : ''}`;
 }

@@ -1,11 +1,11 @@
 import { FAULT_LABELS } from '../../../core/faults/labels.ts';
 
-/** Label of a fault, `partition` for `network/cut`; kinds that other tools recorded are their own. */
+/** The label of a fault kind: `partition` for `network/cut`. Kinds from other tools are shown unchanged. */
 export function faultName(kind: string): string {
   return Object.hasOwn(FAULT_LABELS, kind) ? FAULT_LABELS[kind]! : kind;
 }
 
-/** Why one operation comes before another, as a verb; Adya's letters are for those who know them. */
+/** A verb phrase for each kind of dependency edge, for readers who do not know Adya's abbreviations. */
 export const REASONS: Readonly<Record<string, string>> = {
   rw: 'did not see',
   wr: 'was read by',

@@ -1,12 +1,12 @@
 import type { Encoding } from './columns.ts';
 
 /**
- * Content of a column. `time`: a moment, ns; `span`: ns, plus 1, so that 0 says that there was no end; `number`: any small number;
- * `near`: one that is most often near the one before.
+ * The content of a column. `time`: a timestamp in ns. `span`: a duration in ns plus 1, where 0 means no end. `number`: a
+ * small number. `near`: a number that is usually close to the previous one.
  */
 type Content = 'time' | 'span' | 'number' | 'near';
 
-/** The tables of a page, and their columns. A number that refers to something is one more than its index; 0 refers to nothing. */
+/** The tables of a page and their columns. A reference is an index plus 1, and 0 means none. */
 export const TABLES = {
   /** Operations of clients, in the order in which they began. */
   op: {
@@ -22,7 +22,7 @@ export const TABLES = {
     answered: 'near',
     error: 'number',
   },
-  /** Messages, in the order in which they were sent. Ends are nodes, and after them processes. */
+  /** Messages, in the order in which they were sent. `from` and `to` number the nodes first, and then the processes. */
   message: {
     sent: 'time',
     took: 'span',
@@ -33,9 +33,9 @@ export const TABLES = {
     /** One of `FATE`. */
     fate: 'number',
   },
-  /** Steps of nodes, in order; `kind` is one of `STEP`. `ref`: the message, the text or the line of the log that belongs to it. */
+  /** Steps of nodes, in order. `kind` is one of `STEP`, and `ref` is the step's message, text or log line. */
   step: { time: 'time', kind: 'number', node: 'number', ref: 'near' },
-  /** Changes in nodes' memories, and the steps that made them. */
+  /** Changes of the nodes' state, and the steps that made them. */
   change: { step: 'near', node: 'number', field: 'number', text: 'near' },
   /** Lines that nodes printed, and the starts and ends of their processes; `level` is one of `LEVEL`. */
   log: { time: 'time', node: 'number', level: 'number', text: 'near' },
@@ -54,21 +54,21 @@ export type Table<T extends TableName> = {
 
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
-/** Fates of messages. `unmet`: it came to a process that was dead, or had not come when the run ended. */
+/** Fates of messages. `unmet`: the recipient was dead, or the message was still in flight when the run ended. */
 export const FATE = { received: 0, lost: 1, unmet: 2 } as const;
 
-/** Kinds of step. `resumed`: a program went on after it had awaited something. */
+/** Kinds of step. `resumed`: a program continued after an `await`. */
 export const STEP = { message: 0, timer: 1, disk: 2, synced: 3, log: 4, resumed: 5 } as const;
 
-/** Sources of a line in a log: the program, its end and beginning, or a power loss of what it left of a file. */
+/** Kinds of log line: program output, a process event, or (`lost`) file data that a power loss discarded. */
 export const LEVEL = { trace: 0, log: 1, warn: 2, error: 3, crash: 4, start: 5, stop: 6, lost: 7 } as const;
 
-/** Whether a line says that something went wrong. */
+/** Whether a level indicates that something went wrong. */
 export function isGrave(level: number): boolean {
   return level === LEVEL.error || level === LEVEL.crash || level === LEVEL.lost;
 }
 
-/** Columns as they are written, one after another. */
+/** A table's columns, in storage order. */
 export function columnsOf(table: TableName): [name: string, content: Content][] {
   return Object.entries(TABLES[table]);
 }
@@ -77,7 +77,7 @@ export function encodingOf(content: Content): Encoding {
   return content === 'time' || content === 'near' ? 'delta' : 'plain';
 }
 
-/** Whether its numbers may pass 32 bits. */
+/** Whether a column's numbers may exceed 32 bits. */
 export function isWide(content: Content): boolean {
   return content === 'time' || content === 'span';
 }

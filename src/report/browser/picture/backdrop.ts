@@ -5,7 +5,7 @@ import type { Frame } from './frame.ts';
 import { fitted, line, pill, widthOf, write } from './pen.ts';
 import { GUTTER, RIGHT, ticks } from './scene.ts';
 
-/** Faults that overlap are one band: shade on shade would say that one is worse. */
+/** Overlapping faults merged into one band, because a darker overlap would suggest a worse fault. */
 interface Band {
   readonly faults: readonly Fault[];
   readonly begin: number;
@@ -26,7 +26,7 @@ export function bandsOf(faults: readonly Fault[]): Band[] {
   return bands;
 }
 
-/** The time axis; behind the lanes the faults: those of links behind all, others behind the node that they hit. */
+/** Draws the time axis and the fault bands: link faults behind all lanes, and node faults behind their node. */
 export function drawBackdrop(frame: Frame): void {
   const { pen, run, view, scene, ink } = frame;
   drawAxis(frame);
@@ -93,7 +93,7 @@ function drawName(
   const label = hasRoom ? fitted(pen, full, room) : widthOf(pen, brief) <= room ? brief : '';
   if (label !== '')
     write(pen, label, from + 5, top - 10.5, isPicked ? ink.paper : ink.fault, 11, 'left', 500);
-  // What was over at once has its name beside it.
+  // A band that is too narrow gets its label beside it.
   else if (widthOf(pen, brief) < free - to - 5)
     write(pen, brief, to + 5, top - 10.5, ink.fault, 11, 'left', 500);
 }

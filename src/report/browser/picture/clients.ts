@@ -4,29 +4,29 @@ import type { Frame } from './frame.ts';
 import { fitted, write } from './pen.ts';
 import { GUTTER, RIGHT, type Row } from './scene.ts';
 
-/** The bars of a lane: their top and height. */
+/** The top and height of the operation bars in a lane. */
 export function barOf({ y, height }: Row): { readonly y: number; readonly height: number } {
   const size = Math.max(3, Math.min(height - 4, 18));
   return { y: y + (height - size) / 2, height: size };
 }
 
 /**
- * The operations of a lane. What falls on a pixel that is already inked is skipped by binary search, so that a lane costs its width in pixels,
- * whether it has ten operations or a million.
+ * Draws the operations of a lane. Binary search skips operations on pixels that are already painted, so the cost depends
+ * on the lane's width and not on the number of operations.
  */
 export function drawClient(frame: Frame, row: Row): void {
   const { pen, run, view, ink, proof } = frame;
   const { all, bad } = run.lanes(view.filter)[row.lane]!;
   const bar = barOf(row);
-  // Where the lanes show a proof, other operations are pale.
+  // When the counterexample is shown, fade the other operations.
   pen.globalAlpha = view.lanes === 'proof' && proof !== undefined ? 0.55 : 1;
-  // Crowded ones are drawn as one.
+  // Adjacent narrow operations are merged into one bar.
   let crowd = { from: 0, to: 0 };
   const drawCrowd = () => {
     pen.fillStyle = ink['ok-soft'];
     pen.fillRect(crowd.from, bar.y, crowd.to - crowd.from, bar.height);
   };
-  eachApart(frame, all, (op, x0, x1) => {
+  forEachVisible(frame, all, (op, x0, x1) => {
     if (run.op.outcome[op] !== 0) return;
     if (x1 - x0 <= 4) {
       if (x0 <= crowd.to + 0.6) crowd.to = x1;
@@ -38,14 +38,14 @@ export function drawClient(frame: Frame, row: Row): void {
     }
     pen.fillStyle = ink['ok-soft'];
     pen.fillRect(x0, bar.y, x1 - x0 - 1, bar.height);
-    drawWords(frame, op, x0, x1 - x0 - 1, bar.y + bar.height / 2 + 0.5, bar.height, ink.ink);
+    drawLabel(frame, op, x0, x1 - x0 - 1, bar.y + bar.height / 2 + 0.5, bar.height, ink.ink);
   });
   drawCrowd();
   pen.globalAlpha = 1;
-  eachApart(frame, bad, (op, x0, x1) => drawBad(frame, bar, op, x0, Math.max(1.5, x1 - x0 - 1)));
+  forEachVisible(frame, bad, (op, x0, x1) => drawBad(frame, bar, op, x0, Math.max(1.5, x1 - x0 - 1)));
 }
 
-/** A failed operation is low, one of unknown fate is high and hollow: not by colour alone. */
+/** Draws a `fail` as a low bar and an `info` as a tall hollow one, so that they differ by more than colour. */
 function drawBad(
   frame: Frame,
   bar: { readonly y: number; readonly height: number },
@@ -68,10 +68,10 @@ function drawBad(
   } else {
     pen.fillRect(x, bar.y + bar.height * 0.6, width, bar.height * 0.4);
   }
-  drawWords(frame, op, x, width, bar.y + bar.height * (isUnknown ? 0.5 : 0.34), bar.height, ink.soft);
+  drawLabel(frame, op, x, width, bar.y + bar.height * (isUnknown ? 0.5 : 0.34), bar.height, ink.soft);
 }
 
-function drawWords(
+function drawLabel(
   { pen, run, proof }: Frame,
   op: number,
   x: number,
@@ -80,15 +80,15 @@ function drawWords(
   height: number,
   ink: string,
 ): void {
-  // Operations of the proof have theirs beside them.
+  // Operations of the counterexample are labelled separately.
   if (width <= 34 || height <= 11 || proof?.ops.includes(op)) return;
   const answer = answered(run, op);
   const words = answer === 'ok' ? asked(run, op) : `${asked(run, op)}: ${answer}`;
   write(pen, fitted(pen, words, width - 8), x + 4, y, ink);
 }
 
-/** Calls back for each operation that is visible as one of its own at this scale. */
-function eachApart(
+/** Calls `draw` for each operation that is distinguishable at this zoom level. */
+function forEachVisible(
   { run, view: { from, to }, scene: { x, time, width } }: Frame,
   ops: Uint32Array,
   draw: (op: number, x0: number, x1: number) => void,

@@ -4,13 +4,13 @@ import type { View } from '../view/view.ts';
 import type { Ink } from './ink.ts';
 import type { Scene } from './scene.ts';
 
-/** All that drawing a part of the lanes takes. */
+/** Everything that is needed to draw a part of the lanes. */
 export interface Frame {
   readonly pen: CanvasRenderingContext2D;
   readonly run: Run;
   readonly view: View;
   readonly scene: Scene;
   readonly ink: Ink;
-  /** The violation, if it is one of this run. */
+  /** The selected violation, if it belongs to this run. */
   readonly proof: Finding | undefined;
 }

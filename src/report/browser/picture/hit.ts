@@ -8,10 +8,10 @@ import { barOf } from './clients.ts';
 import type { Arrow } from './messages.ts';
 import { GUTTER, type Row, type Scene } from './scene.ts';
 
-/** The largest distance at which the pointer still hits a thing, px. */
+/** The tolerance for hit testing, in px. */
 const NEAR = 5;
 
-/** Shapes on the canvas with their places. */
+/** The shapes on the canvas, with their positions. */
 export interface Drawn {
   readonly run: Run;
   readonly view: Pick<View, 'filter'>;
@@ -20,7 +20,7 @@ export interface Drawn {
   readonly proof: Finding | undefined;
 }
 
-/** The thing at a point: the nearest small one first, the fault behind all of it last. */
+/** Hit test: the item at a point. Operations, log lines and messages take precedence over the faults behind them. */
 export function hit(drawn: Drawn, x: number, y: number): Thing | null {
   const { scene, run } = drawn;
   const row = scene.rows.find((one) => y >= one.y && y < one.y + one.height);
@@ -51,16 +51,16 @@ function operationAt({ run, view, scene, proof }: Drawn, lane: number, x: number
   return op !== undefined && scene.x(start[op]!) <= x + NEAR / 2 ? op : undefined;
 }
 
-/** A crash hides the words that were said beside it, as it does in the picture. */
+/** The log line at a point. A crash takes precedence over nearby lines, which it also covers in the picture. */
 function logAt({ run: { log }, scene }: Drawn, { node }: Row, x: number): number | undefined {
-  let said: number | undefined;
+  let firstLine: number | undefined;
   const from = first(log.time.length, (i) => scene.x(log.time[i]!) >= x - NEAR);
   for (let i = from; i < log.time.length && scene.x(log.time[i]!) <= x + NEAR; i++) {
     if (log.node[i]! - 1 !== node) continue;
     if (log.level[i] === LEVEL.crash) return i;
-    said ??= i;
+    firstLine ??= i;
   }
-  return said;
+  return firstLine;
 }
 
 function arrowAt(arrows: readonly Arrow[], x: number, y: number): number | undefined {

@@ -3,7 +3,7 @@ import type { Frame } from './frame.ts';
 import { fitted, fittedEnd, line, pill, widthOf, write } from './pen.ts';
 import { GUTTER, LEGEND, RIGHT } from './scene.ts';
 
-/** The names of the lanes and nodes. */
+/** Draws the names of the lanes and nodes. */
 export function drawNames({ pen, run, view, scene, ink }: Frame): void {
   const { names, byEnds } = run.nodeNames;
   const shorten = byEnds ? fittedEnd : fitted;
@@ -42,7 +42,7 @@ export function drawPicked({ pen, run, view, scene, ink }: Frame): void {
   pen.strokeRect(x0 - 3, bar.y - 3, width + 5, bar.height + 6);
 }
 
-/** The moment at which the states are shown. */
+/** Draws the cursor: the moment for which node states are shown. */
 export function drawCursor({ pen, view, scene, ink }: Frame): void {
   const { x, width, height, top } = scene;
   const at = x(view.cursor.time);
@@ -56,7 +56,7 @@ export function drawCursor({ pen, view, scene, ink }: Frame): void {
   pen.fill();
 }
 
-/** The moment from which on two runs differ. */
+/** Marks the moment at which two runs diverge. */
 export function drawDivergence({ pen, scene, ink }: Frame, time: number): void {
   const { x, width, height } = scene;
   const at = x(time);

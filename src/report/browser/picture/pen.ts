@@ -19,13 +19,13 @@ export function write(
   pen.fillText(text, x, y);
 }
 
-/** Writes over other drawings: an edge in the colour of paper keeps the text readable. */
+/** Writes text over other drawings, with an outline in the background colour to keep it readable. */
 export function writeAbove(
   pen: Pen,
   paper: string,
-  ...said: Parameters<typeof write> extends [Pen, ...infer R] ? R : never
+  ...args: Parameters<typeof write> extends [Pen, ...infer R] ? R : never
 ): void {
-  const [text, x, y, , size = 11, align = 'left', weight = 400] = said;
+  const [text, x, y, , size = 11, align = 'left', weight = 400] = args;
   pen.font = `${weight} ${size}px ${FONT}`;
   pen.textAlign = align;
   pen.textBaseline = 'middle';
@@ -33,7 +33,7 @@ export function writeAbove(
   pen.lineWidth = 4;
   pen.lineJoin = 'round';
   pen.strokeText(text, x, y);
-  write(pen, ...said);
+  write(pen, ...args);
 }
 
 export function widthOf(pen: Pen, text: string, size = 11, weight = 400): number {
@@ -44,13 +44,13 @@ export function widthOf(pen: Pen, text: string, size = 11, weight = 400): number
 /** Fits a text by cutting its beginning: `…eu-central-8`. */
 export function fittedEnd(pen: Pen, text: string, width: number, size = 11, weight = 400): string {
   if (widthOf(pen, text, size, weight) <= width) return text;
-  // No letter is narrower than a pixel; to measure a long name again and again would take for ever.
+  // No character is narrower than a pixel, so start there instead of measuring a long name repeatedly.
   let from = Math.max(1, text.length - Math.ceil(width));
   while (from < text.length && widthOf(pen, `…${text.slice(from)}`, size, weight) > width) from++;
   return `…${text.slice(from)}`;
 }
 
-/** Cuts words that don't fit; nothing where not even a few letters would. */
+/** Truncates a text to a width with an ellipsis. Returns an empty string if not even a few characters fit. */
 export function fitted(pen: Pen, text: string, width: number, size = 11, weight = 400): string {
   if (width < 18) return '';
   const full = widthOf(pen, text, size, weight);
@@ -108,7 +108,7 @@ export function arrowHead(
   pen.fill();
 }
 
-/** The number by which words and picture speak of the same operation. */
+/** Draws the numbered badge that identifies an operation in both the text and the picture. */
 export function badge(pen: Pen, number: string, x: number, y: number, ink: string, paper: string): void {
   const width = Math.max(17, widthOf(pen, number, 11, 700) + 9);
   pill(pen, x - width / 2, y - 8.5, width, 17, ink, paper, 9);
@@ -120,7 +120,7 @@ export function cross(pen: Pen, x: number, y: number, arm: number, ink: string, 
   line(pen, x - arm, y + arm, x + arm, y - arm, ink, width);
 }
 
-/** A box of slanted lines, for times in which nothing was there. */
+/** Draws a hatched box, for periods in which a node was down. */
 export function hatch(
   pen: Pen,
   x: number,
