@@ -13,7 +13,7 @@ export { type Suited, vocabularyOf };
 export function suitedTo(history: History): Suited | undefined {
   const vocabulary = vocabularyOf(history);
   const rule = RULES.find(({ when }) => when(vocabulary, history));
-  if (rule !== undefined) return orUnclear(rule.judges(history), history);
+  if (rule !== undefined) return unknownIfUnrelated(rule.judges(history), history);
   const model = suitedModel(vocabulary);
   return model && suitedFrom(inWords(model), (initial) => linearizableFrom(model, initial))(history);
 }
@@ -21,8 +21,8 @@ export function suitedTo(history: History): Suited | undefined {
 /** Checkers that compare what was read with what was written. */
 const COMPARING = ['linearizable', 'set-full', 'total-queue'];
 
-/** Leaves it undecided where no answer can be what was written, as it is of another kind. */
-function orUnclear(suited: Suited, history: History): Suited {
+/** Makes the checkers return `unknown` if the values read and the values written have different types. */
+function unknownIfUnrelated(suited: Suited, history: History): Suited {
   const unrelated = suited.checkers.some(({ name }) => COMPARING.includes(name)) && unrelatedKinds(history);
   if (!unrelated) return suited;
   const { written, read } = unrelated;
@@ -34,7 +34,7 @@ function orUnclear(suited: Suited, history: History): Suited {
   return { ...suited, checkers };
 }
 
-/** The model whose functions these are, for a check of linearizability. */
+/** Infers the linearizability model from the functions in a history. */
 export function suitedModel(vocabulary: Vocabulary): ModelName | undefined {
   const fits = (...names: string[]) => only(...names)(vocabulary);
   if (isOfAccounts(vocabulary)) return 'bank';
@@ -49,7 +49,7 @@ export function suitedModel(vocabulary: Vocabulary): ModelName | undefined {
   return fits('add', 'remove', 'contains', 'read') ? 'set' : undefined;
 }
 
-/** The kind of object in words. */
+/** Describes a model's kind of object, such as `a register`. */
 export function inWords(model: ModelName): string {
   return model === 'key-value' ? 'a key-value store' : `a ${model}`;
 }

@@ -1,13 +1,13 @@
-/** A directed graph on the nodes 0 to `size - 1`. Of node `v`, the edges are `first[v]` to `first[v + 1] - 1`. */
+/** A directed graph on the nodes 0 to `size - 1`. Node `v` has the edges `first[v]` to `first[v + 1] - 1`. */
 export interface Digraph {
   readonly size: number;
   readonly first: Int32Array;
   readonly to: Int32Array;
-  /** The number that each edge had when it was given. */
+  /** Each edge's index in the `Edges` from which the graph was built. */
   readonly label: Int32Array;
 }
 
-/** Edges in the making: `from[e]` to `to[e]`. */
+/** A growable list of edges. Edge `e` goes from `from[e]` to `to[e]`. */
 export class Edges {
   count = 0;
   from = new Int32Array(16);
@@ -50,7 +50,7 @@ function doubled(array: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
 /** The strongly connected components with a cycle, smallest first (Tarjan 1972, without recursion). */
 export function cyclicComponents({ size, first, to }: Digraph): number[][] {
   const found: number[][] = [];
-  /** Order of discovery from 1; 0 is undiscovered, infinite is in a complete component. */
+  /** One-based discovery number: 0 if undiscovered, and infinite once the node's component is complete. */
   const number = new Float64Array(size);
   const low = new Float64Array(size);
   const cursor = first.slice(0, size);
@@ -90,7 +90,7 @@ export function cyclicComponents({ size, first, to }: Digraph): number[][] {
   return found.sort((a, b) => a.length - b.length);
 }
 
-/** How many nodes of a component a shortest cycle is looked for from. */
+/** Number of start nodes per component from which a shortest cycle is searched. */
 const CYCLE_SOURCES = 16;
 
 /**
@@ -118,20 +118,20 @@ export function shortCycle(
   return best;
 }
 
-/** The cheapest way from `source` back to itself, by breadth-first search in which free edges take no step. */
+/** Finds a short path from `source` back to itself, by breadth-first search in which free edges cost nothing. */
 function cycleThrough(
   { size, first, to }: Digraph,
   inside: Uint8Array,
   source: number,
   free: (edge: number) => boolean,
 ): number[] {
-  /** The edge that each node was reached by, and where that edge begins. */
+  /** For each node, the edge by which it was reached, and that edge's source. */
   const via = new Int32Array(size).fill(-1);
   const before = new Int32Array(size);
   let level = [source];
   while (level.length > 0) {
     const nextLevel: number[] = [];
-    // Grows while free edges lead on.
+    // Free edges append to `level` during this loop.
     for (let i = 0; i < level.length; i++) {
       const v = level[i]!;
       for (let e = first[v]!; e < first[v + 1]!; e++) {

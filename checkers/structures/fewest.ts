@@ -1,6 +1,6 @@
 /**
- * The fewest that are `enough`, or nearly (Zeller and Hildebrandt 2002): leaves out what can be left out, in ever smaller
- * pieces, the first last.
+ * Shrinks `items` to a near-minimal subset for which `enough` holds, by delta debugging (Zeller and
+ * Hildebrandt 2002). It tries to remove ever smaller chunks, starting from the end.
  */
 export function fewest(
   items: readonly number[],

@@ -1,4 +1,4 @@
-/** Median, 95th and 99th percentile, and the greatest. */
+/** Median, 95th and 99th percentile, and maximum. */
 export interface Quantiles {
   readonly median: number;
   readonly p95: number;
@@ -6,7 +6,7 @@ export interface Quantiles {
   readonly max: number;
 }
 
-/** Of these numbers, in any order; null when there are none. */
+/** Computes the quantiles of unsorted values. Returns null if there are none. */
 export function quantiles(values: readonly number[]): Quantiles | null {
   if (values.length === 0) return null;
   const sorted = Float64Array.from(values).sort();

@@ -1,7 +1,10 @@
-/** Different sums that are kept; with more of them the bounds decide. */
+/** Maximum number of distinct subset sums tracked. Beyond it, only lower and upper bounds are checked. */
 const MAX_SUMS = 50_000;
 
-/** Whether some of the numbers, perhaps none, add up to `target`; errs on the side of yes where there are too many. */
+/**
+ * Subset sum: whether a possibly empty subset of `numbers` adds up to `target`. May wrongly return true for
+ * large inputs.
+ */
 export function isSumOfSome(numbers: readonly number[], target: number): boolean {
   let sums = new Set([0]);
   for (const [i, number] of numbers.entries()) {

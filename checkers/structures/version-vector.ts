@@ -1,7 +1,10 @@
-/** Of each replica, how many of its updates: a version vector (Parker et al. 1983). Those that are left out have none. */
+/**
+ * A version vector (Parker et al. 1983): the number of updates from each replica. A missing replica counts as
+ * 0.
+ */
 export type VersionVector = Readonly<Record<string, number>>;
 
-/** An update's name beside a version vector: the replica that took it, and how many it had taken then. */
+/** Identifies an update by its origin replica and its one-based sequence number there. */
 export interface UpdateName {
   readonly origin: string;
   readonly number: number;
@@ -16,12 +19,12 @@ export function isVersionVector(value: unknown): value is VersionVector {
   );
 }
 
-/** Whether the vector counts the update. */
+/** Whether the vector includes the update. */
 export function includes(vector: VersionVector, { origin, number }: UpdateName): boolean {
   return (vector[origin] ?? 0) >= number;
 }
 
-/** `n1:5` is the fifth update of n1; undefined for anything else. */
+/** Parses a name such as `n1:5`, the fifth update of n1. Returns undefined for anything else. */
 export function parseUpdateName(text: unknown): UpdateName | undefined {
   if (typeof text !== 'string') return undefined;
   const colon = text.lastIndexOf(':');
@@ -35,12 +38,12 @@ export function formatUpdateName({ origin, number }: UpdateName): string {
   return `${origin}:${number}`;
 }
 
-/** How many updates it counts. */
+/** Total number of updates in the vector. */
 export function total(vector: VersionVector): number {
   return Object.values(vector).reduce((sum, n) => sum + n, 0);
 }
 
-/** A text that is equal for equal vectors. */
+/** Canonical text of a vector, equal for equal vectors. */
 export function vectorText(vector: VersionVector): string {
   return Object.entries(vector)
     .filter(([, n]) => n > 0)

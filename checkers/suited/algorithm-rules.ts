@@ -20,20 +20,23 @@ function replicated(what: string, updates: readonly [string, ...string[]], creat
     hasFields(answers.get('read'), 'updates', 'state') ||
     updates.some((f) => hasFields(answers.get(f), 'update', 'saw'));
   return {
-    when: (all) => only('read', ...updates)(all) && all.functions.has(updates[0]) && showsUpdates(all),
+    when: (vocabulary) =>
+      only('read', ...updates)(vocabulary) &&
+      vocabulary.functions.has(updates[0]) &&
+      showsUpdates(vocabulary),
     judges: suited(what, strongEventual, create),
   };
 }
 
-/** Histories of `f` and the other functions, with the nodes' logs. */
+/** Matches histories that have `log` and `f`, and otherwise only `others`. */
 const logged =
   (f: string, ...others: string[]) =>
-  (all: Vocabulary): boolean =>
-    only('log', f, ...others)(all) && all.functions.has('log') && all.functions.has(f);
+  (vocabulary: Vocabulary): boolean =>
+    only('log', f, ...others)(vocabulary) && vocabulary.functions.has('log') && vocabulary.functions.has(f);
 
 /**
- * Histories of the workloads for algorithms, whose results show the inner state of nodes. Where a history does not show which level
- * the system guarantees, the weakest is checked.
+ * Rules for the algorithm workloads, whose results expose the nodes' internal state. If a history does not
+ * show which level the system guarantees, the weakest is checked.
  */
 export const ALGORITHM_RULES: readonly Rule[] = [
   replicated('a replicated counter', ['increment', 'decrement'], replicatedCounter),
@@ -67,8 +70,9 @@ export const ALGORITHM_RULES: readonly Rule[] = [
     judges: suited('transfers between accounts that commit or abort', atomicCommit, bank),
   },
   {
-    when: (all) =>
-      only('read', 'elapsed')(all) && hasFields(all.answers.get('read'), 'time', 'error', 'steps'),
+    when: (vocabulary) =>
+      only('read', 'elapsed')(vocabulary) &&
+      hasFields(vocabulary.answers.get('read'), 'time', 'error', 'steps'),
     judges: suited('physical clocks', clock),
   },
 ];

@@ -10,10 +10,10 @@ import { rwRegister } from '../transactions/rw-register.ts';
 import { serializable } from '../transactions/serializable.ts';
 import { isObject } from './vocabulary.ts';
 
-/** Creates a checker for objects with these initial values; undefined where it does not support them. */
+/** Creates a checker for objects with these initial values, or returns undefined if it does not support them. */
 type WithInitial = (initial: InitialValues) => Checker | undefined;
 
-function ofCounters(create: (options: CounterOptions) => Checker): WithInitial {
+function counterWithInitial(create: (options: CounterOptions) => Checker): WithInitial {
   return ({ initial = null, initialKeys }) =>
     initialKeys === undefined && (initial === null || typeof initial === 'number')
       ? create({ initial: initial ?? 0 })
@@ -25,8 +25,8 @@ export const WITH_INITIAL = {
   'rw-register': rwRegister,
   serializable,
   'long-fork': longFork,
-  counter: ofCounters(counter),
-  'pn-counter': ofCounters((options) => pnCounter(AT_ONCE, options)),
+  counter: counterWithInitial(counter),
+  'pn-counter': counterWithInitial((options) => pnCounter(AT_ONCE, options)),
 } as const satisfies Readonly<Record<string, WithInitial>>;
 
 const isEmpty = (value: unknown): boolean => value === '' || (Array.isArray(value) && value.length === 0);

@@ -4,15 +4,19 @@ import { identity } from '../history/identity.ts';
 import { subkeysRead } from '../registers/subkeys.ts';
 
 /**
- * Relation of what is read to what was written: the `value` of a register, which may be a list; `rows` that were inserted one by one; rows that are all
- * `set` to one value; the `subkeys` of a key; `balances` of accounts, if nobody wrote. Two of them where the history fits both.
+ * How reads relate to writes. A read returns the `value` of a register (which may be a list), `rows` that
+ * were inserted one by one, rows that are all `set` to one value, the `subkeys` of a key, or, if there are no
+ * writes, the `balances` of accounts.
  */
 export type Shown = 'value' | 'rows' | 'set' | 'subkeys' | 'balances';
 
-/** Finds out what reads show, from all answers and all that was written. */
+/**
+ * Infers what the reads return from all results and written values. Returns two kinds if the history fits
+ * both.
+ */
 export function shownByReads(history: History): readonly [Shown, Shown?] {
   const written = new Set<unknown>();
-  const answers: unknown[] = [];
+  const results: unknown[] = [];
   let areSubkeys = true;
   let hasLists = false;
   for (let i = 0; i < history.length; i++) {
@@ -24,27 +28,30 @@ export function shownByReads(history: History): readonly [Shown, Shown?] {
       hasLists ||= Array.isArray(value);
     }
     if (f !== 'read' || history.type[i] !== OK || value === null) continue;
-    answers.push(value);
+    results.push(value);
     const argument = history.pair[i]! < 0 ? null : history.value(history.pair[i]!);
     areSubkeys &&= subkeysRead({ argument, result: value }) !== undefined;
   }
-  if (answers.length === 0 || !answers.every((answer) => Array.isArray(answer))) return ['value'];
+  if (results.length === 0 || !results.every((result) => Array.isArray(result))) return ['value'];
   if (areSubkeys) return ['subkeys'];
-  const lists = answers.filter((answer) => answer.length > 0);
+  const lists = results.filter((result) => result.length > 0);
   if (written.size === 0 && areBalances(lists)) return ['balances', rowsOrSet(lists)];
-  const asValue = lists.filter((answer) => written.has(identity(answer))).length;
-  const asRows = lists.filter((answer) => answer.every((row: unknown) => written.has(identity(row)))).length;
-  // Where neither fits, something is wrong with the reads: then the shape of what was written decides.
+  const asValue = lists.filter((result) => written.has(identity(result))).length;
+  const asRows = lists.filter((result) => result.every((row: unknown) => written.has(identity(row)))).length;
+  // If neither fits, the reads are faulty, so go by the shape of the written values.
   if (asValue === 0 && asRows === 0) return [hasLists ? 'value' : rowsOrSet(lists)];
   if (asValue === 0) return [rowsOrSet(lists)];
   return asRows === 0 ? ['value'] : ['value', 'rows'];
 }
 
-/** Functions that put a value somewhere, and those that show it. */
+/** Functions that write a value, and functions that read one. */
 const WRITES = ['write', 'cas', 'add', 'broadcast', 'enqueue', 'push'];
 const READS = ['read', 'dequeue', 'pop', 'drain'];
 
-/** The kinds of values that were written and read, where the two have none in common: then no checker can relate them. */
+/**
+ * Returns the types of the written and the read values if they have none in common, so that no checker can
+ * relate them.
+ */
 export function unrelatedKinds(
   history: History,
 ): { readonly written: string; readonly read: string } | undefined {
@@ -62,11 +69,11 @@ export function unrelatedKinds(
     if (f === 'drain' && !Array.isArray(value)) continue;
     read.add(kindOf(value));
     for (const element of Array.isArray(value) ? value : []) elements.add(kindOf(element));
-    // Mostly the first answer shows it.
+    // Stop early: the first result usually settles it.
     if ([...read, ...elements].some((kind) => written.has(kind))) return undefined;
   }
   const isRelated = [...read, ...elements].some((kind) => written.has(kind));
-  // An empty list shows nothing.
+  // Empty lists are no evidence of a mismatch.
   if (written.size === 0 || isRelated || (elements.size === 0 && (read.size === 0 || read.has('lists'))))
     return undefined;
   const shown = elements.size > 0 ? elements : read;
@@ -79,7 +86,7 @@ function kindOf(value: unknown): string {
   return typeof value === 'string' ? 'texts' : `${typeof value}s`;
 }
 
-/** As many numbers in each read, as of a bank of which the transfers were not recorded, or there were none. */
+/** Whether all reads are lists of numbers of the same length, as for a bank without recorded transfers. */
 function areBalances(lists: readonly (readonly unknown[])[]): boolean {
   return (
     haveOneLength(lists) &&
@@ -87,7 +94,7 @@ function areBalances(lists: readonly (readonly unknown[])[]): boolean {
   );
 }
 
-/** Rows that are set together are as many in each read, and alike; rows that are inserted never are. */
+/** Rows that are set together give reads of equal length with repeated values. Inserted rows are distinct. */
 function rowsOrSet(lists: readonly (readonly unknown[])[]): Shown {
   const hasEqual = (rows: readonly unknown[]) => new Set(rows.map(identity)).size < rows.length;
   return haveOneLength(lists) && lists.some(hasEqual) ? 'set' : 'rows';
@@ -111,8 +118,8 @@ export function writesKeysOnce(history: History): boolean {
 }
 
 /**
- * Whether some process got a lock that it held already (`again`), and whether one that did gave it back as often (`balanced`): then the lock is one that
- * may be got again.
+ * Detects reentrant use of a lock. `again`: some process acquired a lock that it already held. `balanced`:
+ * such a process also released it the same number of times, which suggests a reentrant lock.
  */
 export function reentersLock(history: History): { readonly again: boolean; readonly balanced: boolean } {
   const { process, type, pair, key } = history.columns;
@@ -120,7 +127,7 @@ export function reentersLock(history: History): { readonly again: boolean; reado
   let again = false;
   let balanced = false;
   for (let i = 0; i < history.length; i++) {
-    // A release of unknown outcome may have given it back.
+    // An indeterminate release may have taken effect.
     const isDone = type[i] === OK || (type[i] === INFO && history.fName(i) === 'release');
     if (process[i] === NEMESIS || !isDone) continue;
     const holder = `${process[i]} ${key[pair[i]! < 0 ? i : pair[i]!]}`;

@@ -7,7 +7,10 @@ import type { Vocabulary } from './vocabulary.ts';
 export interface Suited {
   readonly what: string;
   readonly checkers: readonly Checker[];
-  /** Checkers for objects with these initial values; absent, or returning undefined, where the objects cannot have them. */
+  /**
+   * Creates checkers for objects with these initial values. Absent, or returns undefined, if the values are
+   * not supported.
+   */
   readonly from?: ((initial: InitialValues) => readonly Checker[] | undefined) | undefined;
 }
 

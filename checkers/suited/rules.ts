@@ -39,7 +39,7 @@ import { reentersLock, type Shown, shownByReads, writesKeysOnce } from './reads.
 import { type Rule, type Suited, suited, suitedFrom } from './rule.ts';
 import { hasFields, isObject, isPair, only, type Vocabulary, vocabularyOf } from './vocabulary.ts';
 
-/** Accounts, of which maybe nobody did more than read the balances. */
+/** Whether the history is of bank accounts: it has transfers, or only reads that return balances. */
 export function isOfAccounts({ functions, answers }: Vocabulary): boolean {
   const balances = answers.get('read');
   if ([...functions].some((f) => f !== 'read' && f !== 'transfer')) return false;
@@ -49,21 +49,30 @@ export function isOfAccounts({ functions, answers }: Vocabulary): boolean {
   return amounts.length > 0 && amounts.every((amount) => typeof amount === 'number');
 }
 
-/** Transactions that read or write several keys, called by what they do. */
-const isOfGroups = ({ functions, micros }: Vocabulary): boolean =>
+/**
+ * Whether the history has multi-key transactions whose functions are named `read` and `write` rather than
+ * `txn`.
+ */
+const hasMultiKeyTransactions = ({ functions, micros }: Vocabulary): boolean =>
   !functions.has('txn') && micros.size > 0 && [...micros].every((micro) => micro === 'r' || micro === 'w');
 
-/** Whether reads were answered with a list of rows `[number, time]` or `{ val, sts }`, or there were none. */
+/**
+ * Whether reads return lists of `[number, time]` or `{ val, sts }` rows. Also true if no read returned
+ * anything.
+ */
 function readsTimes({ answers }: Vocabulary): boolean {
   const rows = answers.get('read') ?? [];
   return Array.isArray(rows) && rows.every((row) => isPair(row) || (isObject(row) && 'sts' in row));
 }
 
-/** Whether reads show one by one what was added together. */
+/** Whether `add` takes an array of elements and `read` returns a flat list of them. */
 function readsMembers({ arguments: called, answers }: Vocabulary): boolean {
-  const [group, all] = [called.get('add'), answers.get('read')];
+  const [group, elements] = [called.get('add'), answers.get('read')];
   return (
-    Array.isArray(group) && Array.isArray(all) && all.length > 0 && !all.some((one) => Array.isArray(one))
+    Array.isArray(group) &&
+    Array.isArray(elements) &&
+    elements.length > 0 &&
+    !elements.some((element) => Array.isArray(element))
   );
 }
 
@@ -83,7 +92,7 @@ const READINGS: Readonly<Record<Shown, () => Reading>> = {
   balances: () => ({ what: 'balances of accounts', checker: bank(), flags: '--checker bank' }),
 };
 
-/** Objects with `write` and `read`, by what reads show. */
+/** Picks checkers for a history of `write` and `read`, based on what the reads return. */
 function writtenAndRead(history: History): Suited {
   const [shown, also] = shownByReads(history);
   if (shown === 'value' && also === undefined) return registers(history);
@@ -101,20 +110,25 @@ const multiRegisters = suitedFrom('registers that are changed together', (initia
   linearizableFrom('multi-register', initial),
 );
 
-/** Whether the functions are those of a counter: reads return numbers, or nothing but null where no set has such updates. */
-function isOfCounter(all: Vocabulary): boolean {
-  if (!only(...CHANGES, 'read')(all)) return false;
-  return all.answers.has('read') ? typeof all.answers.get('read') === 'number' : !only('add', 'read')(all);
+/**
+ * Whether the history is of a counter: reads return numbers, or all return null and the updates cannot be a
+ * set's.
+ */
+function isCounter(vocabulary: Vocabulary): boolean {
+  if (!only(...CHANGES, 'read')(vocabulary)) return false;
+  return vocabulary.answers.has('read')
+    ? typeof vocabulary.answers.get('read') === 'number'
+    : !only('add', 'read')(vocabulary);
 }
 
-/** Locks of which the values say which one is meant, or one lock, where they may stand for something else. */
+/** Picks checkers for locks. If the operations' values may be lock names, checks both interpretations. */
 function locks(history: History): Suited {
   const one = lockReading(history);
   if (namesLocks(history) !== 'maybe') return { what: one.what, checkers: [one.checker] };
   const named = lockReading(withKeysOfLocks(history)).checker;
   const several: Reading = {
     what: 'several locks with names',
-    checker: { ...named, check: (all, options) => named.check(withKeysOfLocks(all), options) },
+    checker: { ...named, check: (whole, options) => named.check(withKeysOfLocks(whole), options) },
     flags: '--tuples yes',
   };
   return { what: `${one.what}, or several`, checkers: [eitherWay(one, several)] };
@@ -138,7 +152,10 @@ function fencedLocks(history: History): Suited {
   return { what, checkers: [fencing, eitherWay(exclusive, fenced)] };
 }
 
-/** A lock that a process got while it held it: one that allows that, if it was released as often; otherwise it can't be said. */
+/**
+ * Picks a plain or a reentrant lock. If a holder acquired the lock again but never released it as often,
+ * checks both.
+ */
 function lockReading(history: History): Reading {
   const { again, balanced } = reentersLock(history);
   const plain = { what: 'a lock', checker: lock(), flags: '--checker lock' };
@@ -159,22 +176,24 @@ function lockReading(history: History): Reading {
 /** Functions of Jepsen's `default-value`. */
 const SCHEMA_CHANGES = ['create-table', 'drop-table', 'add-column', 'drop-column'];
 
-/** Kinds of histories, each with its checkers; the first that fits decides. */
+/** Rules that map a kind of history to its checkers. The first matching rule applies. */
 export const RULES: readonly Rule[] = [
   ...ALGORITHM_RULES,
   {
-    when: (all) =>
-      only('put', 'delete', 'batch', 'get', 'scan', 'compact', 'watch', 'poll')(all) &&
-      all.functions.has('watch'),
+    when: (vocabulary) =>
+      only('put', 'delete', 'batch', 'get', 'scan', 'compact', 'watch', 'poll')(vocabulary) &&
+      vocabulary.functions.has('watch'),
     judges: suited('watches of a store with revisions', watch, revisions),
   },
   {
-    when: (all) =>
-      only('grant', 'renew', 'revoke', 'exists', 'lock')(all) && hasFields(all.arguments.get('grant'), 'ttl'),
+    when: (vocabulary) =>
+      only('grant', 'renew', 'revoke', 'exists', 'lock')(vocabulary) &&
+      hasFields(vocabulary.arguments.get('grant'), 'ttl'),
     judges: suited('leases', lease),
   },
   {
-    when: (all) => only('transfer')(all) && entryOf(all.arguments.get('transfer')) !== undefined,
+    when: (vocabulary) =>
+      only('transfer')(vocabulary) && entryOf(vocabulary.arguments.get('transfer')) !== undefined,
     judges: suited('accounts that are paid into and out of', ledger),
   },
   {
@@ -182,19 +201,22 @@ export const RULES: readonly Rule[] = [
     judges: suited('accounts, whose totals are judged; --model bank asks for linearizability', bank),
   },
   {
-    when: (all, history) => only('read', 'write')(all) && isOfGroups(all) && writesKeysOnce(history),
+    when: (vocabulary, history) =>
+      only('read', 'write')(vocabulary) && hasMultiKeyTransactions(vocabulary) && writesKeysOnce(history),
     judges: suitedFrom('groups of keys that are read together', longFork),
   },
   {
-    when: (all) => only('read', 'write')(all) && isOfGroups(all),
+    when: (vocabulary) => only('read', 'write')(vocabulary) && hasMultiKeyTransactions(vocabulary),
     judges: multiRegisters,
   },
   {
-    when: (all) => only('read', 'write')(all) && hasFields(all.answers.get('read'), 'value', '_version'),
+    when: (vocabulary) =>
+      only('read', 'write')(vocabulary) && hasFields(vocabulary.answers.get('read'), 'value', '_version'),
     judges: suited('rows with versions', versions),
   },
   {
-    when: (all) => only('read', 'write')(all) && hasFields(all.answers.get('read'), 'ts', 'registers'),
+    when: (vocabulary) =>
+      only('read', 'write')(vocabulary) && hasFields(vocabulary.answers.get('read'), 'ts', 'registers'),
     judges: suited('registers that only grow', growingSessions),
   },
   { when: only('read', 'write'), judges: writtenAndRead },
@@ -204,43 +226,50 @@ export const RULES: readonly Rule[] = [
     judges: suited('registers of causally ordered sessions', causalRegister),
   },
   {
-    when: (all) => only('write', 'read', 'refresh', 'strong-read')(all) && all.functions.has('strong-read'),
+    when: (vocabulary) =>
+      only('write', 'read', 'refresh', 'strong-read')(vocabulary) && vocabulary.functions.has('strong-read'),
     judges: suited('records that are listed in the end', strongReads),
   },
   {
-    when: (all) => only('inc', 'read')(all) && isObject(all.answers.get('inc') ?? all.answers.get('read')),
+    when: (vocabulary) =>
+      only('inc', 'read')(vocabulary) &&
+      isObject(vocabulary.answers.get('inc') ?? vocabulary.answers.get('read')),
     judges: suited('registers that only grow', growingRegisters),
   },
   {
-    // An increment that was called with a value answers with the same, and not with what the register holds.
-    when: (all) =>
-      only('inc', 'read', 'read-at', 'events')(all) &&
-      !all.arguments.has('inc') &&
-      (typeof all.answers.get('inc') === 'number' || isPair(all.answers.get('inc'))),
+    // An increment with an argument returns that argument rather than the register's value.
+    when: (vocabulary) =>
+      only('inc', 'read', 'read-at', 'events')(vocabulary) &&
+      !vocabulary.arguments.has('inc') &&
+      (typeof vocabulary.answers.get('inc') === 'number' || isPair(vocabulary.answers.get('inc'))),
     judges: suited('a register that only grows', growingSessions),
   },
   {
-    when: (all) =>
-      only('read', 'insert', 'upsert', 'delete', ...SCHEMA_CHANGES)(all) &&
-      ['delete', ...SCHEMA_CHANGES].some((f) => all.functions.has(f)),
+    when: (vocabulary) =>
+      only('read', 'insert', 'upsert', 'delete', ...SCHEMA_CHANGES)(vocabulary) &&
+      ['delete', ...SCHEMA_CHANGES].some((f) => vocabulary.functions.has(f)),
     judges: suited('records that come and go', records),
   },
   {
-    // Without keys nothing says that one excludes another.
-    when: (all, history) => only('insert', 'upsert', 'read')(all) && history.columns.keyNames.length > 0,
+    // Inserts exclude each other only by key, so the history must have keys.
+    when: (vocabulary, history) =>
+      only('insert', 'upsert', 'read')(vocabulary) && history.columns.keyNames.length > 0,
     judges: suited('inserts that exclude each other', exclusiveInserts),
   },
   {
-    when: (all) =>
-      only('add', 'read')(all) && !all.arguments.has('add') && all.answers.has('add') && readsTimes(all),
+    when: (vocabulary) =>
+      only('add', 'read')(vocabulary) &&
+      !vocabulary.arguments.has('add') &&
+      vocabulary.answers.has('add') &&
+      readsTimes(vocabulary),
     judges: suited('numbers with times', monotonic),
   },
   {
-    when: (all) => only('add', 'read')(all) && readsMembers(all),
+    when: (vocabulary) => only('add', 'read')(vocabulary) && readsMembers(vocabulary),
     judges: suited('elements that are added in groups', groups),
   },
   {
-    when: isOfCounter,
+    when: isCounter,
     judges: (history) =>
       history.columns.marks === undefined
         ? suitedFrom('a counter', WITH_INITIAL.counter)(history)
@@ -254,8 +283,9 @@ export const RULES: readonly Rule[] = [
   },
   { when: only('enqueue', 'dequeue', 'drain'), judges: suited('a queue', totalQueue) },
   {
-    when: (all) =>
-      only('acquire', 'release')(all) && !hasFields(all.answers.get('acquire'), 'token', 'lease'),
+    when: (vocabulary) =>
+      only('acquire', 'release')(vocabulary) &&
+      !hasFields(vocabulary.answers.get('acquire'), 'token', 'lease'),
     judges: locks,
   },
   { when: only('acquire', 'release', 'write'), judges: fencedLocks },
@@ -263,21 +293,22 @@ export const RULES: readonly Rule[] = [
   { when: only('echo'), judges: suited('echoes', echo) },
   { when: only('propose'), judges: suited('decisions', consensus) },
   {
-    when: (all) =>
-      only('send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions')(all) &&
-      (all.micros.has('send') || all.micros.has('poll')),
+    when: (vocabulary) =>
+      only('send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions')(vocabulary) &&
+      (vocabulary.micros.has('send') || vocabulary.micros.has('poll')),
     judges: suited('logs', kafka),
   },
   {
-    when: (all) => only('txn')(all) && SQL_MICROS.some((f) => all.micros.has(f)),
+    when: (vocabulary) => only('txn')(vocabulary) && SQL_MICROS.some((f) => vocabulary.micros.has(f)),
     judges: suited('SQL transactions', sqlTransactions),
   },
   {
-    when: (all) => only('txn')(all) && all.micros.has('append'),
+    when: (vocabulary) => only('txn')(vocabulary) && vocabulary.micros.has('append'),
     judges: suited('transactions on lists', listAppend),
   },
   {
-    when: (all) => only('txn')(all) && (all.micros.has('read') || all.micros.has('write')),
+    when: (vocabulary) =>
+      only('txn')(vocabulary) && (vocabulary.micros.has('read') || vocabulary.micros.has('write')),
     judges: multiRegisters,
   },
   { when: only('txn'), judges: suitedFrom('transactions on registers', rwRegister) },

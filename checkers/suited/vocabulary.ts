@@ -6,9 +6,9 @@ export interface Vocabulary {
   readonly functions: ReadonlySet<string>;
   /** The kinds of micro-operations of transactions: `append`, `r`, `send` ... */
   readonly micros: ReadonlySet<string>;
-  /** The first value that an operation of each function was called with, null and empty lists aside. */
+  /** Each function's first argument that is neither null nor an empty list. */
   readonly arguments: ReadonlyMap<string, unknown>;
-  /** The first value that an operation of each function was answered with, null and empty lists aside. */
+  /** Each function's first result that is neither null nor an empty list. */
   readonly answers: ReadonlyMap<string, unknown>;
 }
 
@@ -32,7 +32,7 @@ export function vocabularyOf(history: History): Vocabulary {
   return { functions, micros, arguments: called, answers };
 }
 
-/** All functions are among these. */
+/** Creates a predicate that holds if the history has functions, and all of them are in `names`. */
 export const only =
   (...names: string[]) =>
   ({ functions }: Vocabulary): boolean =>

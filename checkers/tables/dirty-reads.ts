@@ -10,11 +10,12 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['write', 'read'];
 
 /**
- * Rows that each transaction sets to one value, all of them (Jepsen's `dirty-reads`). Operations: `write` (value: the new value of every row,
- * unique) and `read` (completion value: the array of all rows). The key identifies the table.
+ * Checks a table in which each transaction sets all rows to one value (Jepsen's `dirty-reads`). Operations:
+ * `write` (value: the unique new value) and `read` (completion value: an array of all rows). The key
+ * identifies the table.
  *
- * *failed-write-read*: a read holds the value of a write that definitely failed. Reads whose rows differ are counted, as
- * `inconsistent`: weak isolation permits them.
+ * *failed-write-read*: a read returned the value of a failed write. Reads whose rows differ are only counted,
+ * as `inconsistent`, because weak isolation permits them.
  */
 export function dirtyReads(): Checker {
   return {

@@ -8,12 +8,12 @@ import { listed, phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['insert', 'upsert', 'read'];
 
 /**
- * Transactions that insert a row for a key only where they find none (Jepsen's `adya` and `g2`, Dgraph's
- * `upsert`). Operations: `insert` or `upsert`, and maybe `read` (completion value: the array of the key's
- * rows); inserts with the same key exclude each other.
+ * Checks transactions that insert a row for a key only if none exists (Jepsen's `adya` and `g2`, Dgraph's
+ * `upsert`). Operations: `insert` or `upsert`, and optionally `read` (completion value: an array of the key's
+ * rows).
  *
- * *G2*: two were acknowledged for one key, so each missed what the other inserted; *duplicated*: a read shows
- * more than one row.
+ * *G2*: two inserts for one key succeeded, so each missed the other. *duplicated*: a read returned more than
+ * one row.
  */
 export function exclusiveInserts(): Checker {
   return {

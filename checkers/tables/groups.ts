@@ -10,11 +10,11 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['add', 'read'];
 
 /**
- * Elements that are added in groups, each in one transaction (Jepsen's `pages`). Operations: `add` (value: the array of the group's elements,
- * each unique) and `read` (completion value: the array of all elements). The key identifies the set.
+ * Checks that groups of elements are added atomically (Jepsen's `pages`). Operations: `add` (value: an array
+ * of unique elements) and `read` (completion value: an array of all elements). The key identifies the set.
  *
- * *fractured-read*: a read holds some elements of a group and not the others; *duplicated*: it holds one twice; *unexpected*: it holds
- * one that nobody added, or whose add definitely failed.
+ * *fractured-read*: a read contains only part of a group. *duplicated*: it contains an element twice.
+ * *unexpected*: it contains an element that was never added, or whose add failed.
  */
 export function groups(): Checker {
   return {

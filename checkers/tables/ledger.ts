@@ -11,10 +11,10 @@ const FUNCTIONS = ['transfer'];
 
 /**
  * Checks that withdrawals never overdraw an account (Jepsen's `ledger` for Stolon). Operation: `transfer`
- * (value: `[account, amount]`, the amount negative where it is taken out).
+ * (value: `[account, amount]`, with a negative amount for a withdrawal).
  *
- * *negative-balance*: more was taken out of an account than can ever have been in it, even if all that was
- * put in with an unknown outcome is there.
+ * *negative-balance*: an account's withdrawals exceed its deposits, even if every indeterminate deposit took
+ * effect.
  */
 export function ledger(): Checker {
   return {
@@ -26,10 +26,10 @@ export function ledger(): Checker {
   };
 }
 
-/** The account and the amount of a transfer; undefined where its value is something else. */
+/** Parses a transfer's `[account, amount]`. Returns undefined for any other value. */
 export function entryOf(value: unknown): readonly [account: unknown, amount: number] | undefined {
-  const right = Array.isArray(value) && value.length === 2 && typeof value[1] === 'number';
-  return right ? (value as unknown as readonly [unknown, number]) : undefined;
+  const isEntry = Array.isArray(value) && value.length === 2 && typeof value[1] === 'number';
+  return isEntry ? (value as unknown as readonly [unknown, number]) : undefined;
 }
 
 function checkLedger(history: History): Verdict {
@@ -45,13 +45,13 @@ function checkLedger(history: History): Verdict {
     const counted = own.filter(({ op, amount }) => amount > 0 || op.outcome === 'ok');
     const balance = counted.reduce((sum, { amount }) => sum + amount, 0);
     if (balance >= 0) continue;
-    const taken = counted.filter(({ amount }) => amount < 0).map(({ op }) => op);
+    const withdrawals = counted.filter(({ amount }) => amount < 0).map(({ op }) => op);
     const say = () =>
-      phrase`Account ${formatValue(own[0]!.account)} is at ${balance} after ${count(taken.length, 'withdrawal')}, the last
-        ${describeOp(history, last(taken).event)}: not all of them can have found enough.`;
+      phrase`Account ${formatValue(own[0]!.account)} is at ${balance} after ${count(withdrawals.length, 'withdrawal')}, the last
+        ${describeOp(history, last(withdrawals).event)}: not all of them can have found enough.`;
     findings.add(
       'negative-balance',
-      taken.map(({ event }) => event),
+      withdrawals.map(({ event }) => event),
       say,
     );
   }

@@ -8,11 +8,12 @@ import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 
 /**
- * Records that come and go while others read them (Jepsen's `delete` for Dgraph and `default-value` for YugabyteDB). Operation: `read`
- * (completion value: the array of records, each an object); whatever else the clients do makes or removes records. With a key there is one
- * record at most, whose field `key` is that key.
+ * Checks reads of records that are being created and deleted (Jepsen's `delete` for Dgraph and
+ * `default-value` for YugabyteDB). Operation: `read` (completion value: an array of objects). All other
+ * operations are assumed to create or delete records. A read with a key may return at most one record, whose
+ * field `key` must be that key.
  *
- * *partial-record*: a record lacks a field that others have, or has null in its place; *duplicated*: a key has two records.
+ * *partial-record*: a field that other records have is missing or null. *duplicated*: a key has two records.
  */
 export function records(): Checker {
   return {

@@ -10,12 +10,12 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['write', 'read', 'strong-read'];
 
 /**
- * Records that are looked up while faults go on, and listed whole in the end (Jepsen's `dirty-read` for Elasticsearch and Crate). Operations: `write` (value: the new
- * record), `read` (value: the record looked for; `ok` where it was found), and at the end `strong-read` (completion value: the array of all
- * records), once for each client.
+ * Compares lookups during faults with complete listings at the end (Jepsen's `dirty-read` for Elasticsearch
+ * and Crate). Operations: `write` (value: a new record), `read` (value: the record to look up; `ok` if found)
+ * and, once per client at the end, `strong-read` (completion value: an array of all records).
  *
- * *dirty-read*: a record was found that no strong read holds; *lost*: a record was acknowledged, and none holds it;
- * *unconverged*: some hold a record, and others don't.
+ * *dirty-read*: a read found a record that no strong read contains. *lost*: no strong read contains an
+ * acknowledged record. *unconverged*: only some strong reads contain a record.
  */
 export function strongReads(): Checker {
   return {
@@ -76,7 +76,7 @@ function recordsOf(done: readonly Operation[]): Map<unknown, Found> {
   return records;
 }
 
-/** A record that the strong read `without` lacks; `holder`: one that has it. */
+/** A record that the strong read `without` lacks. `holder` is a strong read that contains it, if any. */
 interface Missing extends Found {
   readonly without: Operation;
   readonly holder: Operation | undefined;

@@ -64,7 +64,7 @@ export class ChangeLog {
     return [...this.byKey.keys()];
   }
 
-  /** The changes of one key or (null) of all, in the order of their revisions. */
+  /** The changes of `key`, or of all keys if it is null, in revision order. */
   of(key: string | null): readonly Change[] {
     return key === null ? this.all : (this.byKey.get(key) ?? []);
   }
@@ -73,7 +73,7 @@ export class ChangeLog {
     return this.byRevision.get(revision) ?? [];
   }
 
-  /** The first change after this revision, of one key or (null) of any. */
+  /** The first change after `revision`, of `key` or, if it is null, of any key. */
   after(revision: number, key: string | null): Change | undefined {
     const changes = this.of(key);
     return changes[countUpTo(changes, revision)];

@@ -5,14 +5,14 @@ import type { WatchResult } from '../../histories/watch-operations.ts';
 import type { Operation } from '../history/operations.ts';
 import { REVISED, revisionOf } from './writes.ts';
 
-/** A compaction that may have taken effect. It keeps the revisions from some `least` to `most` on. */
+/** A compaction that may have taken effect. The oldest revision that it keeps is between `least` and `most`. */
 interface Compaction {
   readonly begin: number;
   readonly least: number;
   readonly most: number;
 }
 
-/** The sentence for users whose store compacts without a request. */
+/** Hint for users whose store compacts automatically. */
 export const UNRECORDED =
   'If the store compacts on its own, the client must set `autoCompaction` in the result of `watch`.';
 
@@ -59,7 +59,10 @@ export class Compactions {
   }
 }
 
-/** The first and the last event of each. The last is infinite unless the compaction is known to have ended. */
+/**
+ * Returns the first and last event of each compaction by the nemesis. The last is infinite unless it is known
+ * to have ended.
+ */
 function compactionsByNemesis(history: History): [begin: number, done: number][] {
   const all: [number, number][] = [];
   const running = new Map<string, [number, number][]>();
