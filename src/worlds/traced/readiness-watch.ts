@@ -1,23 +1,23 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { VirtualKernel } from './kernel/machine.ts';
 
-/** Finds out when others can count on a program that runs. What it returns is called whenever the program begins to listen. */
+/** Starts a readiness check of a running program. The returned function is called whenever the program starts listening. */
 export type Readiness = (start: ProgramStart) => () => void;
 
 export interface ProgramStart {
   readonly machine: VirtualKernel;
-  /** Since when others wait for the program, through all its restarts. */
+  /** When the wait for readiness began. Restarts do not reset it. */
   readonly since: Nanos;
-  /** How it ended last, while others waited; null: it has not. */
+  /** The program's last exit during this wait, or null. */
   readonly lastEnd: ProgramEnd | null;
-  /** Whether it has ended, or was started again since. */
+  /** Whether this check is obsolete, because the program has exited or restarted. */
   isOver(): boolean;
   ready(): void;
-  /** Others can't count on the program, and are to wait no longer. */
+  /** Reports that the program will not become ready. */
   fail(why: string): void;
 }
 
-/** The end of a program that ended by itself. */
+/** An exit that no fault caused. */
 export interface ProgramEnd {
   readonly code: number;
   readonly error: string;
@@ -26,19 +26,19 @@ export interface ProgramEnd {
 
 interface Listeners {
   readonly machine: VirtualKernel;
-  /** Whether the program is gone for good. */
+  /** Whether the program has stopped permanently. */
   isGone(): boolean;
   onReady(): void;
   onFailure(why: string): void;
 }
 
-/** Watches whether others can count on a program, which may end and be started again meanwhile: one that does so all the time never gets ready. */
+/** Tracks the readiness of a program across restarts. A program in a crash loop never becomes ready. */
 export class ReadinessWatch {
   private readonly readiness: Readiness;
   private readonly listeners: Listeners;
-  /** The newest look at the program; null: it has ended, and is to be started again. */
+  /** The current readiness check, or null between an exit and the restart. */
   private look: { onListening(): void } | null = null;
-  /** Since when others wait for it; null: they can count on it. */
+  /** When the current wait began, or null if the outcome has been reported. */
   private since: Nanos | null = null;
   private lastEnd: ProgramEnd | null = null;
 
@@ -47,33 +47,33 @@ export class ReadinessWatch {
     this.listeners = listeners;
   }
 
-  /** The program was started. */
+  /** Starts a check after the program has started. */
   begin(): void {
     const { machine, isGone, onReady, onFailure } = this.listeners;
     this.since ??= machine.now;
-    const look = { onListening() {} };
-    this.look = look;
-    const isOver = () => isGone() || this.look !== look;
+    const check = { onListening() {} };
+    this.look = check;
+    const isOver = () => isGone() || this.look !== check;
     const decide = (report: () => void) => {
       if (isOver()) return;
       this.since = null;
       this.lastEnd = null;
       report();
     };
-    look.onListening = this.readiness({
+    check.onListening = this.readiness({
       ...{ machine, since: this.since, lastEnd: this.lastEnd, isOver },
       ready: () => decide(onReady),
       fail: (why) => decide(() => onFailure(why)),
     });
   }
 
-  /** The program has ended, and is to be started again. */
+  /** Records an exit that a restart will follow. */
   end(end: ProgramEnd): void {
     this.look = null;
     this.lastEnd = end;
   }
 
-  /** Others want to know anew. */
+  /** Checks readiness again. */
   lookAgain(): void {
     this.since ??= this.listeners.machine.now;
     if (this.look !== null) this.begin();

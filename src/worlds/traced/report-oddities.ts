@@ -3,7 +3,7 @@ import type { Observation } from '../../core/world/world.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 
-/** Notes in the history, once for each process, what limits the worth of its run: loops without system calls, which may end differently in each run, and calls that were refused. */
+/** Records blind spots in the history, once per process: loops without system calls, which make a run nondeterministic, and unsupported calls. */
 export function reportOddities(
   sim: Simulation,
   node: NodeId,

@@ -1,4 +1,4 @@
-/** System calls since Linux 5.1, which have the same number on each processor (scripts/syscall.tbl). */
+/** System calls added since Linux 5.1, which have the same number on every architecture (scripts/syscall.tbl). */
 export const COMMON_CALLS = {
   ...{ pidfd_send_signal: 424, io_uring_setup: 425, io_uring_enter: 426, io_uring_register: 427 },
   ...{ open_tree: 428, move_mount: 429, fsopen: 430, fsconfig: 431, fsmount: 432, fspick: 433 },

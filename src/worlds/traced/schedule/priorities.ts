@@ -3,12 +3,12 @@ import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 
-/** The longest that a thread which could run waits for others: a slice of the kernel's. Then it comes first, since they may be waiting for it in a loop. */
+/** The longest time that a runnable thread is starved, about one Linux time slice. It then gets the top priority, since the others may be spinning on it. */
 const MAX_HELD: Nanos = 4 * MILLISECOND;
 
-/** From one change of priorities to the next there are up to 2^n steps, with an n between these that is drawn each time. */
-const SOON = 2;
-const LATE = 12;
+/** Priority changes are up to 2^n steps apart, where n is drawn from this range each time. */
+const MIN_EXPONENT = 2;
+const MAX_EXPONENT = 12;
 
 /** Virtual time. */
 export interface Timeline {
@@ -16,35 +16,36 @@ export interface Timeline {
   at(time: Nanos, act: () => void): Alarm;
 }
 
-/** A thread, as far as schedules know it. */
+/** The part of a thread that the scheduler needs. */
 export interface Scheduled {
   readonly hasEnded: boolean;
 }
 
-/** The next step of a thread: a system call, and what it computes until the one after that. */
+/** The next step of a thread: a system call, and the computation up to the following call. */
 export interface Step extends Alarm {
   readonly thread: Scheduled;
-  /** It is not taken before this time. */
+  /** The earliest time at which the step may run. */
   readonly due: Nanos;
   /** Whether threads of a lower priority may run until then. */
   readonly sleeps: boolean;
 }
 
 /**
- * Schedules by PCT (Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS 2010): threads get random priorities, the highest that can run does, and at a few random steps
- * that one falls behind all others. So a thread stands still while others take hundreds of steps, which a fresh choice at each step hardly ever brings about.
+ * PCT scheduling (Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS 2010). Threads get random priorities, and the runnable thread with the
+ * highest priority runs. At a few random steps, that thread drops to the lowest priority. One thread can thus be delayed while others take hundreds
+ * of steps, which an independent random choice at each step almost never achieves.
  *
- * The paper spreads these steps over a run whose length it knows. A server runs without end, so here their distances are drawn, with each order of magnitude as likely as another.
+ * The paper spreads the change points over a run of known length. A server runs indefinitely, so here their distances are drawn log-uniformly.
  */
 export class Priorities {
   private readonly time: Timeline;
   private readonly random: RandomStream;
-  /** Steps until priorities change. Only those count for which several threads compete. */
+  /** Steps until the next priority change. Only steps with several runnable threads count. */
   private untilChange: number;
-  /** The highest priority first. */
+  /** Sorted by descending priority. */
   private threads: Scheduled[] = [];
   private steps: Step[] = [];
-  /** When it next looks for a step to take. */
+  /** The scheduler's next wake-up. */
   private next: { readonly at: Nanos; readonly alarm: Alarm } | null = null;
 
   constructor(time: Timeline, random: RandomStream) {
@@ -53,7 +54,7 @@ export class Priorities {
     this.untilChange = this.drawDistance();
   }
 
-  /** Takes a step when its turn has come, unless it is cancelled before. */
+  /** Queues a step. The returned alarm can cancel it. */
   add(step: Step): Alarm {
     if (!this.threads.includes(step.thread)) {
       this.threads = this.threads.filter(({ hasEnded }) => !hasEnded);
@@ -70,13 +71,13 @@ export class Priorities {
     return this.runnable().some((step) => this.rankOf(step) < rank);
   }
 
-  /** Puts a thread behind all others. */
+  /** Gives a thread the lowest priority. */
   lower(thread: Scheduled): void {
     this.threads = [...this.threads.filter((other) => other !== thread), thread];
   }
 
   private drawDistance(): number {
-    return 1 + this.random.int(1 << this.random.between(SOON, LATE));
+    return 1 + this.random.int(1 << this.random.between(MIN_EXPONENT, MAX_EXPONENT));
   }
 
   private raise(thread: Scheduled): void {
@@ -95,7 +96,7 @@ export class Priorities {
     return this.steps.filter(({ sleeps, due }) => !sleeps || due <= now);
   }
 
-  /** The step of the highest priority; of those of one thread, the earliest. */
+  /** The earliest step of the thread with the highest priority. */
   private firstOf(steps: readonly Step[]): Step | undefined {
     let first = steps[0];
     for (const step of steps)
@@ -136,7 +137,7 @@ export class Priorities {
     if (this.steps.length > 0) this.lookAt(soonest);
   };
 
-  /** Looks for a step at this time at the latest. */
+  /** Ensures that the scheduler wakes no later than `time`. */
   private lookAt(time: Nanos): void {
     const at = Math.max(time, this.time.now);
     if (this.next !== null && this.next.at <= at) return;

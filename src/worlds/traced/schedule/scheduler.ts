@@ -6,19 +6,19 @@ import { Priorities, type Scheduled, type Timeline } from './priorities.ts';
 import type { Scheduling } from './scheduling.ts';
 import { Stalls } from './stalls.ts';
 
-/** With `betweenInstructions`, a thread is switched away before its next call one time in so many, after at most so many instructions. */
-const STEPPED = 8;
+/** With `betweenInstructions`, one time slice in `PREEMPTION_ODDS` is preempted, after at most `MAX_STEPS` instructions. */
+const PREEMPTION_ODDS = 8;
 const MAX_STEPS = 1 << 10;
-/** One time in so many others then have the processor for a while (ns), in which a disk syncs or a message comes and goes: at most a slice of the kernel's. */
-const LONG_AWAY = 4;
-const MAX_AWAY = 4_000_000;
+/** One preemption in `LONG_PREEMPTION_ODDS` lasts up to `MAX_PREEMPTION` ns (a Linux time slice), long enough for a disk sync or a round trip. */
+const LONG_PREEMPTION_ODDS = 4;
+const MAX_PREEMPTION = 4_000_000;
 
-/** Decides when the threads of a machine go on, and where they are switched away. */
+/** Decides when the threads of a machine resume, and where they are preempted. */
 export class Scheduler {
   readonly betweenInstructions: boolean;
-  /** Null: each thread goes on as soon as its time has come. */
+  /** Null if each thread resumes as soon as it is due. */
   readonly priorities: Priorities | null;
-  /** Null: threads never stall. */
+  /** Null if threads never stall. */
   readonly stalls: Stalls | null;
   readonly cores: number;
   private readonly time: Timeline;
@@ -33,7 +33,7 @@ export class Scheduler {
     this.cores = scheduling.cores ?? 1;
   }
 
-  /** Calls `step` once `delay` has passed and it is the turn of the thread. `sleeps`: it leaves the processor to others meanwhile. */
+  /** Calls `step` after `delay`, once it is the thread's turn. With `sleeps`, the thread gives up the CPU meanwhile. */
   after(thread: Scheduled, delay: Nanos, sleeps: boolean, step: () => void): Alarm {
     const { priorities, time } = this;
     invariant(delay >= 0, 'a thread is scheduled with a delay of zero or more', delay);
@@ -41,17 +41,17 @@ export class Scheduler {
     return priorities === null ? time.at(due, step) : priorities.add({ thread, due, sleeps, wake: step });
   }
 
-  /** After how many instructions a thread that goes on now is switched away; 0: not before its next call. */
+  /** Draws the number of instructions after which a resuming thread is preempted, or 0 for no preemption. */
   switchAfter(): number {
     const { random } = this;
-    if (!this.betweenInstructions || random.int(STEPPED) !== 0) return 0;
-    // Most races have their chance early, or within a few instructions.
+    if (!this.betweenInstructions || random.int(PREEMPTION_ODDS) !== 0) return 0;
+    // Favour small numbers, because most race windows open soon after a system call.
     return 1 + random.int(1 + random.int(MAX_STEPS));
   }
 
-  /** How long others have the processor when a thread is switched away between two calls, besides what it takes to wake it (ns). */
+  /** Draws how long a preempted thread stays off the CPU, in addition to its wake-up latency. */
   awayFor(): Nanos {
     const { random } = this;
-    return random.int(LONG_AWAY) === 0 ? random.int(1 + random.int(MAX_AWAY)) : 0;
+    return random.int(LONG_PREEMPTION_ODDS) === 0 ? random.int(1 + random.int(MAX_PREEMPTION)) : 0;
   }
 }

@@ -1,8 +1,8 @@
-/** How the threads of a machine take turns. */
+/** The thread scheduling options of a machine. */
 export interface Scheduling {
-  /** Whether threads are also switched away between two system calls, after a number of instructions that is drawn. */
+  /** Whether threads are also preempted between system calls, after a random number of instructions. */
   readonly betweenInstructions?: boolean;
-  /** Whether the thread with the highest priority goes on (`Priorities`); else all that can run get on at about the same pace. */
+  /** Whether the thread with the highest priority runs first (`Priorities`). Otherwise all runnable threads advance at about the same pace. */
   readonly byPriorities?: boolean;
   /** Whether threads stall at some of their system calls (`Stalls`). */
   readonly withStalls?: boolean;
@@ -10,14 +10,14 @@ export interface Scheduling {
   readonly cores?: number;
 }
 
-/** The settings of a spec that are about threads. */
+/** The thread settings of a spec. */
 export interface ThreadSettings {
   readonly switches?: 'instructions' | undefined;
   readonly schedule?: 'priorities' | 'stalls' | undefined;
   readonly cores?: number | undefined;
 }
 
-/** The scheduling that a spec asks for. */
+/** Converts a spec's settings to scheduling options. */
 export function schedulingOf({ switches, schedule, cores = 1 }: ThreadSettings): Scheduling {
   return {
     betweenInstructions: switches === 'instructions',

@@ -6,8 +6,8 @@ import { CALL } from '../trace/calls.ts';
 const PAUSE: Nanos = 300_000;
 
 /**
- * How long a thread of a server that shuts down pauses after a call. If the call may have woken another thread, that one runs first, as
- * with Linux's wakeup preemption. Shutdown code often wakes a thread and then spins until it has ended, as MongoDB does for its listener.
+ * How long a thread pauses after a call while its server shuts down. If the call may have woken another thread, that thread runs first, as
+ * with Linux's wakeup preemption. Shutdown code often wakes a thread and then spins until it has exited, as MongoDB does for its listener.
  * Such a spin would cost seconds of CPU time, and the run would not replay.
  */
 export function pauseInShutdown(call: number, outcome: Outcome): Nanos {

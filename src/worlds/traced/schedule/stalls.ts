@@ -5,8 +5,8 @@ import type { RandomStream } from '../../../core/world/random.ts';
 const SHORTEST: Nanos = 125_000;
 
 /**
- * Each kind of system call stalls once in `calls` calls of the machine, for up to `SHORTEST` doubled so often: many stalls of up to 16 ms,
- * or few of up to 128 ms.
+ * Each kind of system call stalls once per `calls` calls of the machine, for up to `SHORTEST * 2 ** doublings`. That ranges from many stalls of up
+ * to 16 ms to a few of up to 128 ms.
  */
 const INTENSITIES = [
   { calls: 150, doublings: 7 },
@@ -44,7 +44,7 @@ export class Stalls {
     const count = (counts.get(call) ?? 0) + 1;
     counts.set(call, count);
     if (!random.chance(Math.min(MAX_PROBABILITY, ++this.total / count / intensity.calls))) return 0;
-    const least = SHORTEST * 2 ** random.int(intensity.doublings);
-    return random.pick([-1, 1]) * (least + random.int(least));
+    const minimum = SHORTEST * 2 ** random.int(intensity.doublings);
+    return random.pick([-1, 1]) * (minimum + random.int(minimum));
   }
 }

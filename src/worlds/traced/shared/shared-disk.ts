@@ -2,18 +2,18 @@ import type { Inode } from '../../node/files/inode.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
 import type { MachineFiles } from '../kernel/files/machine-files.ts';
 
-/** The real files of a machine, as the inodes that simulated programs see need them. */
+/** The access to a machine's real files that `SharedInode` and `SharedNames` need. */
 export interface SharedDisk {
   readonly machine: { readonly files: MachineFiles; readonly disk: VolatileFiles };
-  /** Changes so far, as far as anybody can have made some: attributes that were read before may be others now. */
+  /** Generation counter; invalidates cached attributes. */
   readonly changes: number;
   /** Files that simulated programs have open. */
   readonly opened: Set<{ end(): void }>;
   real(path: string): string;
-  /** Whether simulated programs still see their own inode at a path. */
+  /** Whether simulated programs should still use their in-memory inode for a path. */
   isUnchanged(path: string, own: Inode): boolean;
-  /** The inode at a path of the real disk. */
+  /** The inode for the real file at a virtual path. */
   at(path: string, parent: Inode, name: string): Inode | undefined;
-  /** To be called when a simulated program has changed something. `what`: as watchers of files get it. */
-  noteChange(path: string, what: number): void;
+  /** Reports a change by a simulated program. `event` is an inotify mask. */
+  noteChange(path: string, event: number): void;
 }

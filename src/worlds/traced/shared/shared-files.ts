@@ -46,14 +46,14 @@ import { SharedNames } from './shared-names.ts';
 import { SharedWatching } from './shared-watching.ts';
 
 /**
- * The files of a machine on which traced programs run, for the simulated ones: all lie on the real disk, and one journal has what a power loss takes. Simulated programs alone keep theirs in
- * memory, which is faster.
+ * Gives simulated programs the files of a machine that also runs traced programs. All files are then on the real disk, and one journal covers
+ * power losses for both kinds. A host with only simulated programs keeps its files in memory, which is faster.
  */
 export class SharedFiles implements OuterFiles, SharedDisk {
   readonly machine: VirtualKernel;
   readonly opened = new Set<{ end(): void }>();
   private readonly simulated: FileSystem;
-  /** Folders that lead to the project, and to devices: simulated programs have their own. */
+  /** The project's mount points, /dev and their ancestors. These stay in memory. */
   private readonly ways = new Set<Inode>();
   private readonly inodes = new Map<string, Inode>();
   private readonly shared = new WeakSet<Inode>();
@@ -66,7 +66,8 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     this.watching = new SharedWatching(simulated, machine.watchers);
     const { root } = simulated;
     for (const mount of [...simulated.mounts, find(root, '/dev')])
-      for (let way: Inode | null = mount; way !== null; way = way.parent) this.ways.add(way);
+      for (let ancestor: Inode | null = mount; ancestor !== null; ancestor = ancestor.parent)
+        this.ways.add(ancestor);
     outside(() => this.take(root));
     if (!machine.disk.isForgiving) machine.disk.syncNames();
     simulated.syncAll();
@@ -82,9 +83,9 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     return this.machine.calls + this.ownChanges;
   }
 
-  noteChange(path: string, what: number): void {
+  noteChange(path: string, event: number): void {
     this.ownChanges++;
-    this.watching.notify(path, what);
+    this.watching.notify(path, event);
   }
 
   real(path: string): string {
@@ -97,13 +98,13 @@ export class SharedFiles implements OuterFiles, SharedDisk {
 
   at(path: string, parent: Inode, name: string): Inode | undefined {
     const real = this.real(path);
-    const about = outside(() => lookAt(real));
-    // Of devices simulated programs have their own.
-    if (about === null || about.isCharacterDevice() || about.isBlockDevice()) return undefined;
-    const target = about.isSymbolicLink() ? this.machine.files.seen(outside(() => readlinkSync(real))) : null;
-    // A new link may get the number of one that is gone.
-    const key = `${about.dev}/${about.ino}/${about.mode & TYPE_MASK}/${target}`;
-    const inode = this.inodes.get(key) ?? new SharedInode(this, about, target);
+    const stats = outside(() => lookAt(real));
+    // Simulated programs have their own devices.
+    if (stats === null || stats.isCharacterDevice() || stats.isBlockDevice()) return undefined;
+    const target = stats.isSymbolicLink() ? this.machine.files.seen(outside(() => readlinkSync(real))) : null;
+    // The key includes the target, because a new symlink may reuse the inode of a removed one.
+    const key = `${stats.dev}/${stats.ino}/${stats.mode & TYPE_MASK}/${target}`;
+    const inode = this.inodes.get(key) ?? new SharedInode(this, stats, target);
     this.inodes.set(key, inode);
     this.shared.add(inode);
     inode.parent = parent;
@@ -144,10 +145,10 @@ export class SharedFiles implements OuterFiles, SharedDisk {
       files.change(path);
       const real = files.real(path);
       if (mode !== undefined) chmodSync(real, mode & 0o7777);
-      const about = lookAt(real);
-      if (about === null) return;
-      if (accessed === undefined) files.times.changed(about);
-      else files.times.set(about, timeOf(accessed), timeOf(modified ?? accessed));
+      const stats = lookAt(real);
+      if (stats === null) return;
+      if (accessed === undefined) files.times.changed(stats);
+      else files.times.set(stats, timeOf(accessed), timeOf(modified ?? accessed));
     });
     this.noteChange(path, IN_ATTRIB);
   }
@@ -157,15 +158,15 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   }
 
   admit(inode: Inode, at: number, length: number): number {
-    return this.withFile(inode, (_, about) => this.machine.disk.admit(about, at, length)) ?? 0;
+    return this.withFile(inode, (_, stats) => this.machine.disk.admit(stats, at, length)) ?? 0;
   }
 
   beginSync(inode: Inode): number {
-    return this.withFile(inode, (path, about) => this.machine.disk.beginSync(path, about)) ?? 0;
+    return this.withFile(inode, (path, stats) => this.machine.disk.beginSync(path, stats)) ?? 0;
   }
 
   finishSync(inode: Inode, scope: SyncScope, failed: boolean): void {
-    this.withFile(inode, (path, about) => this.machine.disk.finishSync(path, about, scope, failed));
+    this.withFile(inode, (path, stats) => this.machine.disk.finishSync(path, stats, scope, failed));
   }
 
   closing(inode: Inode): void {
@@ -175,17 +176,17 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   firstUnreadable(inode: Inode, at: number, length: number): number | null {
     const { disk } = this.machine;
     return disk.hasBadBlocks
-      ? this.withFile(inode, (_, about) => disk.firstUnreadable(about, at, length))
+      ? this.withFile(inode, (_, stats) => disk.firstUnreadable(stats, at, length))
       : null;
   }
 
   /** Calls `use` with the real file of an inode. Returns null if there is none. */
-  private withFile<Result>(inode: Inode, use: (path: string, about: Stats) => Result): Result | null {
+  private withFile<Result>(inode: Inode, use: (path: string, stats: Stats) => Result): Result | null {
     const { fd } = (inode.data as SharedContent | null) ?? {};
     const path = fd == null ? this.real(pathOf(inode)) : `/proc/self/fd/${fd}`;
     return outside(() => {
-      const about = lookBehind(path);
-      return about === null ? null : use(path, about);
+      const stats = lookBehind(path);
+      return stats === null ? null : use(path, stats);
     });
   }
 
@@ -233,7 +234,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     this.noteChange(path, to !== undefined ? 0 : how === 'made' ? IN_CREATE : IN_DELETE);
   }
 
-  /** Puts on the real disk what simulated programs have changed before the first traced one came. */
+  /** Migrates to the real disk the changes that simulated programs made before the first traced program started. */
   private take(folder: Inode): void {
     if (typeof folder.names === 'function') return;
     const names = namesIn(folder);
@@ -243,11 +244,11 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     for (const inode of names.values()) {
       const path = pathOf(inode);
       if (path === '/dev') continue;
-      const isThere = lookAt(this.real(path)) !== null;
-      if (!isThere && !this.ways.has(inode)) this.make(path, inode);
+      const exists = lookAt(this.real(path)) !== null;
+      if (!exists && !this.ways.has(inode)) this.make(path, inode);
       if (isDirectory(inode)) this.take(inode);
-      else if (inode.data?.isOwn || (inode.data && !isThere)) this.takeBytes(path, inode, inode.data);
-      if (!this.ways.has(inode) && !(isThere && this.isOfProject(inode) && !inode.data?.isOwn))
+      else if (inode.data?.isOwn || (inode.data && !exists)) this.takeBytes(path, inode, inode.data);
+      if (!this.ways.has(inode) && !(exists && this.isOfProject(inode) && !inode.data?.isOwn))
         this.redirect(inode, path);
     }
   }
@@ -259,11 +260,11 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     disk.resize(real, 0);
     disk.write(real, Buffer.from(data.copy(0, data.size)), 0);
     if (!this.simulated.isSynced(inode)) return;
-    const about = statSync(real);
-    disk.finishSync(real, about, { upTo: disk.beginSync(real, about), dataOnly: false });
+    const stats = statSync(real);
+    disk.finishSync(real, stats, { upTo: disk.beginSync(real, stats), dataOnly: false });
   }
 
-  /** Programs may have a file open, or watch it: its inode shows the shared one from now on. */
+  /** Turns an in-memory inode into a proxy for the shared inode, because programs may have it open or be watching it. */
   private redirect(inode: Inode, path: string): void {
     const { parent, name } = inode;
     const shared = this.at(path, parent!, name);
@@ -273,11 +274,11 @@ export class SharedFiles implements OuterFiles, SharedDisk {
         get: () => shared[field],
         set: (value) => Object.assign(shared, { [field]: value }),
       });
-    for (const [key, one] of this.inodes) if (one === shared) this.inodes.set(key, inode);
+    for (const [key, cached] of this.inodes) if (cached === shared) this.inodes.set(key, inode);
     this.shared.add(inode);
   }
 
-  /** The socket of a simulated program is known by its file on the real disk, as that of a traced one. */
+  /** Identifies the Unix sockets of simulated programs by their real files, like those of traced programs. */
   private shareSockets(): void {
     const files = socketFiles(this.simulated);
     this.machine.network.unix.files = {

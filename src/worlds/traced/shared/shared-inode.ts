@@ -14,10 +14,10 @@ function refuse(): never {
   throw new FileError('ENOTSUP');
 }
 
-/** Sockets and named pipes of traced programs are no files that can be read. */
+/** Simulated programs cannot read or write the sockets and FIFOs of traced programs. */
 const REFUSED: Device = { read: refuse, write: refuse };
 
-/** A file of the real disk as simulated programs see it. Traced ones change it, too, so it knows nothing by heart. */
+/** A real file as simulated programs see it. Traced programs may change it too, so its attributes are read again after any change. */
 export class SharedInode implements Inode {
   readonly uid = USER;
   readonly gid = USER;
@@ -29,7 +29,7 @@ export class SharedInode implements Inode {
   name = '';
   private readonly files: SharedDisk;
   private about: Stats;
-  /** When it was looked at last (`SharedDisk.changes`). */
+  /** The value of `SharedDisk.changes` when the attributes were last read. */
   private seenAt = -1;
 
   constructor(files: SharedDisk, about: Stats, target: string | null) {
@@ -46,7 +46,7 @@ export class SharedInode implements Inode {
     return this.files.machine.files.inode(BigInt(dev), BigInt(ino));
   }
 
-  /** The attributes of the file now. */
+  /** The file's current attributes. */
   get stats(): Stats {
     const { changes } = this.files;
     if (this.seenAt === changes) return this.about;
@@ -94,7 +94,7 @@ export class SharedInode implements Inode {
   }
 }
 
-/** The bytes of such a file. Those of one that is open can be reached after it has lost its name. */
+/** The content of a shared file. While it is open, it stays accessible even after an unlink. */
 export class SharedContent implements FileContent {
   readonly isOwn = true;
   fd: number | null = null;
@@ -125,7 +125,7 @@ export class SharedContent implements FileContent {
     this.files.opened.delete(this);
   }
 
-  /** Closes it for all programs. */
+  /** Closes the file regardless of its reference count. */
   end(): void {
     this.users = 1;
     this.close();
@@ -154,7 +154,7 @@ export class SharedContent implements FileContent {
     this.change((path) => this.files.machine.disk.write(path, Buffer.from(bytes), at));
   }
 
-  /** The journal of the disk has the means to undo it. */
+  /** Returns no real undo function, because the disk's journal undoes the change. */
   resize(size: number): () => void {
     this.change((path) => this.files.machine.disk.resize(path, size));
     return () => {};
@@ -168,7 +168,7 @@ export class SharedContent implements FileContent {
   }
 }
 
-/** Null for a file that may only be written. */
+/** Returns null for a write-only file. */
 function openToRead(path: string): number | null {
   try {
     return openSync(path, 'r');

@@ -7,8 +7,8 @@ import type { SharedDisk } from './shared-disk.ts';
 type Names = ReadonlyMap<string, Inode>;
 
 /**
- * The entries of a folder of the real disk as simulated programs see them. `simulated`: those that only they have, such as devices, and files of the project, which are read once for all
- * runs as long as the machine has not changed them.
+ * The entries of a real directory as simulated programs see them. `simulated` holds the in-memory entries that take precedence: devices, and the
+ * project's files, which are cached across runs until the machine changes them.
  */
 export class SharedNames extends Map<string, Inode> {
   private readonly files: SharedDisk;
@@ -69,7 +69,7 @@ export class SharedNames extends Map<string, Inode> {
     if (typeof this.simulated !== 'function') return this.simulated;
     const names = this.simulated();
     this.simulated = names;
-    // To read them has put them in the place of these.
+    // Loading the entries has overwritten `folder.names`, so restore it.
     this.folder.names = this;
     return names;
   }

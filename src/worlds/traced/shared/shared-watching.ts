@@ -13,14 +13,14 @@ import {
   IN_MOVED_TO,
 } from '../descriptors/watcher.ts';
 
-const NAMES = IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO;
+const ENTRY_EVENTS = IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO;
 
-/** Reports to simulated programs what traced ones do to the files that they watch, and the other way round. */
+/** Forwards file events between traced and simulated programs, in both directions. */
 export class SharedWatching implements FileWatcher {
   private readonly simulated: FileSystem;
   private readonly watchers: Set<FileWatcher>;
 
-  /** `watchers`: those of the traced programs. As long as there are none, their calls are not looked at. */
+  /** `watchers` is the traced machine's set. This object joins it only when needed, because any watcher slows down system calls. */
   constructor(simulated: FileSystem, watchers: Set<FileWatcher>) {
     this.simulated = simulated;
     this.watchers = watchers;
@@ -28,26 +28,27 @@ export class SharedWatching implements FileWatcher {
     if (simulated.watchers.areAny) watchers.add(this);
   }
 
-  /** A simulated program has changed something. */
-  notify(path: string, what: number, cookie?: number): void {
-    reportChange(this.others, path, what, cookie);
+  /** Reports a change by a simulated program to the traced watchers. */
+  notify(path: string, mask: number, cookie?: number): void {
+    reportChange(this.others, path, mask, cookie);
   }
 
-  /** A simulated program has renamed a file or folder. */
+  /** Reports a rename by a simulated program to the traced watchers. */
   moved(from: string, to: string, cookie: number): void {
     this.notify(from, IN_MOVED_FROM, cookie);
     this.notify(to, IN_MOVED_TO, cookie);
     for (const watcher of this.others) watcher.follow(from, to);
   }
 
-  report(path: string, what: number, name = ''): void {
-    const event = (what & NAMES) !== 0 ? 'rename' : (what & (IN_MODIFY | IN_ATTRIB)) !== 0 ? 'change' : null;
+  report(path: string, mask: number, name = ''): void {
+    const event =
+      (mask & ENTRY_EVENTS) !== 0 ? 'rename' : (mask & (IN_MODIFY | IN_ATTRIB)) !== 0 ? 'change' : null;
     if (event === null) return;
     const inode = this.find(path);
     if (inode !== null) this.simulated.watchers.emit(inode, event, name === '' ? null : name);
   }
 
-  /** Null where the file is gone by now. */
+  /** Returns null if the file no longer exists. */
   private find(path: string): Inode | null {
     try {
       return lookup(this.simulated.root, path, 'keep').inode;

@@ -22,16 +22,16 @@ const CLONE_CHILD_CLEARTID = 0x200000;
 /** CLONE_VM, CLONE_FS, CLONE_FILES, CLONE_SIGHAND, CLONE_THREAD and CLONE_SYSVSEM. */
 const NEW_THREAD = 0x50f00;
 
-/** For each flag of a mapping that keeps it from being forked, the `madvise` that clears it and the one that sets it. */
+/** The `VmFlags` that exclude a mapping from fork(2), with the `madvise` values that clear and set each. */
 const FORK_ADVICE = [
   { flag: 'dc', clear: 11, set: 10 },
   { flag: 'wf', clear: 19, set: 18 },
 ] as const;
 
-/** A traced process in a snapshot. Its memory lives on in the template, a stopped fork with one thread. */
+/** A traced process in a snapshot. Its memory is preserved in the template, a stopped single-threaded fork. */
 export class FrozenProcess {
   readonly files: readonly OpenFile[];
-  /** The process ID of the template; 0 before `createTemplate`. */
+  /** The PID of the template, or 0 before `createTemplate`. */
   template = 0;
   private readonly process: LinuxProcess;
   private readonly threads: readonly SavedThread[];
@@ -55,7 +55,7 @@ export class FrozenProcess {
     this.gadget = gadgetIn(realId);
   }
 
-  /** Forks the template. The original cannot continue afterwards. `saved`: the shared memory that other processes have saved. */
+  /** Forks the template. The original cannot continue afterwards. `saved` lists the shared memory that other processes have already saved. */
   createTemplate(saved: Set<string>): void {
     const injectors = this.threads.map(({ thread }) => this.injector(thread.tracee.tid));
     for (const [i, thread] of this.threads.entries()) thread.finish(injectors[i]!);
@@ -73,7 +73,7 @@ export class FrozenProcess {
   killOriginal(): void {
     this.process.watchCpu(false);
     kill(this.process.realId, SIGKILL);
-    // The kernel reports the end of the first thread last.
+    // The kernel reports the main thread's exit last.
     for (const { thread } of this.threads.toReversed()) new Tracee(thread.tracee.tid).waitForEnd();
   }
 
@@ -89,8 +89,8 @@ export class FrozenProcess {
   }
 
   /**
-   * Creates a copy of the process and puts it in the place of the original. `isShared`: whether a descriptor keeps the template's open file
-   * description. `cores`: the CPU affinity of the tracer.
+   * Replaces the original with a new copy of the template. `isShared` decides whether a descriptor keeps the template's open file description.
+   * `cores` is the CPU affinity of the tracer.
    */
   thaw(isShared: (file: OpenFile) => boolean, cores: Buffer): void {
     const { size } = this.process.threads;

@@ -9,16 +9,16 @@ export const LAYOUT: Layout = {
   childId: 4,
 };
 
-/** Places in `struct user_pt_regs` (asm/ptrace.h), behind x0 to x30, in words of 8 bytes. */
+/** Indexes of the 8-byte words that follow x0 to x30 in `struct user_pt_regs` (asm/ptrace.h). */
 export const [SP, PC, PSTATE] = [31, 32, 33];
 
-/** The kernel keeps the number of a call that is under way in no register. */
+/** The current system call number is not in a register, so its register set gets an extra word. */
 const CALL_NUMBER = 34;
 
-/** Bits of PSTATE in a thread that has just jumped through a pointer: in guarded code its next instruction must be one that expects that. */
+/** The PSTATE bits that an indirect branch sets. With BTI, the next instruction must then be a landing pad, so `goTo` clears them. */
 const PSR_BTYPE_MASK = 0b11 << 10;
 
-/** In most instructions the number of the stack pointer stands for a register that is always zero. */
+/** In most instructions, the stack pointer's register number denotes the zero register. */
 export const ZERO = SP;
 
 export const REGISTERS: RegisterPlaces = {

@@ -15,10 +15,10 @@ const DESCRIPTION = `${[
   'CPU variant\t: 0x0\nCPU part\t: 0xd08\nCPU revision\t: 0',
 ].join('\n')}\n\n`;
 
-/** Redis looks for a bug of older kernels, and doesn't start unless the mapping of a page that it shares with a child has dirty pages. */
+/** Redis checks for a bug of older arm64 kernels, and starts only if `smaps` shows its test page as shared and dirty. */
 const ALL_MEMORY = '00000000-1000000000000 rw-p 00000000 00:00 0\nShared_Dirty:          4 kB\n';
 
-/** Each program gets random keys, with which the processor signs the addresses on its stack. This switches all four off (PR_PAC_SET_ENABLED_KEYS in prctl(2)). */
+/** Disables all four pointer authentication keys, which are random and would show in signed addresses (PR_PAC_SET_ENABLED_KEYS in prctl(2)). */
 const NO_SIGNED_POINTERS = [CALL.prctl, 60, 0b1111, 0] as const;
 
 /** The `si_code` of a single step over a system call; a program's own `brk` has another code. */

@@ -1,31 +1,31 @@
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
 
-/** A place where a program makes system calls. */
+/** A system call site in a program. */
 export interface CallSite {
   readonly at: number;
   /** The number of bytes that a jump replaces, and the replaced instructions before and after the `syscall`. */
   readonly length: number;
   readonly before: string;
   readonly behind: string;
-  /** The code of ours in its place, which jumps `back` at its end. */
+  /** Generates the stub for this site, which ends with a jump to the label `back`. */
   readonly listing: (site: CallSite) => string;
 }
 
 const SYSCALL = Buffer.from([0x0f, 0x05]);
 
-/** Places of all `syscall` instructions, and of bytes that look so, by the code that was searched. */
+/** Cache of the offsets of all byte pairs that match `syscall`, including false matches, by code buffer. */
 const known = new WeakMap<Buffer, readonly number[]>();
 
 function syscallsIn(code: Buffer): readonly number[] {
   const found = known.get(code);
   if (found !== undefined) return found;
-  const places: number[] = [];
-  for (let at = code.indexOf(SYSCALL); at >= 0; at = code.indexOf(SYSCALL, at + 1)) places.push(at);
-  known.set(code, places);
-  return places;
+  const offsets: number[] = [];
+  for (let at = code.indexOf(SYSCALL); at >= 0; at = code.indexOf(SYSCALL, at + 1)) offsets.push(at);
+  known.set(code, offsets);
+  return offsets;
 }
 
-/** The offsets at which a program has the instructions of `pattern`, which include a `syscall`. */
+/** The offsets at which `code` contains the instructions of `pattern`, which must include a `syscall`. */
 export function placesOf(pattern: string, code: Buffer): number[] {
   const bytes = Buffer.from(assemble(pattern).code);
   const before = bytes.indexOf(SYSCALL);
@@ -38,7 +38,7 @@ export function lengthOf(listing: string): number {
   return assemble(listing).code.length;
 }
 
-/** Whether anything near that looks like a jump leads to a place. Compilers let two calls share what stands behind them. */
+/** Whether any nearby bytes look like a jump to the offset `to`. Compilers let two call sites share the code that follows, which then cannot be patched. */
 export function isJumpedTo(code: Buffer, to: number): boolean {
   const NEAR = 4_096;
   const [from, end] = [Math.max(0, to - NEAR), Math.min(code.length - 6, to + NEAR)];

@@ -1,6 +1,6 @@
 import { COMMON_CALLS } from '../common-calls.ts';
 
-/** System calls by their names (asm/unistd_64.h). */
+/** System call numbers (asm/unistd_64.h). */
 export const CALL = {
   ...{ read: 0, write: 1, open: 2, close: 3, stat: 4, fstat: 5, lstat: 6, poll: 7, lseek: 8, mmap: 9 },
   ...{ mprotect: 10, munmap: 11, brk: 12, rt_sigaction: 13, rt_sigprocmask: 14, rt_sigreturn: 15, ioctl: 16 },
@@ -58,5 +58,5 @@ export const CALL = {
   ...COMMON_CALLS,
 } as const;
 
-/** Other processors have no call that x86-64 lacks. */
+/** The names of all system calls. x86-64 has every call of the other supported architectures. */
 export type CallName = keyof typeof CALL;

@@ -4,7 +4,7 @@ import { assemble } from '../../../local/clock/x86-64/assemble.ts';
 import { type ClockRules, FREE_LOOKS_AT, READS_PER_YIELD, SHARED_AT } from '../../trace/shared-place.ts';
 import { CALL } from './calls.ts';
 
-/** Goes on at `read`, or yields and begins `again`. The stop refills the free reads. */
+/** Continues at the label `read`, or after too many reads yields and jumps to `again`. The stop refills the free reads. */
 const yielding = (read: string, again: string) => `
   cmp qword ptr [rax+${FREE_LOOKS_AT}], ${-READS_PER_YIELD}
   jge ${read}
@@ -12,7 +12,7 @@ const yielding = (read: string, again: string) => `
   syscall
   jmp ${again}`;
 
-/** Stands in for the kernel's own routines in the vDSO (System V AMD64 ABI). Clocks of CPU time are read by a system call. */
+/** The assembly that replaces the vDSO's functions (System V AMD64 ABI). CPU-time clocks fall back to a system call. */
 export const listing = ({ look, yields, countsTime }: ClockRules) => `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
   cmp edi, 11

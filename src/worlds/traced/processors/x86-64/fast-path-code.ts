@@ -18,15 +18,15 @@ import { CALL } from './calls.ts';
 import { PLAIN_CALLS, plainSites } from './plain-call-code.ts';
 import { questionSites } from './stat-cache-code.ts';
 
-/** Offset at which registers are saved meanwhile, from the beginning of `WORDS`. */
+/** The offset from r11 of the save area for registers. */
 const SAVED = 4 * (WORDS.writable + WRITABLE + 1);
 
 /** The offset from r11 of a word in the shared memory. */
 const word = (name: keyof typeof WORDS) => 4 * WORDS[name];
 
 /**
- * Code in the place of a `syscall`, which answers the call within the program where it can (`syscall-fast-path.ts`). System V AMD64 ABI: a `syscall` overwrites rcx and r11. Only one thread of a machine runs at
- * a time, so registers are saved in the shared memory.
+ * The stub that replaces a `syscall` and answers it from the shared page if possible (`syscall-fast-path.ts`). It may clobber rcx and r11, as
+ * `syscall` does. Only one thread of a machine runs at a time, so other registers are saved in the shared page.
  */
 const listing =
   (beforeCall: string) =>
@@ -137,11 +137,11 @@ end:
   {disp32} jmp back
 `;
 
-/** For programs of the first releases, which stop at each call that nobody has answered. */
+/** The stub without and with the fast path for files. `STOPPING` stops at every unanswered call. */
 export const STOPPING = listing('');
 export const PASSING = listing(PLAIN_CALLS);
 
-/** How the GNU C library makes the calls that matter, up to the `syscall`. */
+/** The instructions with which glibc sets the call number just before the `syscall`. */
 const MOVES = [
   'xor eax, eax',
   ...[CALL.write, CALL.epoll_wait, CALL.epoll_pwait, CALL.recvfrom, CALL.sendto].map(
@@ -149,14 +149,14 @@ const MOVES = [
   ),
 ];
 
-/** Where the code of Go or of a C library makes such calls. */
+/** Finds the sites of these calls in Go's runtime or in a C library. */
 function ownCallSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
   const sites: CallSite[] = [];
   // 0x89 begins the `mov` that stores the result.
   const poll = `mov eax, ${CALL.epoll_pwait}`;
   for (const at of placesOf(`${poll}\nsyscall\n.byte 0x89`, code))
     sites.push({ at, length: 7, before: poll, behind: '', listing });
-  // A function that makes any system call, unless the number is set right before it.
+  // A generic wrapper such as syscall(2). Skip sites that set a constant call number just before.
   for (const at of placesOf('syscall\ncmp rax, -4095', code))
     if (code[at - 5] !== 0xb8 && code[at - 6] !== 0xc0)
       sites.push({ at, length: 8, before: '', behind: 'cmp rax, -4095', listing });
@@ -169,7 +169,7 @@ function ownCallSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
   return sites;
 }
 
-/** With `coversFiles`, also the sites where a program uses a real file or repeats a question about a path. */
+/** Finds all sites to patch. With `coversFiles`, these include calls on real files and path queries. */
 function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
   if (!coversFiles) return ownCallSites(code, STOPPING);
   const calls = ownCallSites(code, PASSING);
@@ -178,7 +178,7 @@ function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
   return [...calls, ...more.filter(({ at }) => !known.has(at))];
 }
 
-/** A jump leads no farther. */
+/** The maximum distance of a jump, in bytes. */
 const REACH = 2 ** 30;
 
 export function ownCalls(program: Buffer, coversFiles: boolean): OwnCallPatcher | null {
@@ -194,9 +194,9 @@ const patcherOf =
     const jumps = new Map<number, Uint8Array>();
     for (const site of sites) {
       const at = distance + code.length;
-      const own = assemble(site.listing(site), { back: site.at + site.length - at }).code;
-      if (code.length + own.length > OWN_CODE_ROOM) break;
-      code.push(...own);
+      const stubCode = assemble(site.listing(site), { back: site.at + site.length - at }).code;
+      if (code.length + stubCode.length > OWN_CODE_ROOM) break;
+      code.push(...stubCode);
       jumps.set(
         site.at,
         assemble(`{disp32} jmp stub${'\nnop'.repeat(site.length - JUMP_BYTES)}`, { stub: at - site.at }).code,

@@ -9,11 +9,11 @@ export const LAYOUT: Layout = {
   childId: 3,
 };
 
-/** Places in `struct user_regs_struct` (sys/user.h), in words of 8 bytes. */
+/** Indexes of the 8-byte words of `struct user_regs_struct` (sys/user.h). */
 const [R15, R14, R13, R12, RBP, RBX, R11, R10, R9, R8] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 export const [RAX, RCX, RDX, RSI, RDI, ORIG_RAX, RIP, RFLAGS, RSP] = [10, 11, 12, 13, 14, 15, 16, 18, 19];
 
-/** Registers by their numbers in instructions. */
+/** Maps the register numbers in instruction encodings to these indexes. */
 export const BY_NUMBER = [RAX, RCX, RDX, RBX, RSP, RBP, RSI, RDI, R8, R9, R10, R11, R12, R13, R14, R15];
 
 export const REGISTERS: RegisterPlaces = {

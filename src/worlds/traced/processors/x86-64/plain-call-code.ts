@@ -4,16 +4,16 @@ import { OWN_CALLS_AT, TAKES } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 
-/** Counted from r11, which leads to the words of `syscall-fast-path.ts`. */
+/** The offset of a field from r11, which points to the control words of `syscall-fast-path.ts`. */
 const part = (name: keyof typeof PLAIN_PARTS) => PLAIN_AT - OWN_CALLS_AT + PLAIN_PARTS[name];
 
-/** Has the real kernel make a call by `syscall` where the filter lets it pass. Compilers may keep something in the 128 bytes below the stack (System V AMD64 ABI, red zone). */
+/** Calls the stub in the shared page, from which the filter allows system calls. Skips the 128-byte red zone below the stack pointer (System V AMD64 ABI). */
 const PASS = `
   lea rsp, [rsp-128]
   call qword ptr [r11+${part('address')}]
   lea rsp, [rsp+128]`;
 
-/** Code before a `syscall`, with its number in eax: calls that read, copy or close a real file pass without a stop, and go on at the label `end`. */
+/** Goes before a `syscall` whose number is in eax. A `read`, `dup` or `close` of a real file passes without a stop, and continues at the label `end`. */
 export const PLAIN_CALLS = `
   test eax, eax                     # read
   jz plain
@@ -43,13 +43,13 @@ end:
   {disp32} jmp back
 `;
 
-/** How the GNU C library closes and copies descriptors. */
+/** glibc's `close` and `dup`, with the instruction that follows their `syscall`. */
 const CALLS = [
   [CALL.close, 'cmp rax, -4096'],
   [CALL.dup, 'cmp rax, -4095'],
 ] as const;
 
-/** Where a program makes such calls, without those that `fast-path-code.ts` answers. */
+/** Finds the sites of these two calls. `fast-path-code.ts` finds the sites of `read`. */
 export function plainSites(code: Buffer): CallSite[] {
   return CALLS.flatMap(([call, behind]) =>
     placesOf(`mov eax, ${call}\nsyscall\n${behind}`, code)

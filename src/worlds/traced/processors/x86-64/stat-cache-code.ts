@@ -9,10 +9,13 @@ import { LAYOUT } from './layout.ts';
 
 const ATTRIBUTES_BYTES = LAYOUT.stat.bytes;
 
-/** Offset at which registers are saved meanwhile. */
+/** The offset of the save area for registers. */
 const SAVED = PARTS.attributes + ATTRIBUTES_BYTES;
 
-/** Code in the place of a `syscall` that may ask for a file by its path, which answers the question if it is the last one again. `flags`: compares its flags with those of the last. */
+/**
+ * The stub for a path query, which answers from the cache if the query repeats the last one (`stat-cache.ts`). It is built from three fragments:
+ * `flags` compares the flags argument, `answer` runs on a cache hit, and `ask` makes the real call.
+ */
 const listing =
   (call: number, { flags, answer, ask }: { flags: string; answer: string; ask: string }) =>
   ({ behind }: CallSite) =>
@@ -50,7 +53,7 @@ end:
   {disp32} jmp back
 `;
 
-/** The kernel may be given another path: the program gets its own back by itself, so that it needn't stop again for that (`restoresPath`). */
+/** This stub restores the path argument itself, so Momus can substitute a real path without a second stop (`restoresPath`). */
 export const OPEN = listing(CALL.openat, {
   flags: `cmp [r11+${PARTS.flags}], edx`,
   answer: '',
@@ -75,22 +78,24 @@ restore:`,
   ask: 'syscall',
 });
 
-/** How the GNU C library compares the answer, behind the `syscall`. */
-const QUESTIONS = [
+/** For each path query: its call, the instruction that follows its `syscall` in glibc, and its stub. */
+const QUERIES = [
   [CALL.openat, 'cmp rax, -4096', OPEN],
   [CALL.newfstatat, 'cmp eax, -4096', ATTRIBUTES],
 ] as const;
 
-/** At most so many bytes before the `syscall` the number of the call is set. */
-const NEAR = 24;
+/** How many bytes to search backwards for the instruction that sets the call number. */
+const MAX_LOOKBACK = 24;
 
-/** Where a program asks for a file by its path. */
+/** Finds the sites of path queries. */
 export function questionSites(code: Buffer): CallSite[] {
-  return QUESTIONS.flatMap(([call, behind, listing]) => {
+  return QUERIES.flatMap(([call, behind, listing]) => {
     const move = Buffer.from(assemble(`mov eax, ${call}`).code);
     const length = lengthOf(`syscall\n${behind}`);
     return placesOf(`syscall\n${behind}`, code)
-      .filter((at) => code.subarray(Math.max(0, at - NEAR), at).includes(move) && !isJumpedTo(code, at + 2))
+      .filter(
+        (at) => code.subarray(Math.max(0, at - MAX_LOOKBACK), at).includes(move) && !isJumpedTo(code, at + 2),
+      )
       .map((at) => ({ at, length, before: '', behind, listing }));
   });
 }
