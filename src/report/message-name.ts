@@ -1,11 +1,13 @@
+import { readablePart } from '../core/text/readable-part.ts';
+
 /** The name of a message by its type or its first words; empty where it has none. */
 export function messageName(content: unknown): string {
   if (typeof content === 'string') return textName(content);
   if (typeof content !== 'object' || content === null || ArrayBuffer.isView(content)) return '';
-  const { kind, type, f, flag, text } = content as Readonly<Record<string, unknown>>;
+  const { kind, type, f, flag, text, bytes } = content as Readonly<Record<string, unknown>>;
   const name = [kind, type, f, flag].find((word) => typeof word === 'string');
   if (typeof name === 'string') return name;
-  if (typeof text === 'string') return textName(text);
+  if (typeof text === 'string') return typeof bytes === 'number' ? packetName(text) : textName(text);
   // Some wrap what they say: { group: 2, message: { type: 'accept' } }.
   for (const inner of Object.values(content)) {
     const wrapped = typeof inner === 'object' ? messageName(inner) : '';
@@ -15,6 +17,12 @@ export function messageName(content: unknown): string {
 }
 
 const LONGEST = 24;
+
+/** The name of a packet by its first bytes, given in Latin-1. Binary packets share one name. */
+function packetName(data: string): string {
+  const text = /^[ -~]*HTTP\/\d/.test(data) ? data : readablePart(Buffer.from(data, 'latin1'));
+  return text === null ? 'binary data' : textName(text);
+}
 
 /** The first words of what travels as text: `POST /deposits`, `200 OK`, `SET x 1`. */
 function textName(text: string): string {

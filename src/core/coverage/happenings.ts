@@ -33,6 +33,7 @@ export function coverHappenings(coverage: Coverage): HappeningListener {
 
 /** Returns the host and the kind of a network or disk event, or undefined for any other event. */
 function eventOf(happening: Happening): readonly [node: NodeId, kind: number] | undefined {
+  if ('isTraced' in happening) return undefined;
   switch (happening.what) {
     case 'sent':
       return [String(happening.from), mix(1, packetHash(happening.content))];

@@ -29,6 +29,8 @@ export type Happening = { readonly time: Nanos } & (
       /** The bytes written, or the new name. */
       readonly data?: string | undefined;
       readonly error?: string | undefined;
+      /** Set for a traced program, whose coverage comes from its system calls instead. */
+      readonly isTraced?: true;
     }
   /** A sync completed or failed. */
   | {
@@ -36,6 +38,7 @@ export type Happening = { readonly time: Nanos } & (
       readonly node: NodeId;
       readonly tag: string;
       readonly error?: string | undefined;
+      readonly isTraced?: true;
     }
   /** A power loss damaged a file of an unmodified program. `left` describes the remainder: `has 0 of 120 bytes`. */
   | { readonly what: 'lost'; readonly node: NodeId; readonly file: string; readonly left: string }

@@ -80,6 +80,8 @@ export interface Semantics {
    * unwritten data, and a full disk fails every write and nothing else.
    */
   readonly coarseDisk: boolean;
+  /** A spec test without nemeses does not poll its servers for leaders, so its report shows none. */
+  readonly unwatchedLeaders: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -118,6 +120,7 @@ export const NEWEST: Semantics = {
   looseCompose: false,
   legacyOperations: false,
   coarseDisk: false,
+  unwatchedLeaders: false,
   wording: [],
 };
 
@@ -177,6 +180,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     looseCompose: true,
     legacyOperations: true,
     coarseDisk: true,
+    unwatchedLeaders: true,
   }),
 ];
 

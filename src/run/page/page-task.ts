@@ -20,7 +20,7 @@ export interface PageThreadTask extends PageTask {
 
 export type PageRun = StoredRun | RecordedHistory | NewRun;
 
-/** A stored run, identified by its directory. A sim run is replayed for the page; other runs show their recorded events. */
+/** A stored run, identified by its directory. A run in virtual time is replayed for the page; other runs show their recorded events. */
 export interface StoredRun {
   readonly folder: string;
   /** Whether to trace a value that the run lost, and store its trail with the run. */

@@ -36,8 +36,7 @@ export async function storedRun(
   const resolved = await resolveStoredSpec(recorded.specFile);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
-  const needsReplay = resolved.spec.world === 'sim' || following !== undefined;
-  const replayed = needsReplay ? await replay(resolved, recorded, following) : undefined;
+  const replayed = isSimulated(resolved.spec.world) ? await replay(resolved, recorded, following) : undefined;
   const followed = replayed && following?.trail();
   if (followed !== undefined) writeTrail(folder, followed);
   if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded)

@@ -55,7 +55,7 @@ export function serversOptions(
     workload: spec.workload,
     bugs: spec.bugs,
     parameters: systemParameters,
-    watchesLeaders: spec.nemeses.length > 0,
+    watchesLeaders: spec.nemeses.length > 0 || !semanticsOf(spec).unwatchedLeaders,
     timeout: spec.timeout,
     steady: spec.script?.steady,
     faultyClients: spec.linux?.clientNetwork === 'faulty',

@@ -55,7 +55,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'etcd-watch': {
     command: `etcd --world virtual --workload watch --nodes 1 ${QUIET} --concurrency 3 --rate 40 --seed 1`,
-    fences: ['legacyOperations'],
+    fences: ['legacyOperations', 'unwatchedLeaders'],
     installed: ['etcd'],
   },
   galera: {

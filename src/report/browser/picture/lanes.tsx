@@ -12,7 +12,7 @@ import { type Drawn, hit } from './hit.ts';
 import { drawLegend } from './legend.ts';
 import { drawCursor, drawDivergence, drawNames, drawPicked } from './marks.ts';
 import { type DrawnMessages, drawMessages } from './messages.ts';
-import { drawNodes } from './nodes.ts';
+import { drawNodes, drawWords } from './nodes.ts';
 import { drawProof } from './proof.ts';
 import { GUTTER, RIGHT, sceneOf } from './scene.ts';
 import { speak } from './speak.ts';
@@ -39,6 +39,7 @@ export function Lanes({ store, side, diverged }: Props) {
       drawBackdrop(frame);
       drawNodes(frame);
       const messages = drawMessages(frame);
+      drawWords(frame);
       for (const row of scene.rows) if (row.lane >= 0) drawClient(frame, row);
       drawCursor(frame);
       if (diverged !== undefined) drawDivergence(frame, diverged);

@@ -1,4 +1,5 @@
 import type { Frame } from './frame.ts';
+import { SYNC_SIZE } from './nodes.ts';
 import { arrowHead, cross, line, widthOf, write } from './pen.ts';
 import { GUTTER, LEGEND, RIGHT } from './scene.ts';
 
@@ -30,6 +31,10 @@ export function drawLegend({ pen, run, scene, ink }: Frame, hint: string): void 
     pen.setLineDash([]);
     cross(pen, x + 12, y, 3, ink['fault-line']);
   };
+  const sync = (x: number) => {
+    pen.fillStyle = ink.ok;
+    pen.fillRect(x + 10, y - SYNC_SIZE / 2, SYNC_SIZE, SYNC_SIZE);
+  };
   const marks: readonly Mark[] = [
     ['answered', box(ink['ok-soft'], y - 5, 10)],
     ['failed', box(ink.fail, y + 1, 4)],
@@ -40,6 +45,7 @@ export function drawLegend({ pen, run, scene, ink }: Frame, hint: string): void 
           ['message', message],
           ['lost', lost],
         ] as const)),
+    ...(run.hasSyncs ? ([['sync', sync]] as const) : []),
   ];
   let x = GUTTER;
   for (const [name, draw] of marks) {

@@ -1,3 +1,4 @@
+import { CLIENTS } from '../../../core/faults/fault.ts';
 import { FATE } from '../format/tables.ts';
 import { coreOf, type Run } from '../run/run.ts';
 import { first } from '../run/search.ts';
@@ -14,6 +15,9 @@ const MAX_NAMES = 46;
 /** The most messages in view among which those of the proof are searched. */
 const MAX_LOOKED_AT = 60_000;
 
+/** Among more messages, each link between two nodes gets at most one arrow in this width, px. */
+const SAMPLE_WIDTH = 26;
+
 /** An arrow that was drawn, for the pointer. */
 export interface Arrow {
   readonly message: number;
@@ -28,7 +32,7 @@ export interface DrawnMessages {
   readonly hidden: number;
 }
 
-/** Messages on their way. From afar only those of the proof's own operations. */
+/** Messages on their way. From afar, only those of the proof's own operations and a sample of the traffic between nodes. */
 export function drawMessages(frame: Frame): DrawnMessages {
   const { pen, run, view, scene } = frame;
   const { sent } = run.message;
@@ -38,6 +42,7 @@ export function drawMessages(frame: Frame): DrawnMessages {
   const isFew = end - begin <= MAX_ARROWS;
   if (!isFew && end - begin > MAX_LOOKED_AT) return { arrows: [], hidden: end - begin };
   const isOfProof = messagesOfProof(frame);
+  const isSampled = sampler(frame);
   const arrows: Arrow[] = [];
   pen.save();
   pen.beginPath();
@@ -45,7 +50,7 @@ export function drawMessages(frame: Frame): DrawnMessages {
   pen.clip();
   for (let i = begin; i < end; i++) {
     const isProof = isOfProof(i);
-    if (!isFew && !isProof) continue;
+    if (!isFew && !isProof && !isSampled(i)) continue;
     const arrow = arrowOf(run, scene, i);
     if (arrow === undefined) continue;
     arrows.push(arrow);
@@ -54,6 +59,23 @@ export function drawMessages(frame: Frame): DrawnMessages {
   if (isFew && arrows.length <= MAX_NAMES) drawNames(frame, arrows);
   pen.restore();
   return { arrows, hidden: isFew ? 0 : end - begin - arrows.length };
+}
+
+/** Picks the first message of each link between nodes in each column of the picture. Call it in the order of the messages. */
+function sampler({ run, scene }: Frame): (message: number) => boolean {
+  const { sent, from, to } = run.message;
+  const { nodes } = run.header;
+  const clients = nodes.indexOf(CLIENTS);
+  const isNode = (end: number) => end < nodes.length && end !== clients;
+  const columns = new Map<number, number>();
+  return (i) => {
+    if (from[i] === to[i] || !isNode(from[i]!) || !isNode(to[i]!)) return false;
+    const link = from[i]! * nodes.length + to[i]!;
+    const column = Math.floor(scene.x(sent[i]!) / SAMPLE_WIDTH);
+    const isFirst = columns.get(link) !== column;
+    columns.set(link, column);
+    return isFirst;
+  };
 }
 
 /** Whether a message was sent or received by the client of one of the proof's operations while that went on. */
@@ -89,8 +111,11 @@ function drawArrow({ pen, run, view, ink }: Frame, arrow: Arrow, isProof: boolea
   const { message, x0, y0, x1, y1 } = arrow;
   const isLost = run.message.fate[message] !== FATE.received;
   const isPicked = [view.selected, view.hover].some((one) => one?.kind === 'message' && one.id === message);
+  const isOfClients = [run.message.from, run.message.to].some(
+    (ends) => run.header.nodes[ends[message]!] === CLIENTS,
+  );
   const colour = isPicked ? ink.pick : isLost ? ink['fault-line'] : isProof ? ink.proof : ink.wire;
-  pen.globalAlpha = isPicked || isProof || isLost ? 1 : 0.75;
+  pen.globalAlpha = isPicked || isProof || isLost ? 1 : isOfClients ? 0.3 : 0.75;
   if (isLost) pen.setLineDash([3, 3]);
   line(pen, x0, y0, x1, y1, colour, isPicked ? 2.5 : 1);
   pen.setLineDash([]);

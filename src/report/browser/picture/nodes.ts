@@ -1,9 +1,13 @@
 import { isGrave, LEVEL, STEP } from '../format/tables.ts';
 import { eventAt, SOURCE } from '../run/cursor.ts';
+import { gistOf } from '../run/log-gist.ts';
 import { first } from '../run/search.ts';
 import type { Frame } from './frame.ts';
-import { cross, fitted, hatch, line, pill, widthOf, write } from './pen.ts';
+import { cross, fitted, hatch, line, pill, widthOf, write, writeAbove } from './pen.ts';
 import { GUTTER, RIGHT } from './scene.ts';
+
+/** The side of the square that marks a sync, px. */
+export const SYNC_SIZE = 4;
 
 /** The nodes: a line while they live, thick while they lead, hatched while they are down; what they say as ticks. */
 export function drawNodes(frame: Frame): void {
@@ -12,8 +16,8 @@ export function drawNodes(frame: Frame): void {
     if (node >= 0) line(pen, GUTTER, y + height / 2, scene.width - RIGHT, y + height / 2, ink.faint);
   drawReigns(frame);
   drawDowns(frame);
+  drawSyncs(frame);
   drawLogs(frame);
-  drawWords(frame);
 }
 
 function drawReigns({ pen, run, view, scene, ink }: Frame): void {
@@ -40,6 +44,23 @@ function drawDowns({ pen, run, view, scene, ink }: Frame): void {
     const middle = row.y + row.height / 2;
     pill(pen, from + 8, middle - 8, widthOf(pen, label, 11, 600) + 10, 16, ink.paper);
     write(pen, label, from + 13, middle + 0.5, ink.ink, 11, 'left', 600);
+  }
+}
+
+/** Draws a square above a node's line for each completed sync, as far as there is room. */
+function drawSyncs({ pen, run: { step }, view, scene, ink }: Frame): void {
+  const inked = new Map<number, number>();
+  pen.fillStyle = ink.ok;
+  const begin = first(step.time.length, (i) => step.time[i]! >= view.from);
+  for (let i = begin; i < step.time.length && step.time[i]! <= view.to; i++) {
+    if (step.kind[i] !== STEP.synced) continue;
+    const node = step.node[i]! - 1;
+    const x = scene.x(step.time[i]!);
+    const row = x < (inked.get(node) ?? 0) ? undefined : scene.rowOf(node);
+    if (row === undefined) continue;
+    inked.set(node, x + SYNC_SIZE + 1);
+    const y = row.y + row.height / 2 - Math.min(9, row.height / 3) - SYNC_SIZE;
+    pen.fillRect(x - SYNC_SIZE / 2, y, SYNC_SIZE, SYNC_SIZE);
   }
 }
 
@@ -72,17 +93,19 @@ const ROOMY = 44;
 const MAX_STEPS = 400;
 /** Steps that stand nearer to each other share their place, px. */
 const NEAR = 4;
+/** That distance among more than `MAX_STEPS` steps, where only a few log lines can be read. */
+const CROWDED_NEAR = 240;
 
 /** Writes lines of nodes' logs, and their disk calls where they send no messages: of steps in one place the gravest, or else the last. */
-function drawWords({ pen, run, view, scene, ink }: Frame): void {
+export function drawWords({ pen, run, view, scene, ink }: Frame): void {
   const { step, log } = run;
   const begin = first(step.time.length, (i) => step.time[i]! >= view.from);
   const end = first(step.time.length, (i) => step.time[i]! > view.to);
-  if (end - begin > MAX_STEPS) return;
+  const isCrowded = end - begin > MAX_STEPS;
   const isLog = (i: number) => step.kind[i] === STEP.log;
   const isWrong = (i: number) => isLog(i) && isGrave(log.level[step.ref[i]! - 1]!);
   const isDisk = (i: number) => step.kind[i] === STEP.disk || step.kind[i] === STEP.synced;
-  const isAlone = run.message.sent.length === 0;
+  const isAlone = !isCrowded && run.message.sent.length === 0;
   for (const row of scene.rows) {
     if (row.node < 0 || row.height < ROOMY) continue;
     const places: { x: number; step: number }[] = [];
@@ -90,8 +113,8 @@ function drawWords({ pen, run, view, scene, ink }: Frame): void {
       if (step.node[i]! - 1 !== row.node || !(isLog(i) || (isAlone && isDisk(i)))) continue;
       const x = scene.x(step.time[i]!);
       const last = places.at(-1);
-      if (last === undefined || x - last.x > NEAR) places.push({ x, step: i });
-      else if (isWrong(i) || !isWrong(last.step)) last.step = i;
+      if (last === undefined || x - last.x > (isCrowded ? CROWDED_NEAR : NEAR)) places.push({ x, step: i });
+      else if (x - last.x <= NEAR && (isWrong(i) || !isWrong(last.step))) last.step = i;
     }
     const y = row.y + row.height / 2 + 15;
     places.forEach(({ x, step: i }, place) => {
@@ -100,7 +123,8 @@ function drawWords({ pen, run, view, scene, ink }: Frame): void {
       pen.fillRect(x - 1, y - 7, 1.5, 12);
       const room = (places[place + 1]?.x ?? scene.width - RIGHT) - x - 10;
       const { what } = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
-      write(pen, fitted(pen, what, room), x + 4, y, colour);
+      const words = what.startsWith('log: ') ? `log: ${gistOf(what.slice('log: '.length))}` : what;
+      writeAbove(pen, ink.paper, fitted(pen, words, room), x + 4, y, colour);
     });
   }
 }

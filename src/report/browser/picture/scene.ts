@@ -1,3 +1,4 @@
+import { CLIENTS } from '../../../core/faults/fault.ts';
 import { isTimed } from '../run/clock.ts';
 import type { Run } from '../run/run.ts';
 import type { View } from '../view/view.ts';
@@ -96,6 +97,8 @@ function contentOf(run: Run, { filter }: Pick<View, 'filter'>, wanted: ReadonlyS
   const others = nodes.flatMap((name, node): Content[] =>
     housed.has(node) ? [] : [{ name, lane: -1, node }],
   );
+  // The host on which the clients of servers run belongs next to their lanes.
+  others.sort((a, b) => Number(b.name === CLIENTS) - Number(a.name === CLIENTS));
   return { clients, others };
 }
 

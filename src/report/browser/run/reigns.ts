@@ -12,8 +12,11 @@ export interface Reign {
 /** Fields in which programs number their leaders. */
 const ERA = /^(term|ballot|view|epoch|viewNumber)$/;
 
-/** Finds the times in which each node believed itself leader: by its role, or by what it answers when it is asked. */
-export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory): Reign[] {
+/** The longest time that the first poll for leaders vouches for, ns. */
+const POLL = 5e8;
+
+/** Finds the times in which each node believed itself leader: by its role, or by what it answers when it is asked. `start`: the time of the first operation. */
+export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory, start: number): Reign[] {
   const role = fields.indexOf('role');
   const field = role < 0 ? fields.indexOf('leads') : role;
   const era = fields.findIndex((name) => ERA.test(name));
@@ -29,7 +32,8 @@ export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory):
         {
           node,
           name: when === undefined ? name : `${name}, ${fields[era]} ${when}`,
-          begin: time,
+          // Servers are polled, first a quarter of a second after the clients begin.
+          begin: role < 0 && i === 0 ? Math.min(time, Math.max(start, time - POLL)) : time,
           end: Math.min(roles[i + 1]?.time ?? end, down?.begin ?? end),
         },
       ];

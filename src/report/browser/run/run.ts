@@ -1,5 +1,5 @@
 import type { Finding, Header } from '../format/header.ts';
-import { OUTCOMES } from '../format/tables.ts';
+import { OUTCOMES, STEP } from '../format/tables.ts';
 import type { Filter } from './filter.ts';
 import { Memory } from './memory.ts';
 import { type Reign, reignsOf } from './reigns.ts';
@@ -28,6 +28,7 @@ export class Run {
   readonly nodeNames: ShortNames;
   /** The time that the slowest message took: no arrow is longer. */
   readonly slowest: number;
+  readonly hasSyncs: boolean;
   private readonly indices = new Map<string, readonly LaneIndex[]>();
 
   constructor(unpacked: Unpacked) {
@@ -39,10 +40,11 @@ export class Run {
     this.step = tables.step;
     this.log = tables.log;
     this.slowest = this.message.took.reduce((most, one) => Math.max(most, one), 0);
+    this.hasSyncs = this.step.kind.includes(STEP.synced);
     this.laneNames = laneNamesOf(header);
     this.nodeNames = shortNames(header.nodes);
     this.memory = new Memory(unpacked);
-    this.reigns = reignsOf(header, this.memory);
+    this.reigns = reignsOf(header, this.memory, this.op.start[0] ?? 0);
   }
 
   /** When it was answered; the end of the run if never. */

@@ -10,6 +10,7 @@ import { Chain } from './chain.tsx';
 import { Command } from './command.tsx';
 import { Cycle } from './cycle.tsx';
 import { Facts } from './facts.tsx';
+import { LastLogs } from './last-logs.tsx';
 import { Message, pointsAt } from './message.tsx';
 import { NodeLog } from './node-log.tsx';
 import { Stack } from './stack.tsx';
@@ -83,6 +84,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
       <Chain store={store} finding={finding} />
       <Meanwhile store={store} finding={finding} />
       <Trail store={store} />
+      {event === null && <LastLogs store={store} finding={finding} />}
       {event !== null && since === undefined && (
         <NodeLog store={store} node={event.node} around={event.time} />
       )}

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Happening } from '../../../core/world/happening.ts';
+import { logLevelOf } from '../../servers/log-level.ts';
 
 /** Only this many lines from the end of each file are used. */
 const MAX_LINES = 20_000;
@@ -21,8 +22,7 @@ export function logLines(folder: string, node: NodeId, began: number): Happening
     return lines.slice(-MAX_LINES).map((line): Happening => {
       // A line without a timestamp inherits that of the previous line.
       time = timeIn(line, began) ?? time;
-      const level = /\b(ERROR|FATAL|PANIC|panic|fatal)\b/.test(line) ? 'error' : 'log';
-      return { time, what: 'console', node, level, text: line.slice(0, MAX_LINE_LENGTH) };
+      return { time, what: 'console', node, level: logLevelOf(line), text: line.slice(0, MAX_LINE_LENGTH) };
     });
   });
 }

@@ -15,6 +15,7 @@ import { lineFrom, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import type { IntegrityResult, World } from '../../../core/world/world.ts';
+import { logLevelOf } from '../../servers/log-level.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { performAimed } from '../../sim/faults/aimed-faults.ts';
@@ -40,7 +41,7 @@ export interface ServersOptions
   readonly random: RandomStream;
   readonly semantics: Semantics;
   readonly fileSystem?: FileSystemKind | undefined;
-  /** Whether nemeses may aim at leaders, so that nodes are polled for them; default: yes. */
+  /** Whether nodes are polled for leaders, which nemeses aim at and reports show; default: yes. */
   readonly watchesLeaders?: boolean | undefined;
   /** Whether nodes leave the cluster and join it again; default: no. */
   readonly changesMembers?: boolean | undefined;
@@ -78,6 +79,7 @@ class ServersRun {
   private readonly sites: readonly NodeSite[];
   private readonly trouble = new DiskFaultLog();
   private leaders: readonly NodeId[] = [];
+  private readonly tracedRoles = new Map<NodeId, boolean>();
   private exits = 0;
 
   constructor(options: ServersOptions) {
@@ -232,11 +234,17 @@ class ServersRun {
 
   private nodeListener(): NodeListener {
     const { sim, control } = this;
+    const isTraced = this.options.machine !== undefined;
+    const levelOf = (stream: string, text: string) =>
+      isTraced ? logLevelOf(text) : stream === 'stderr' ? 'error' : 'log';
     return {
-      onStart: (node) => sim.tracer?.record({ what: 'started', node }),
+      onStart: (node) => {
+        this.tracedRoles.delete(node);
+        sim.tracer?.record({ what: 'started', node });
+      },
       onOutput: (node, stream, text) => {
         sim.observer({ f: PROGRAM_OUTPUT, node, value: text });
-        sim.tracer?.record({ what: 'console', node, level: stream === 'stderr' ? 'error' : 'log', text });
+        sim.tracer?.record({ what: 'console', node, level: levelOf(stream, text), text });
       },
       onExit: (node, ended) => {
         this.exits++;
@@ -244,6 +252,13 @@ class ServersRun {
       },
       onKilled: (node) => sim.tracer?.record({ what: 'killed', node }),
     };
+  }
+
+  /** Records whether a node leads, if that has changed since the last poll or its last start. */
+  private traceRole(node: NodeId, leads: boolean): void {
+    if (this.tracedRoles.get(node) === leads) return;
+    this.tracedRoles.set(node, leads);
+    this.sim.tracer?.record({ what: 'state', node, changed: { leads } });
   }
 
   private controlListener(): HostListener {
@@ -287,6 +302,7 @@ class ServersRun {
       explains: (node) => trouble.of(node) ?? '',
       leads: (nodes) => {
         this.leaders = JSON.parse(nodes);
+        for (const node of this.machines.keys()) this.traceRole(node, this.leaders.includes(node));
       },
       report: (observation) => sim.wakeAt(sim.now, () => sim.observer(JSON.parse(observation))),
     };

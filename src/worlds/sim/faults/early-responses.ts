@@ -1,4 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
+import { counted } from '../../../core/text/counts.ts';
+import { readablePart } from '../../../core/text/readable-part.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Simulation } from '../simulation.ts';
 import { isErrorResponse } from './error-responses.ts';
@@ -144,13 +146,14 @@ export function durabilityHints(sim: Simulation): string[] {
   return [...(found.get(sim)?.values() ?? [])];
 }
 
-/** The beginning of a request: the query of an actor as JSON, the request line of HTTP, or else the printable characters. */
+/** The beginning of a request: the query of an actor as JSON, the request line of HTTP, or else its text. Binary data is not quoted. */
 function requestText(content: unknown): string {
   if (!ArrayBuffer.isView(content)) return shortened(JSON.stringify(content, withoutBigInts) ?? 'a request');
   const { buffer, byteOffset, byteLength } = content;
-  const text = Buffer.from(buffer, byteOffset, Math.min(byteLength, 4 * LONGEST_REQUEST)).toString('latin1');
-  const words = /^([A-Z]+ [!-~]+) HTTP\//.exec(text)?.[1] ?? text.replace(/[^!-~]+/g, ' ').trim();
-  return words === '' ? 'a request' : `"${shortened(words)}"`;
+  const head = Buffer.from(buffer, byteOffset, Math.min(byteLength, 4 * LONGEST_REQUEST));
+  const words = /^([A-Z]+ [!-~]+) HTTP\//.exec(head.toString('latin1'))?.[1] ?? readablePart(head);
+  if (words === null) return `a binary message of ${counted(byteLength, 'byte')}`;
+  return words.trim() === '' ? 'a request' : `"${shortened(words.replace(/\s+/g, ' ').trim())}"`;
 }
 
 function withoutBigInts(_: string, value: unknown): unknown {

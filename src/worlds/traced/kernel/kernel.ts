@@ -151,7 +151,7 @@ export interface Process {
   /** The PID in the real kernel. */
   readonly realId: number;
   readonly name: string;
-  /** The file name of the executable. */
+  /** The name by which its program was started. */
   readonly program: string;
   readonly unsupported: UnsupportedLog;
   /** The credentials of the main thread, which represent the process to other processes. */

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
+import { type DiskEvent, type DiskObservers, notify } from '../../../core/faults/storage/disk-event.ts';
 import { drawFileSystem } from '../../node/machine/drawn-disk.ts';
+import { traceEventOf } from '../disk/disk-trace.ts';
 import { sharedMappings } from '../disk/mappings.ts';
 import { VolatileFiles } from '../disk/volatile-files.ts';
 import type { MachineFiles } from './files/machine-files.ts';
@@ -25,7 +27,7 @@ export function diskOf(
     fileSystem: sim.semantics.forgivingDisk ? null : (host?.kind ?? sim.fileSystem ?? drawFileSystem(random)),
     isCoarse: sim.semantics.coarseDisk,
     random: random.fork('disk'),
-    observers: host?.observers,
+    observers: observersOf(sim, options),
     now: () => sim.now,
     seen,
     links: files.links,
@@ -37,4 +39,15 @@ export function diskOf(
     onPowerLoss: () => files.lostPower(),
     onRemoval: (removed) => files.owners?.keep(removed) ?? (() => {}),
   });
+}
+
+/** The observers of the host, which record the events of its simulated disk elsewhere, and the trace. */
+function observersOf({ tracer }: Surroundings, { name, host }: MachineOptions): DiskObservers | undefined {
+  if (!tracer) return host?.observers;
+  const record = (event: DiskEvent): void => {
+    const traced = traceEventOf(event);
+    if (traced !== null) tracer.record({ ...traced, node: name });
+    if (host !== undefined) notify(host.observers, () => event);
+  };
+  return new Set([record]);
 }

@@ -6,6 +6,7 @@ import type { FileSystem } from '../../node/files/file-system.ts';
 import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
+import type { Tracer } from '../../sim/trace/tracer.ts';
 import type { Scheduling } from '../schedule/scheduling.ts';
 import type { SourceOfChance } from '../trace/launch.ts';
 import type { MachineRoot } from './files/machine-root.ts';
@@ -32,6 +33,8 @@ export interface Surroundings {
   readonly fileSystem?: FileSystemKind | undefined;
   /** Null or absent unless the run is steered. */
   readonly coverage?: SimCoverage | null;
+  /** Null or absent unless the run's trace is recorded. */
+  readonly tracer?: Pick<Tracer, 'record'> | null;
   at(time: Nanos, act: () => void): Alarm;
 }
 

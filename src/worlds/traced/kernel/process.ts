@@ -1,5 +1,3 @@
-import { readlinkSync } from 'node:fs';
-import { basename } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { ProcessMemory } from '../../local/clock/process-memory.ts';
 import { hasSyncErrors } from '../calls/files/sync-errors.ts';
@@ -29,6 +27,7 @@ import {
 } from './kernel.ts';
 import { endAll, leaveChildren, reportEnd } from './orphans.ts';
 import { ProcessSignals } from './process-signals.ts';
+import { executableOf, startedAs } from './program-names.ts';
 import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
@@ -73,6 +72,7 @@ export class LinuxProcess implements Process {
   readonly id: number;
   realId: number;
   readonly job: Job;
+  program: string;
   parent: Process | null;
   group: number;
   session: number;
@@ -122,6 +122,7 @@ export class LinuxProcess implements Process {
     this.id = machine.newId(tracee.tid, isFirst);
     this.realId = tracee.tid;
     this.job = job;
+    this.program = parent?.program ?? job.name;
     this.parent = parent;
     this.isNew = parent === null;
     this.group = parent?.group ?? this.id;
@@ -206,12 +207,9 @@ export class LinuxProcess implements Process {
     return this.job.name;
   }
 
-  get program(): string {
+  get executable(): string {
     const [thread = this.leader] = this.threads;
-    return basename(outside(() => readlinkSync(`/proc/${thread.tracee.tid}/exe`))).replace(
-      / \(deleted\)$/,
-      '',
-    );
+    return executableOf(thread.tracee.tid);
   }
 
   get firstThread(): LinuxThread {
@@ -290,6 +288,7 @@ export class LinuxProcess implements Process {
     this.threads.add(only);
     only.hasEnded = false;
     this.hasExecuted = true;
+    this.program = startedAs(this.realId);
     this.isNew = false;
     this.detachAll();
     this.instructions = instructions;

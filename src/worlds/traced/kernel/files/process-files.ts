@@ -20,7 +20,7 @@ export interface ShownProcess {
   /** Maps virtual thread IDs to real thread IDs. */
   readonly threadIds: ReadonlyMap<number, number>;
   /** The program name. Defaults to the real `comm`. */
-  readonly program?: string;
+  readonly executable?: string;
   readonly credentials: Credentials;
   /** The main thread's signal masks and, on machines with users, capability masks, by their labels in `status`. */
   readonly masks: Readonly<Record<string, bigint>>;
@@ -86,7 +86,7 @@ export const MADE_UP_INIT: ShownProcess = {
   realId: INIT,
   parentId: 0,
   group: INIT,
-  program: 'init',
+  executable: 'init',
   state: 'S',
   threadIds: new Map([[INIT, INIT]]),
   credentials: ONLY_USER,
@@ -175,7 +175,7 @@ export class ProcessFiles {
   }
 
   private write(process: ShownProcess): void {
-    const name = process.program ?? readFileSync(`/proc/${process.realId}/comm`, 'latin1').trimEnd();
+    const name = process.executable ?? readFileSync(`/proc/${process.realId}/comm`, 'latin1').trimEnd();
     const masks = Object.values(process.masks).join(' ');
     const state = `${usersIn(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
     if (this.written.get(process.id) === state) return;

@@ -1,0 +1,50 @@
+import type { Finding } from '../format/header.ts';
+import { isGrave, LEVEL } from '../format/tables.ts';
+import { moment } from '../run/clock.ts';
+import { gistOf } from '../run/log-gist.ts';
+import { type Run, spanOf } from '../run/run.ts';
+import { first } from '../run/search.ts';
+import type { Store } from '../view/store.ts';
+
+/** Lines shown for each node. */
+const PER_NODE = 3;
+
+const PRINTED: readonly number[] = [LEVEL.log, LEVEL.warn, LEVEL.error];
+
+/** The last lines that each node printed up to the end of a counterexample. A click shows the whole line and its surroundings. */
+export function LastLogs({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
+  const { run } = store;
+  const { log, header } = run;
+  const span = spanOf(run, finding);
+  const lines = span === undefined ? [] : linesUntil(run, span.end);
+  if (lines.length === 0) return null;
+  return (
+    <section>
+      <h2>Last log lines of each node</h2>
+      <ol class="log">
+        {lines.map((id) => (
+          <li key={id} class={isGrave(log.level[id]!) ? 'said wrong' : ''}>
+            <button type="button" onClick={() => store.select({ kind: 'log', id })}>
+              <time>{moment(log.time[id]!)}</time>
+              <span>
+                <b>{header.nodes[log.node[id]! - 1]}</b> {gistOf(run.text(log.text[id]!))}
+              </span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+function linesUntil({ log }: Run, time: number): number[] {
+  const counts = new Map<number, number>();
+  const lines: number[] = [];
+  for (let i = first(log.time.length, (each) => log.time[each]! > time) - 1; i >= 0; i--) {
+    const count = counts.get(log.node[i]!) ?? 0;
+    if (log.node[i] === 0 || count === PER_NODE || !PRINTED.includes(log.level[i]!)) continue;
+    counts.set(log.node[i]!, count + 1);
+    lines.push(i);
+  }
+  return lines.reverse();
+}
