@@ -17,12 +17,11 @@ export interface AvailabilityOptions {
 /**
  * Checks availability in the sense of the CAP theorem (Gilbert and Lynch 2002): a non-failing node responds
  * to every request, whatever the network does. With `demanded`, an unsuccessful operation is reported as
- * *unavailable*, unless its node was dead, paused or had trouble with its disk, or the clients' own
- * connections to it were broken.
+ * *unavailable*, unless its node was dead, paused or had a disk fault, or the clients' connections to it were
+ * broken.
  *
- * Measures the share of operations that succeeded, on each side of partitions: an operation is on the
- * majority's side when its node and the nodes that it can exchange messages with, both ways, are more than
- * half of all.
+ * It also measures the fraction of successful operations on each side of a partition. A node is on the
+ * majority side if it and the nodes that it can reach in both directions are more than half of all nodes.
  */
 export function availability({ demanded = false }: AvailabilityOptions = {}): Checker {
   return {
@@ -34,10 +33,7 @@ export function availability({ demanded = false }: AvailabilityOptions = {}): Ch
   };
 }
 
-/**
- * Time (ns) after a fault in which it still explains a failure: the process may have crashed of it, and be
- * restarting.
- */
+/** Time (ns) after a fault during which it still excuses a failure, because the process may be restarting. */
 const RECOVERY_TIME = 3_000_000_000;
 
 const SIDES = ['whole', 'majority', 'minority'] as const;
@@ -56,7 +52,7 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
   const gone = goneForGood(history);
   const nodeFaults = spans
     .filter(({ kind }) => kind.startsWith('process/') || kind.startsWith('disk/'))
-    // No healing brings back a node that was killed for good.
+    // A permanent kill never ends.
     .map((span) =>
       span.kind === 'process/kill' && gone.has(span.node ?? '')
         ? { ...span, end: Number.POSITIVE_INFINITY }
@@ -71,7 +67,7 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
     const sum = tally[side]!;
     sum.operations++;
     if (op.outcome === 'ok') sum.ok++;
-    else if (demanded && ![...nodeFaults, ...unreachable].some((span) => hurts(span, op)))
+    else if (demanded && ![...nodeFaults, ...unreachable].some((span) => excuses(span, op)))
       findings.add('unavailable', [op.event], () => unavailable(history, op, side), op.key);
   }
   const seen = SIDES.filter((side) => tally[side]!.operations > 0);
@@ -87,8 +83,8 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
   return { ...verdict, ...(demanded ? { property: 'liveness' as const } : {}), notes };
 }
 
-/** Whether the fault can be why the operation had no success. */
-function hurts({ node, begin, end }: FaultSpan, op: Operation): boolean {
+/** Whether the fault can explain the operation's failure. */
+function excuses({ node, begin, end }: FaultSpan, op: Operation): boolean {
   return node === op.node && begin <= op.endTime && op.startTime < end + RECOVERY_TIME;
 }
 
@@ -97,10 +93,10 @@ function unavailable(history: History, op: Operation, side: Side): Phrase {
   return phrase`${describeOp(history, op.event)} had no success (${error}), though its node was up: it was asked ${WHERE[side]}.`;
 }
 
-/** How faults name all clients together. */
+/** The name by which faults refer to all clients. */
 const CLIENTS = 'clients';
 
-/** The nodes to or from which the connections of clients are cut, or broken. */
+/** The nodes whose connections with clients a fault cuts or resets. */
 function nodesCutFromClients(history: History, { kind, from }: FaultSpan): string[] {
   if (kind !== 'network/cut' && kind !== 'network/reset') return [];
   const { grudge = {}, links = [] } = history.value(from) as {
@@ -123,19 +119,19 @@ function sidesOf(history: History, spans: readonly FaultSpan[]): (op: Operation)
     history,
     cuts.map(({ grudge }) => grudge),
   );
-  const known = new Map<string, Side>();
+  const cache = new Map<string, Side>();
   return ({ begin, node }) => {
     const now = cuts.filter(({ from, to }) => from < begin && begin < to);
     if (now.length === 0 || node === undefined) return 'whole';
     const name = `${node} ${now.map(({ from }) => from).join()}`;
     const side =
-      known.get(name) ??
+      cache.get(name) ??
       sideUnder(
         now.map(({ grudge }) => grudge),
         nodes,
         node,
       );
-    known.set(name, side);
+    cache.set(name, side);
     return side;
   };
 }

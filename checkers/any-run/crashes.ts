@@ -4,14 +4,14 @@ import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { type Explanation, explained } from './explained.ts';
 import { firstUnsupportedEnd, isUnsupportedEnd } from './unsupported.ts';
 
-/** The functions by which a world reports that a process ended though no fault had ended it. */
+/** Functions with which a world records that a process ended without being killed by a fault. */
 const CRASH = 'process/crash';
 const EXIT = 'process/exit';
 const STOP = 'process/stop';
 /** The function that records a crash of a client's code, which runs in no process of its own. */
 const CLIENT = 'client/crash';
 
-/** Ends of processes with the same cause: their messages differ only in numbers. */
+/** A group of process terminations with the same cause: their messages differ only in numbers. */
 export interface Ends {
   /**
    * `mistake`: an uncaught exception or an unexpected exit; `purpose`: the program stopped itself; `fault`: an
@@ -23,7 +23,7 @@ export interface Ends {
   readonly stack: readonly string[];
   /** Index of the first event. */
   readonly first: number;
-  /** How often on which node. */
+  /** Number of terminations per node. */
   readonly nodes: ReadonlyMap<string, number>;
   readonly count: number;
 }
@@ -44,11 +44,11 @@ export function crashes({ stop }: CrashesOptions = {}): Checker {
 }
 
 export interface CrashesOptions {
-  /** The call by which such programs should end, named in a hint when one has thrown an error of its own. */
+  /** The call with which a program should stop deliberately. A hint names it if a program threw its own error. */
   readonly stop?: string | undefined;
 }
 
-/** Errors that an engine throws: no program throws them on purpose. */
+/** Errors that the JavaScript engine throws, which are never deliberate. */
 const ENGINE_ERROR = /^(Type|Range|Reference|Syntax)Error\b/;
 
 function checkCrashes(history: History, stop: string | undefined): Verdict {
@@ -98,7 +98,7 @@ function watchCrashes(): OnlineChecker {
   };
 }
 
-/** A server is in a crash loop after so many crashes with one cause, each within `LOOP_GAP` ns of the one before. */
+/** A crash loop is this many crashes with one cause, each within `LOOP_GAP` ns of the previous one. */
 const LOOP_CRASHES = 3;
 const LOOP_GAP = 15e9;
 
@@ -125,16 +125,20 @@ export function watchCrashLoops(): OnlineChecker {
 
 type End = Pick<Ends, 'why' | 'error' | 'stack'>;
 
-/** How a process ended, if that is what the event says. */
+/** Parses an event that records the end of a process. Returns undefined for other events. */
 function endOf(f: string, value: unknown, error = 'an unknown error'): End | undefined {
   if (f === STOP) return { why: 'purpose', error: String(value), stack: [] };
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as EndValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
-  const said = explained(withoutTolerated(error, log), end);
-  if (f === EXIT) return { why, error: `${process}: ${said}`, stack: log };
-  return { why, error: at ? `${said} at ${at}` : said, stack: stack.map((frame) => `at ${frame}`) };
+  const description = explained(withoutTolerated(error, log), end);
+  if (f === EXIT) return { why, error: `${process}: ${description}`, stack: log };
+  return {
+    why,
+    error: at ? `${description} at ${at}` : description,
+    stack: stack.map((frame) => `at ${frame}`),
+  };
 }
 
 /** Momus appends a line about the unsupported calls that a failed program had tolerated. The program's own last line says more. */
@@ -151,17 +155,17 @@ function sourceOf(f: string): string {
 
 /** The value of an event with which a world records the end of a program. */
 interface EndValue extends Explanation {
-  /** Of a crash: its place in the program, and the calls that led there. */
+  /** For a crash, its source location and stack trace. */
   readonly at?: string | null;
   readonly stack?: readonly string[];
   /** The injected fault that explains the end. */
   readonly expected?: string;
-  /** Of an exit: which of the node's processes, and the lines of its log that say why. */
+  /** For an exit, the name of the process and the log lines that explain it. */
   readonly process?: string;
   readonly log?: readonly string[];
 }
 
-/** A text that is equal for ends whose messages differ only in numbers. */
+/** Grouping key: equal for terminations whose messages differ only in numbers. */
 function causeOf({ why, error }: End): string {
   return `${why} ${error.replace(/0x[\da-f]+|\d+/gi, '#')}`;
 }

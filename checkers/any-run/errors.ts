@@ -19,7 +19,10 @@ export interface ErrorGroup {
   readonly unhandled: boolean;
 }
 
-/** A code, as `timeout` or `no-connection`; what has blanks or punctuation was written for people. */
+/**
+ * Matches an error code such as `timeout` or `no-connection`. Text with spaces or punctuation is a free-form
+ * message.
+ */
 const CODE = /^[\w./-]+$/;
 
 /**
@@ -63,7 +66,7 @@ function checkErrors(history: History): Verdict {
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Ports, line numbers, identifiers and times differ from error to error of one kind. */
+/** Finds or creates an error's group. Numbers are ignored, because ports, line numbers, ids and times vary. */
 function groupFor(
   groups: Map<string, Mutable<ErrorGroup>>,
   error: string,

@@ -16,11 +16,11 @@ export interface FailuresOptions {
   readonly ofCheckers?: boolean;
 }
 
-/** The value of such an event. */
+/** The value of a `test/failed` event. */
 interface FailedValue extends Explanation {
   readonly at?: string | null;
   readonly stack?: readonly string[];
-  /** Its whole message, where that has several lines. */
+  /** The full message, if it has several lines. */
   readonly message?: string;
   /** The last lines that each machine had printed. */
   readonly output?: Readonly<Record<string, readonly string[]>>;
@@ -28,9 +28,9 @@ interface FailedValue extends Explanation {
   readonly checker?: string;
 }
 
-/** The last lines that each machine had printed when a test failed, with their times; nothing where none did. */
+/** Each machine's last timestamped output lines when the test failed. Empty if it did not fail. */
 export function lastOutput(history: History): Readonly<Record<string, readonly string[]>> {
-  // What a test threw ends its history.
+  // A test's exception is the last event of its history.
   const last = history.length - 1;
   if (last < 0 || history.process[last] !== NEMESIS || history.fName(last) !== FAILED) return {};
   return ((history.value(last) ?? {}) as FailedValue).output ?? {};

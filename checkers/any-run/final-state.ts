@@ -21,8 +21,9 @@ const DATA_MISSING =
   /no such (table|key|stream|bucket|database|collection|queue|topic|index)|unknown (table|database|topic)|\b(table|key|stream|bucket|database|collection|queue|topic|index|relation)\b.*\b(not found|does(n't| not) exist)/i;
 
 /**
- * Answers `unknown` if every final read failed: a system that lost all its data, or never came back, passes every other checker then. If a node
- * was killed permanently, the others may be right not to answer, so the failed reads are a blind spot.
+ * Returns `unknown` if every final read failed, because a system that lost all its data or never recovered
+ * would pass every other checker. If a node was killed permanently, the others may be right not to respond,
+ * so the failed reads are only a blind spot.
  */
 export function finalState({ finalReads, lenient = false }: FinalStateOptions): Checker {
   return {
@@ -57,7 +58,7 @@ function isAnswered(history: History, invocation: number): boolean {
   );
 }
 
-/** Time for which final reads must have failed before Momus says that the system never recovered, ns. */
+/** How long final reads must keep failing before the system is reported as never having recovered, in ns. */
 const LASTING = 1e9;
 
 /** States what the failed final reads show. */

@@ -11,8 +11,9 @@ interface Subject {
 }
 
 /**
- * The goals that the maintenance of a run has reached, by the sentences that report a blind spot if no run does. Faults make many operations fail,
- * so a single run proves nothing. `retries`: the test asks for retries.
+ * Returns the maintenance coverage goals, keyed by the message to show if no run reaches them. Faults make
+ * many operations fail, so a miss in a single run is not reported. `retries` adds the goal that a retry
+ * succeeded.
  */
 export function maintenanceReached(history: History, retries: boolean): Record<string, boolean> {
   const reached: Record<string, boolean> = retries ? { [NO_RETRY]: false } : {};

@@ -10,11 +10,12 @@ import { PROMISE, type Said } from './promises.ts';
 import { isObservation } from './reads.ts';
 
 /**
- * Reports a run in which more than half of the operations failed or timed out. A rejection that the workload expects, such as a `cas` that found
- * another value, is a result and no failure. The polls of `eventually` are not counted, nor are operations after a node was killed permanently.
+ * Reports a run in which more than half of the operations failed or timed out. An expected rejection, such as
+ * a `cas` mismatch, does not count as a failure. Polls of `eventually` and operations after a permanent kill
+ * are ignored.
  *
- * `excusesFaults`: the run is reported only if most operations between the faults failed too. Nemeses keep a correct system unavailable for much of a
- * run, and its quick rejections then outnumber the successes.
+ * With `excusesFaults`, the run is reported only if most operations between the faults failed too. Nemeses
+ * keep a correct system unavailable for much of a run, and its quick rejections then outnumber the successes.
  */
 export function mostlyFailed(history: History, excusesFaults = false): BlindSpot[] {
   const polls = pollsOfEventually(history);
@@ -30,8 +31,8 @@ export function mostlyFailed(history: History, excusesFaults = false): BlindSpot
   const failed = operations.filter((i) => hasFailed(history, i));
   if (2 * failed.length <= operations.length) return [];
   if (excusesFaults) {
-    const isCalm = calmness(history);
-    if (2 * failed.filter(isCalm).length <= operations.filter(isCalm).length) return [];
+    const isFaultFree = faultFreePredicate(history);
+    if (2 * failed.filter(isFaultFree).length <= operations.filter(isFaultFree).length) return [];
   }
   const errors = new CommonErrors();
   for (const i of failed) errors.add(history, i);
@@ -39,7 +40,10 @@ export function mostlyFailed(history: History, excusesFaults = false): BlindSpot
   return [blindSpot('failed-operations', text)];
 }
 
-/** The failed reads and assertions that directly precede an `eventually` that came true: the test was waiting for them to succeed. */
+/**
+ * Finds the failed reads and assertions directly before a successful `eventually`. The test was waiting for
+ * them to succeed.
+ */
 function pollsOfEventually(history: History): Set<number> {
   const polls = new Set<number>();
   let recent: number[] = [];
@@ -77,8 +81,8 @@ function hasFailed(history: History, invocation: number): boolean {
 /** Time after a repair in which a system may still elect a leader or replay its log, ns. */
 const RECOVERY = 2e9;
 
-/** Returns a test of whether an operation overlaps neither a fault nor the recovery from it. A wrong clock excuses nothing. */
-function calmness(history: History): (invocation: number) => boolean {
+/** Returns a predicate for operations that overlap neither a fault nor its recovery. Clock faults are ignored. */
+function faultFreePredicate(history: History): (invocation: number) => boolean {
   const spans = faultsOf(history).spans.filter(({ kind }) => !kind.startsWith('clock/'));
   const { time, pair } = history;
   return (i) => spans.every(({ begin, end }) => time[pair[i]!]! < begin || time[i]! > end + RECOVERY);

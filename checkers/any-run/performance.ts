@@ -14,9 +14,9 @@ const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'info'];
 export interface Performance {
   /** From the first event to the last. */
   readonly duration: Nanos;
-  /** By function and outcome; an operation that was never answered has no latency. */
+  /** By function and outcome. Operations without a response have no latency. */
   readonly latency: Readonly<Record<string, Readonly<Record<Outcome, Quantiles | null>>>>;
-  /** Operations a second, by function and outcome. */
+  /** Operations per second, by function and outcome. */
   readonly rate: Readonly<Record<string, Readonly<Record<Outcome, number>>>>;
   readonly timeline: Timeline;
   /**
@@ -29,7 +29,7 @@ export interface Performance {
 /** Operations by the interval in which they began. */
 export interface Timeline {
   readonly begin: Nanos;
-  /** Width of an interval: a second, or more where a run is so long that there would be more than 10,000. */
+  /** Width of an interval: one second, or more if the run would otherwise have over 10,000 intervals. */
   readonly width: Nanos;
   readonly ok: readonly number[];
   readonly fail: readonly number[];

@@ -11,32 +11,30 @@ import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 
 export interface ProgressOptions extends Deadline {
-  /** Whether faults were to come; without any, a pass proves little then. */
+  /** Whether the test was meant to inject faults. If so, a run without any is a blind spot. */
   readonly faultsExpected?: boolean;
 }
 
-/**
- * Errors that depend on the data, and so are answers as a success is. Any other error means that the system could not
- * serve.
- */
+/** Errors that are valid results for the given data. Any other error means that the system was unavailable. */
 export const ANSWERS: ReadonlySet<string> = new Set([
   ...['mismatch', 'insufficient', 'empty', 'fenced', 'lease-over', 'not-held'],
-  // A decision of atomic commitment is one also when it is to abort.
+  // An abort is a valid decision of atomic commitment.
   ...['aborted', 'vote-no'],
-  // A clock that is too wrong to be corrected, and says so: what RFC 5905 demands.
+  // RFC 5905 requires this of a clock whose offset is too large to correct.
   'panic',
 ]);
 
-/** Refusals because somebody else has what was asked for; they are answers as long as anybody ever gets it. */
+/** Rejections due to contention. They count as results as long as some client succeeds. */
 export const YIELDED: ReadonlySet<string> = new Set(['held']);
 
-/** If so many tries in a row, and no other, had to yield, then none of them makes progress. */
+/** Number of attempts, all rejected due to contention, that counts as starvation. */
 const MAX_YIELDS = 20;
 
 /**
- * Progress: once every fault is over and the bound has passed, each operation that a client begins at a node that lives is
- * answered. *no-progress*: one was not, or all that were asked of a function and a key had to yield to others. While faults go on no
- * algorithm can promise that (Fischer, Lynch and Paterson 1985), so what begins before the bound has passed is only measured.
+ * Checks liveness: once all faults have healed and the deadline has passed, every operation on a live node
+ * must get a response. *no-progress*: an operation did not, or all operations of one function and key were
+ * rejected due to contention. No algorithm can guarantee progress during faults (Fischer, Lynch and Paterson
+ * 1985), so earlier operations are only measured.
  */
 export function progress(options: ProgressOptions): Checker {
   return {
@@ -47,7 +45,7 @@ export function progress(options: ProgressOptions): Checker {
   };
 }
 
-/** An operation that was begun after the last fault at a node that lives. */
+/** An operation invoked on a live node after the last fault. */
 interface Attempt {
   /** Index of its invocation. */
   readonly begin: number;
@@ -56,16 +54,16 @@ interface Attempt {
 
 function checkProgress(history: History, { within, tolerates, faultsExpected }: ProgressOptions): Verdict {
   const healing = healingOf(history);
-  const over = healing.time ?? 0;
+  const healedAt = healing.time ?? 0;
   const attempts = healing.faulty ? [] : attemptsAfter(history, healing.index);
-  const due = attempts.filter(({ begin }) => history.time[begin]! >= over + within);
+  const due = attempts.filter(({ begin }) => history.time[begin]! >= healedAt + within);
   const findings = new Findings(history);
   for (const { begin, outcome } of due)
     if (outcome === 'unanswered')
       findings.add(
         'no-progress',
         eventsOf(history, begin),
-        () => silence(history, begin, over),
+        () => unansweredText(history, begin, healedAt),
         history.key(begin),
       );
   for (const tries of groupBy(due, ({ begin }) =>
@@ -75,7 +73,7 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
       findings.add(
         'no-progress',
         [tries[0]!, tries.at(-1)!].flatMap(({ begin }) => eventsOf(history, begin)),
-        () => starvation(history, tries, over),
+        () => starvation(history, tries, healedAt),
         history.key(tries[0]!.begin),
       );
 
@@ -94,8 +92,8 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
     counts,
     vacuous,
   });
-  const took = late === undefined ? 0 : history.time[late.begin]! - over;
-  const notes = attempts.length === 0 ? [] : [measured(attempts, took, faults)];
+  const took = late === undefined ? 0 : history.time[late.begin]! - healedAt;
+  const notes = attempts.length === 0 ? [] : [recoveryNote(attempts, took, faults)];
   const details = { recoveryTime: late === undefined ? 0 : took };
   return livenessVerdict(history, 'progress', { within, tolerates }, { ...verdict, notes, details });
 }
@@ -111,7 +109,7 @@ function attemptsAfter(history: History, healed: number): Attempt[] {
   return out;
 }
 
-/** The node that was asked, and the one that it came to where that is another: clients may roam. */
+/** The node that received the request and the node that responded, which differ if the client switched nodes. */
 function nodesOf(history: History, begin: number): string[] {
   const end = history.pair[begin]!;
   return [history.node(begin), end < 0 ? undefined : history.node(end)].filter((node) => node !== undefined);
@@ -131,22 +129,22 @@ function eventsOf(history: History, begin: number): number[] {
   return [end < 0 ? begin : end];
 }
 
-function silence(history: History, begin: number, over: Nanos): Phrase {
+function unansweredText(history: History, begin: number, healedAt: Nanos): Phrase {
   const end = history.pair[begin]!;
   const why = end < 0 ? 'was never answered' : `had no success (${history.error(end) ?? 'unknown'})`;
-  return phrase`${describeOp(history, begin)} ${why}, though it began ${formatTime(history.time[begin]! - over)} after the
+  return phrase`${describeOp(history, begin)} ${why}, though it began ${formatTime(history.time[begin]! - healedAt)} after the
       last fault was over and its node was up.`;
 }
 
-function starvation(history: History, tries: readonly Attempt[], over: Nanos): Phrase {
+function starvation(history: History, tries: readonly Attempt[], healedAt: Nanos): Phrase {
   const { begin } = tries[0]!;
   const key = history.key(begin);
   const of = key === undefined ? '' : ` of ${formatValue(key)}`;
   return phrase`All of ${count(tries.length, `${history.fName(begin)} operation`)}${of} had to yield to others, from
-      ${describeOp(history, begin)} on, ${formatTime(history.time[begin]! - over)} after the last fault was over: none of them makes progress.`;
+      ${describeOp(history, begin)} on, ${formatTime(history.time[begin]! - healedAt)} after the last fault was over: none of them makes progress.`;
 }
 
-function measured(attempts: readonly Attempt[], took: Nanos, faults: number): string {
+function recoveryNote(attempts: readonly Attempt[], took: Nanos, faults: number): string {
   const before = faults === 0 ? '; no fault had come before' : '';
   const all = count(attempts.length, 'operation');
   const unanswered = attempts.filter(({ outcome }) => outcome === 'unanswered').length;

@@ -133,7 +133,7 @@ class RevisionCheck {
     }
   }
 
-  /** The order of the entries, the limit and the count. */
+  /** Checks a scan's key order, limit and count. */
   private checkScan(op: Operation, states: KeyStates): void {
     const { at, limit = Number.POSITIVE_INFINITY } = op.argument as ScanRequest;
     const { revision: current, count: total, entries } = op.result as ScanResult;
@@ -208,7 +208,10 @@ class RevisionCheck {
   }
 }
 
-/** Events are committed changes, and only a revision that exists can be compacted. */
+/**
+ * The revision that a successful operation proves to exist. Delivered events are committed, and only existing
+ * revisions can be compacted.
+ */
 function reachedBy(by: Operation): Reached[] {
   if (by.outcome !== 'ok') return [];
   if (REVISED.includes(by.f)) return [{ revision: revisionOf(by), by }];

@@ -9,13 +9,13 @@ import { REVISED, revisionOf } from './writes.ts';
 /** The polls of an open stream so far. */
 export interface Polled {
   readonly opened: Operation;
-  /** Since when its client has read at full speed; infinite while the client is slow. */
+  /** The time since which its client has read at full speed. Infinite while the client is slow. */
   readingSince: Nanos;
   /** The start times of the polls that sent a progress request. */
   readonly probes: Nanos[];
 }
 
-/** Measures for how long a stream owed a change while no fault could have held it back. */
+/** Determines how long a stream failed to deliver a change while no fault could have delayed it. */
 export class Stalls {
   private readonly faults: readonly Disturbance[];
   private readonly byNode: ReadonlyMap<string | undefined, readonly Operation[]>;
@@ -30,7 +30,10 @@ export class Stalls {
     );
   }
 
-  /** The start of the undisturbed time that ends with this poll. `lastDelivery`: when the watch last delivered an event. */
+  /**
+   * Returns the start of the fault-free interval, ending at `poll`, in which the change was due.
+   * `lastDelivery` is the time of the watch's last event.
+   */
   owedSince(stream: Polled, poll: Operation, due: Change, lastDelivery: Nanos): Nanos {
     const { opened, readingSince, probes } = stream;
     let since = Math.max(opened.endTime, readingSince, due.witness.endTime, lastDelivery);

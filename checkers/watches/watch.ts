@@ -21,7 +21,7 @@ import { type Polled, Stalls, takenAt } from './stalls.ts';
 /** A kind of anomaly, alone or with its subtype. */
 type Kind = AnomalyName | readonly [AnomalyName, subtype: string];
 
-/** For how long a watch may deliver nothing although a change is due and no fault holds it back. */
+/** How long a watch may deliver nothing although a change is due and no fault delays it. */
 export const MAX_STALL: Nanos = 10e9;
 
 /**
@@ -46,7 +46,7 @@ interface Mark {
   readonly by: Operation;
 }
 
-/** How far one watch has come. */
+/** The progress of one watch. */
 interface Position {
   readonly name: string;
   readonly key: string | null;
@@ -58,7 +58,7 @@ interface Position {
   reached?: Mark;
   /** Every change after this revision is still due. */
   covered: number;
-  /** It was cancelled or has shown a violation, so that nothing more is required of it. */
+  /** Whether the watch was cancelled or had a violation, after which it is no longer checked. */
   isOver: boolean;
   hasStalled?: boolean;
 }
@@ -147,7 +147,7 @@ class WatchCheck {
       if (!position.isOver && !position.hasStalled) this.checkStall(stream, position, op);
   }
 
-  /** The events of one message. */
+  /** Checks the events of one message. */
   private events(position: Position, events: readonly WatchEvent[], op: Operation): void {
     /** The keys that the message has delivered in the current revision. */
     const keys = new Set<string>();

@@ -30,7 +30,7 @@ export function madeBy(op: Performed): readonly Write[] {
   return succeeded ? writes.filter(([key, value]) => value !== null || deleted.includes(key)) : [];
 }
 
-/** Equal for equal writes. */
+/** A map key that is equal for equal writes. */
 export function idOf(key: string, value: unknown): string {
   return JSON.stringify([key, value]);
 }
