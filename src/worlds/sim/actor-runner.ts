@@ -14,7 +14,7 @@ interface Processes {
   wantMember(node: SimNode, member: NodeId, isWanted: boolean): void;
 }
 
-/** Machine of a node program (`src/core/world/node-program.ts`), which is written for the simulator: passes faults on to the simulation. */
+/** The `Machine` of an actor (`src/core/world/node-program.ts`). It forwards faults to the simulation. */
 export class ActorRunner implements Machine {
   private readonly sim: Processes;
   private readonly node: SimNode;

@@ -4,27 +4,27 @@ import type { RandomStream } from '../../core/world/random.ts';
 
 /** Source of random numbers for messages and disk syncs. */
 export interface Chance {
-  /** Random numbers for what begins now on a line, which is a link or a disk, by its number. */
+  /** Returns the RNG for an event that starts now on a line. A line is a numbered network link or disk. */
   at(line: number, now: Nanos): Dice;
 }
 
-/** One stream for all lines: each number drawn shifts all that are drawn after it. */
+/** Uses one stream for all lines, so each draw shifts all later draws. */
 export function streamOfChance(random: RandomStream): Chance {
   return { at: () => random };
 }
 
 /**
- * Random numbers that depend on line and time alone. When a schedule is made smaller, all messages that the omitted part
- * did not cause take as long as before, and are lost if they were lost.
+ * Random numbers that depend only on the line and the time. When shrinking removes part of a schedule, unrelated messages therefore keep their
+ * latencies and losses.
  */
 export class SteadyChance implements Chance, Dice {
   private seed: number;
-  /** Time of the last draw on each line, and the number of earlier draws there at that time. */
+  /** For each line, the time of the last draw and the number of earlier draws at that same time. */
   private last: Float64Array;
   private again: Int32Array;
   private state = 0;
 
-  /** For lines numbered from 0 to `lines` - 1; more may come. */
+  /** `lines` is the initial number of lines, which grows on demand. */
   constructor(random: RandomStream, lines: number) {
     this.seed = random.uint32();
     random.branch?.onReached(() => {
@@ -36,7 +36,7 @@ export class SteadyChance implements Chance, Dice {
 
   at(line: number, now: Nanos): Dice {
     if (line >= this.last.length) this.makeRoom(2 * line);
-    // Several things at one moment have chances of their own.
+    // Simultaneous events on one line get independent random numbers.
     this.again[line] = this.last[line] === now ? this.again[line]! + 1 : 0;
     this.last[line] = now;
     const moment = scrambled(scrambled(this.seed ^ now) ^ Math.floor(now / 2 ** 32));
@@ -52,7 +52,7 @@ export class SteadyChance implements Chance, Dice {
     this.again.set(again);
   }
 
-  /** A counter, scrambled (Steele, Lea and Flood, Fast Splittable Pseudorandom Number Generators, 2014). */
+  /** A hashed counter (Steele, Lea and Flood, Fast Splittable Pseudorandom Number Generators, 2014). */
   float(): number {
     this.state = (this.state + 0x9e3779b9) | 0;
     return (scrambled(this.state) >>> 0) / 0x1_0000_0000;
@@ -63,7 +63,7 @@ export class SteadyChance implements Chance, Dice {
   }
 }
 
-/** The finalizer of MurmurHash3 (Appleby 2011): each bit of the answer depends on each bit given. */
+/** The finalizer of MurmurHash3 (Appleby 2011): every output bit depends on every input bit. */
 function scrambled(bits: number): number {
   let h = bits | 0;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);

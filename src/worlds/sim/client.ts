@@ -25,18 +25,17 @@ export interface ClientSurroundings {
   readonly tracer: Tracer | null;
 }
 
-/** A request without an answer yet. */
-interface Waiting {
+/** A request that awaits its response. */
+interface PendingRequest {
   readonly node: number;
-  /** Its connection was reset: an answer of the node no longer arrives. */
+  /** Whether the connection was reset, so that the node's response is ignored. */
   reset: boolean;
   resolve(answer: unknown): void;
   reject(error: ConnectionError): void;
 }
 
 /**
- * One client with its simulated machine. Its links to the nodes are healthy, as those of Jepsen's control node, unless a
- * fault names the clients.
+ * A simulated client. Like the links of Jepsen's control node, its links to the nodes are healthy unless a fault targets the clients.
  */
 export class SimClient implements ClientContext {
   readonly id: NodeId;
@@ -44,7 +43,7 @@ export class SimClient implements ClientContext {
   readonly process: number;
   readonly nodes: readonly NodeId[];
   private readonly sim: ClientSurroundings;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, PendingRequest>();
   private asked = 0;
   private stream: RandomStream | null = null;
 
@@ -89,7 +88,7 @@ export class SimClient implements ClientContext {
     if (cut === 'reset') this.sendBack({ id: request.id.id, answer: undefined, broken: 'refused' }, to);
   }
 
-  /** Sends the answer of a node on its way back. */
+  /** Sends a node's response to this client. */
   answer(answer: Answer, from: NodeId): void {
     const { clientCuts, tracer } = this.sim;
     const node = this.sim.indexOf.get(from)!;
@@ -104,14 +103,14 @@ export class SimClient implements ClientContext {
     else this.sendBack({ id: answer.id, answer: undefined, broken: 'reset' }, node);
   }
 
-  /** Queues the arrival of an answer, or of the notice that the connection broke. */
+  /** Schedules the arrival of a response, or of a connection error. */
   private sendBack(answer: Answer, node: number): void {
     const at = this.sim.now + this.latency(this.nodes.length + node);
     this.sim.queue.push(at, ANSWER, this.index, node, answer);
     this.sim.tracer?.sent(this.nodes[node]!, this.process, at, contentOf(answer));
   }
 
-  /** Settles the request of an answer that has arrived. A second answer to one request is ignored. */
+  /** Settles the request that a response belongs to. A duplicate response is ignored. */
   receive({ id, answer, broken }: Answer): void {
     const waiting = this.waiting.get(id);
     if (waiting === undefined || (waiting.reset && broken === undefined)) return;
@@ -120,14 +119,14 @@ export class SimClient implements ClientContext {
     else waiting.reject(brokenConnection(broken, this.nodes[waiting.node]!));
   }
 
-  /** Breaks the connections to a node whose process died: its machine resets them. */
+  /** Resets the connections to a node whose process has died, as its kernel would. */
   connectionLost(node: number): void {
     for (const [id, waiting] of this.waiting) {
       if (waiting.node === node) this.answer({ id, answer: undefined, broken: 'reset' }, this.nodes[node]!);
     }
   }
 
-  /** Breaks every connection to a node whose process lives on. */
+  /** Resets all connections to a node whose process is still running. */
   reset(node: number): void {
     for (const [id, waiting] of this.waiting) {
       if (waiting.node !== node || waiting.reset) continue;
@@ -142,7 +141,7 @@ export class SimClient implements ClientContext {
   }
 }
 
-/** The error has no stack: that would show only the simulator, and cost more than the whole request. */
+/** Creates the error without a stack trace, which would show only the simulator and cost more than the whole request. */
 function brokenConnection(code: ConnectionError['code'], node: NodeId): ConnectionError {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

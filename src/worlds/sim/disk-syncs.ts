@@ -2,24 +2,24 @@ import { type DiskPolicy, syncDuration } from '../../core/faults/disk.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { Chance } from './chance.ts';
 
-/** A sync under way. */
+/** A sync in progress. */
 export interface DiskSync {
-  /** True time at which it is done. */
+  /** The true time at which it completes. */
   readonly done: Nanos;
   readonly fails: boolean;
-  /** Power losses before it began: a sync doesn't outlive one. */
+  /** The number of power losses before it started. A later power loss cancels it. */
   readonly era: number;
 }
 
-/** Syncs of one disk. Each takes as long as is drawn, and they end in the order in which they began. */
+/** The syncs of one disk. Each takes a random time, and they complete in FIFO order. */
 export class DiskSyncs {
-  /** Syncs begun so far. */
+  /** The number of syncs started so far. */
   count = 0;
   private readonly chance: Chance;
   private lastDone: Nanos = 0;
   private era = 0;
 
-  /** `chance` has one line for the disk, 0. */
+  /** The disk draws from line 0 of `chance`. */
   constructor(chance: Chance) {
     this.chance = chance;
   }
@@ -32,7 +32,7 @@ export class DiskSyncs {
     return { done: this.lastDone, fails, era: this.era };
   }
 
-  /** Whether the power went before the sync was over. */
+  /** Whether the power failed before the sync completed. */
   isLost({ era }: DiskSync): boolean {
     return era !== this.era;
   }

@@ -3,27 +3,27 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { withoutLibrary } from '../../core/errors/without-library.ts';
 import { SHARED_AT } from './trace/shared-place.ts';
 
-/** On a busy machine a program may fail to start once, and the answer counts for all later runs of this process. */
+/** The probe is retried, because it can fail spuriously on a busy machine and its result is cached. */
 const TRIES = 3;
 
 let answer: true | string | null = null;
 
-/** Whether this machine can run Linux programs in virtual time; if not, why. */
+/** Returns true if this machine can run Linux programs in virtual time, and otherwise the reason why not. */
 export async function virtualSupport(): Promise<true | string> {
   for (let i = 1; answer === null; i++) {
-    const found = await examine();
+    const found = await probe();
     if (found === true || i === TRIES) answer = found;
   }
   return answer;
 }
 
-/** Throws a `UsageError` with the reason where it can't. */
+/** Throws a `UsageError` with the reason if tracing is not supported. */
 export async function refuseWithoutSupport(): Promise<void> {
   const support = await virtualSupport();
   if (support !== true) throw new UsageError(`the virtual world: ${support}`);
 }
 
-async function examine(): Promise<true | string> {
+async function probe(): Promise<true | string> {
   const obstacle = obstacleOn({ platform: process.platform, arch: process.arch, read });
   if (obstacle !== null) return obstacle;
   try {
@@ -43,21 +43,21 @@ async function examine(): Promise<true | string> {
   }
 }
 
-/** Processors on which programs are traced: Node's names for them, and the kernel's. */
+/** The supported architectures, mapped from Node.js's names to the kernel's. */
 const KERNELS: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
 
-/** A machine, and the content of its files; empty where it has none. */
+/** The machine to check. `read` returns an empty string for a missing file. */
 interface Computer {
   readonly platform: string;
   readonly arch: string;
   read(path: string): string;
 }
 
-/** The reason why no program can be traced on a machine, as far as that shows without trying; else null. */
+/** Returns the reason why a machine cannot trace programs, or null if none is evident without trying. */
 export function obstacleOn({ platform, arch, read }: Computer): string | null {
   if (platform !== 'linux' || KERNELS[arch] === undefined)
     return `programs are traced on Linux for x86-64 and arm64 only, and this is ${platform} on ${arch}`;
-  // Emulators answer `uname` themselves, but not this.
+  // Emulators fake `uname`, but not this file.
   const kernel = read('/proc/sys/kernel/arch') || KERNELS[arch];
   if (kernel !== KERNELS[arch])
     return `this Node is for ${KERNELS[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;

@@ -25,40 +25,40 @@ import { SharedFiles } from './shared/shared-files.ts';
 export interface TracedProgram extends ProgramToRun {
   /** An absolute path, and the arguments. */
   readonly command: readonly [string, ...string[]];
-  /** As whom it begins on a machine with users (`Command`). */
+  /** The user to run as, on a multi-user machine (`Command`). */
   readonly user?: string | undefined;
-  /** It is the program of a container (`Job`). */
+  /** Whether the program is PID 1 of a container (`Job`). */
   readonly isFirst?: boolean;
-  /** The container on the host in which it runs; absent: it runs on the host itself. */
+  /** The container to run in. By default the program runs on the host itself. */
   readonly container?: VirtualKernel | undefined;
-  /** The text that it prints once others can count on it, or what finds that out; absent: it listens then. */
+  /** The readiness condition: a text that the program prints, or a check. By default it is ready when it listens. */
   readonly ready?: string | Readiness | undefined;
-  /** The time after which it is started again when it has ended by itself; null: it is not. */
+  /** The delay before a restart after the program exits, or null for no restart. */
   restartAfter?(end: ProgramEnd): Nanos | null;
 }
 
-/** A part of the output of a program. */
+/** A chunk of a program's output. */
 export type Printed = readonly [stream: 'stdout' | 'stderr', text: string];
 
-/** The folder that belongs to its programs. */
+/** The home directory of traced programs. */
 export const HOME = '/node/home';
 
-/** That of simulated programs, and of traced ones beside them. */
+/** The home directory of simulated programs, and of traced programs that share their files. */
 export const SHARED_HOME = '/home';
 
-/** A program counts as ready after this time even if it doesn't listen at any port: some never do. */
-const LISTENS_WITHIN: Nanos = 5 * SECOND;
+/** A program counts as ready after this time even if it is not listening, since some programs never listen. */
+const READY_TIMEOUT: Nanos = 5 * SECOND;
 
 /** Characters of a program's output that are kept to report why it ended. */
 const MAX_OUTPUT = 20_000;
 
-/** A fault that is to strike after some more system calls strikes after this time at the latest. */
-const LAST_CALLS: Nanos = 20 * MILLISECOND;
+/** A fault that waits for a number of system calls is injected after this time at the latest. */
+const MAX_FAULT_DELAY: Nanos = 20 * MILLISECOND;
 
-/** Why a program ended that ran beside that of a container. */
+/** The explanation for a process that was killed because its container's PID 1 exited. */
 const CONTAINER_ENDED = 'the program of its container has ended';
 
-/** Simulated programs have these means. */
+/** Matches the average pace of simulated programs. */
 const PACE: Pace = { look: 1_000, call: 2_000, jitter: 6_000 };
 
 /**
@@ -73,26 +73,26 @@ type OwnOptions = Pick<
 >;
 
 /**
- * A machine with two kinds of processes: simulated ones, which run on `host`, and traced programs, which run here. They have one network and one clock, and
- * faults hit them as one. They also share files, process ids, signals and the user, except under `Semantics.separateKernels`.
+ * A host with two kinds of processes: simulated processes, which run on `host`, and traced programs, which run here. They share a network, a clock
+ * and all faults. They also share files, PIDs, signals and the user, except under `Semantics.separateKernels`.
  */
 export class TracedHost implements Machine {
   readonly running = new Set<Running>();
   readonly disk: MachineDisk;
   readonly linux: VirtualKernel;
-  /** That machine, and containers which share its network (`addContainer`). */
+  /** `linux`, followed by the containers that share its network (`addContainer`). */
   readonly machines: VirtualKernel[];
   private readonly own: OwnOptions;
   private readonly sim: Simulation;
   private readonly host: Host;
   private readonly listener: HostListener;
-  /** Programs that faults have ended, to be started again. */
+  /** Programs that faults have killed and that await a restart. */
   private interrupted: TracedProgram[] = [];
   private lastPid = 0;
-  /** Of programs that say themselves how others find out whether they can count on them. */
+  /** The readiness state of the programs that have a custom check. */
   private readonly watches = new WeakMap<Running, ReadinessWatch>();
   private readonly jobs = new WeakMap<Running, Job>();
-  /** The fault that ends its programs once they have made some more calls. */
+  /** The pending fault of `strikeAfter`. */
   private awaited: (() => void) | null = null;
 
   constructor(sim: Simulation, host: Host, listener: HostListener, own: OwnOptions) {
@@ -127,7 +127,7 @@ export class TracedHost implements Machine {
         called: () => this.linux.countCall()?.(),
       };
       if (own.root === undefined) new SharedFiles(host.files, this.linux);
-      // Faults may have come before its first traced program.
+      // Faults may have been injected before the host's first traced program started.
       this.linux.clock = host.clock;
       this.linux.paused = host.paused;
       this.linux.disk.policy = host.disk.policy;
@@ -135,7 +135,7 @@ export class TracedHost implements Machine {
     this.disk = allDisks(() => this.machines.map(({ disk }) => disk), host.disk);
   }
 
-  /** Adds a container with files and processes of its own that shares the network. Faults hit all of the host as one. */
+  /** Adds a container with its own files and processes. It shares the host's network and faults. */
   addContainer(name: string, root: MachineRoot): VirtualKernel {
     const { host, linux, machines, own, sim } = this;
     const added = new VirtualKernel(sim, {
@@ -156,7 +156,7 @@ export class TracedHost implements Machine {
     return added;
   }
 
-  /** Writes the names of other hosts where its programs look for them. */
+  /** Replaces /etc/hosts in the host and its containers. */
   nameHosts(text: string): void {
     for (const { files } of this.machines) files.replace('/etc/hosts', text);
   }
@@ -187,7 +187,7 @@ export class TracedHost implements Machine {
     for (const machine of this.machines) machine.gone = is;
   }
 
-  /** `before`: what it has printed at an earlier start, as part of its log. */
+  /** Starts a program. `before` is the output of an earlier start, which is prepended to its log. */
   run(program: TracedProgram, before: readonly Printed[] = []): Running {
     const running: Running = { program, pid: ++this.lastPid, process: null };
     this.running.add(running);
@@ -212,7 +212,7 @@ export class TracedHost implements Machine {
     const { host, listener, sim } = this;
     const program = running.program as TracedProgram;
     const { ready, command, env, cwd, user, isFirst = false, container: machine = this.linux } = program;
-    const isReady = () => this.running.has(running) && listener.onListening(host, running);
+    const reportReady = () => this.running.has(running) && listener.onListening(host, running);
     let printed = '';
     const job: Job = {
       name: basename(program.file),
@@ -221,10 +221,11 @@ export class TracedHost implements Machine {
       onOutput(stream, text) {
         listener.onOutput(host, running, stream, text);
         printed = `${printed}${text}`.slice(-MAX_OUTPUT);
-        if (typeof ready === 'string' && text.includes(ready)) isReady();
+        if (typeof ready === 'string' && text.includes(ready)) reportReady();
       },
       onLine: (line) => listener.onLine?.(host, running, line),
-      onListening: () => void (ready === undefined ? isReady() : this.watches.get(running)?.onListening()),
+      onListening: () =>
+        void (ready === undefined ? reportReady() : this.watches.get(running)?.onListening()),
       onEnd: (code) => {
         const { error, log } = unexpectedExit(
           { process: job.name, code, signal: null },
@@ -234,8 +235,9 @@ export class TracedHost implements Machine {
         const pause = program.restartAfter?.({ code, error, log }) ?? null;
         if (pause === null) {
           this.running.delete(running);
-          const isLeft = code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
-          const why = isLeft && !isFirst ? { expected: CONTAINER_ENDED } : {};
+          const diedWithContainer =
+            code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
+          const why = diedWithContainer && !isFirst ? { expected: CONTAINER_ENDED } : {};
           listener.onEnd(host, running, { code, printed: { error: why.expected ?? error, log }, ...why });
           if (running.isInterrupted) this.interrupted.push(program);
           return;
@@ -247,11 +249,11 @@ export class TracedHost implements Machine {
     this.jobs.set(running, job);
     const { files } = machine;
     machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
-    if (ready === undefined) sim.at(sim.now + LISTENS_WITHIN, isReady);
+    if (ready === undefined) sim.at(sim.now + READY_TIMEOUT, reportReady);
     this.watches.get(running)?.begin();
   }
 
-  /** Finds out anew whether others can count on a program; false where that is not looked for. */
+  /** Repeats a program's readiness check. Returns false if it has no custom check. */
   lookAgain(running: Running): boolean {
     const watch = this.watches.get(running);
     watch?.lookAgain();
@@ -281,7 +283,7 @@ export class TracedHost implements Machine {
     return hadSimulated || hadTraced || exited.length > 0;
   }
 
-  /** The signal comes a moment later: a process may send it in the midst of a call. */
+  /** Delivers the signal in a later event, because the sender may be in the middle of a system call. */
   private signalSimulated(to: number, signal: number): boolean {
     const { host, sim } = this;
     if (signal !== 0) sim.at(sim.now, () => host.signalOwn(to, signal));
@@ -309,7 +311,7 @@ export class TracedHost implements Machine {
     };
     this.awaited = strike;
     for (const machine of this.machines) machine.afterCalls(calls, strike);
-    this.sim.at(this.sim.now + LAST_CALLS, strike);
+    this.sim.at(this.sim.now + MAX_FAULT_DELAY, strike);
     return true;
   }
 
@@ -323,8 +325,8 @@ export class TracedHost implements Machine {
       if (!running.program.isCommand) this.interrupted.push(running.program as TracedProgram);
       this.listener.onKilled(this.host, running);
     }
-    const hadFunctions = this.host.kill(resets);
-    return isUp || hadFunctions;
+    const hadSimulated = this.host.kill(resets);
+    return isUp || hadSimulated;
   }
 
   pause(): boolean {
@@ -346,7 +348,7 @@ export class TracedHost implements Machine {
     return false;
   }
 
-  /** The run is over: nothing of it stays behind. */
+  /** Releases all resources at the end of the run. */
   close(): void {
     for (const machine of this.machines) machine.close();
   }

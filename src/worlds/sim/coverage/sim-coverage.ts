@@ -6,14 +6,14 @@ import { DELIVER, REQUEST, SYNCED, TIMER } from '../event-queue.ts';
 import type { SimNode } from '../node.ts';
 import { Sketch } from './sketch.ts';
 
-/** Events of a node, for each node that there is, after which one of the same kind and sender is unusual again. */
-const MEMORY_A_NODE = 6;
-const LEAST_MEMORY = 30;
+/** An event is unusual if its kind and sender are absent from the node's recent events. The window is this many events per node in the cluster. */
+const WINDOW_PER_NODE = 6;
+const MIN_WINDOW = 30;
 
 /**
- * Notes the coverage that no trace has. Of programs that are written for the simulator: each unusual event with the role of its node, and
- * how the state of a message's receiver compares with that of its sender; to look at states at every event would take as long as the run.
- * Of traced programs: their system calls.
+ * Collects the coverage that the trace does not contain. For actors, it records each unusual event with the role of its node, and how the state
+ * of a message's receiver compares with the sender's. Comparing states at every event would double the run time. For traced programs, it records
+ * system calls.
  */
 export class SimCoverage {
   private readonly coverage: Coverage;
@@ -24,38 +24,38 @@ export class SimCoverage {
   constructor(coverage: Coverage, nodes: readonly SimNode[]) {
     this.coverage = coverage;
     this.nodes = nodes;
-    this.memory = Math.max(LEAST_MEMORY, MEMORY_A_NODE * nodes.length);
+    this.memory = Math.max(MIN_WINDOW, WINDOW_PER_NODE * nodes.length);
   }
 
-  /** Takes note of an event before it happens; its numbers mean what they mean in the queue. */
+  /** Records an event before it is handled. `kind`, `a` and `b` are as in the `EventQueue`. */
   note(now: Nanos, kind: number, a: number, b: number, payload: unknown): void {
-    const what = hashOf(kind, payload);
-    if (what === 0) return;
+    const eventHash = hashOf(kind, payload);
+    if (eventHash === 0) return;
     const { coverage } = this;
     const node = this.nodes[a]!;
-    const event = leads(node) ? mix(what, 1) : what;
+    const event = leads(node) ? mix(eventHash, 1) : eventHash;
     if (!coverage.isUnusual(kind === DELIVER ? mix(event, b) : event, node.id, this.memory)) return;
     if (coverage.counts(now))
       coverage.note(kind === DELIVER ? mix(event, this.compare(node, this.nodes[b]!)) : event, now);
     coverage.cue(event, node.id);
   }
 
-  /** Takes note of a kind of system call that a traced program has made. */
+  /** Records a kind of system call that a traced program has made. */
   noteCall(now: Nanos, node: NodeId, kind: number, mayBeCue: boolean): void {
     const { coverage } = this;
     coverage.note(kind, now);
-    if (mayBeCue && coverage.isUnusual(kind, node, LEAST_MEMORY)) coverage.cue(kind, node);
+    if (mayBeCue && coverage.isUnusual(kind, node, MIN_WINDOW)) coverage.cue(kind, node);
   }
 
   private compare({ process: receiver }: SimNode, { process: sender }: SimNode): number {
-    const [one, other] = this.sketches;
-    one.take(receiver?.program, receiver);
-    other.take(sender?.program, sender);
-    return one.comparedWith(other);
+    const [receiverSketch, senderSketch] = this.sketches;
+    receiverSketch.take(receiver?.program, receiver);
+    senderSketch.take(sender?.program, sender);
+    return receiverSketch.comparedWith(senderSketch);
   }
 }
 
-/** Whether the node believes itself leader. An exception must not change the run. */
+/** Whether the node believes that it is the leader. Exceptions are swallowed, so that coverage cannot change the run. */
 function leads({ process }: SimNode): boolean {
   try {
     return process?.program.leads?.() ?? false;

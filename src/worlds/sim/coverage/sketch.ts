@@ -1,19 +1,19 @@
 import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
 import { RandomStream } from '../../../core/world/random.ts';
 
-/** Bounds of a sketch: numbers in it, and levels of objects that are searched for them. */
+/** The maximum count of numbers in a sketch, and the maximum depth of objects searched. */
 const MAX_NUMBERS = 24;
-const DEEPEST = 4;
+const MAX_DEPTH = 4;
 
-/** Greater numbers are taken for times, which differ everywhere. */
-const GREATEST = 1_000_000;
+/** Larger numbers are assumed to be timestamps, which always differ, and are ignored. */
+const MAX_VALUE = 1_000_000;
 
-/** Text that names a role or a phase, and is no value or id. */
+/** Matches strings that look like a role or a phase, as opposed to a value or an ID. */
 const WORD = /^[a-z-]{1,16}$/;
 
 /**
- * Sketch of a node's state, made without knowledge of the program: its numbers and sizes, which mean something when they
- * are compared with those of another node (terms, lengths of logs, ballots), and its words and flags.
+ * A generic summary of an actor's state: its small integers and collection sizes, and its short strings and booleans. The integers (terms, log
+ * lengths, ballots) matter only relative to another node's. For example, terms 3 and 5 give the same comparison as terms 7 and 8.
  */
 export class Sketch {
   private readonly paths = new Int32Array(MAX_NUMBERS);
@@ -22,14 +22,14 @@ export class Sketch {
   /** A hash over words and flags. */
   words = 0;
 
-  /** Takes the state of a program, without `context`, which is the simulator's part of it. */
+  /** Summarizes a program's state, skipping `context`, which belongs to the simulator. */
   take(program: object | undefined, context: unknown): void {
     this.count = 0;
     this.words = 0;
     if (program !== undefined) this.walk(program, context, 1, 0);
   }
 
-  /** A hash over which numbers are less, equal or greater than the other's, and over the words of both. */
+  /** Hashes whether each number is less than, equal to or greater than the other sketch's, together with the words of both. */
   comparedWith(other: Sketch): number {
     let hash = mix(this.words, other.words);
     for (let i = 0; i < this.count; i++) {
@@ -49,23 +49,23 @@ export class Sketch {
     if (Array.isArray(object)) {
       this.note(path, object.length);
       const last: unknown = object.at(-1);
-      if (typeof last === 'object' && last !== null && depth < DEEPEST)
+      if (typeof last === 'object' && last !== null && depth < MAX_DEPTH)
         this.walk(last, context, mix(path, 1), depth + 1);
       return;
     }
     for (const field in object) {
       const value = (object as Readonly<Record<string, unknown>>)[field];
-      const place = mix(path, nameHash(field));
-      if (typeof value === 'number') this.note(place, value);
-      else if (typeof value === 'boolean') this.words = mix(this.words, mix(place, Number(value)));
-      else if (typeof value === 'string') this.noteWord(place, value);
-      else if (typeof value === 'object' && value !== null && depth < DEEPEST)
-        this.walk(value, context, place, depth + 1);
+      const fieldPath = mix(path, nameHash(field));
+      if (typeof value === 'number') this.note(fieldPath, value);
+      else if (typeof value === 'boolean') this.words = mix(this.words, mix(fieldPath, Number(value)));
+      else if (typeof value === 'string') this.noteWord(fieldPath, value);
+      else if (typeof value === 'object' && value !== null && depth < MAX_DEPTH)
+        this.walk(value, context, fieldPath, depth + 1);
     }
   }
 
   private note(path: number, value: number): void {
-    if (this.count === MAX_NUMBERS || !Number.isInteger(value) || value > GREATEST || value < -GREATEST)
+    if (this.count === MAX_NUMBERS || !Number.isInteger(value) || value > MAX_VALUE || value < -MAX_VALUE)
       return;
     this.paths[this.count] = path;
     this.numbers[this.count++] = value;

@@ -21,7 +21,7 @@ export class FrozenRun {
   /** The files of the run that Momus itself has open. */
   private readonly own: readonly OpenFile[];
   private readonly files: SavedFiles;
-  /** Files without a name that are still open, each with a descriptor of this process. */
+  /** Unlinked files that are still open, each with a descriptor of this process. */
   private readonly removed: { readonly fd: number; readonly content: SavedContent }[] = [];
 
   /** Reads the state of a run. Throws if it cannot be restored; the run then continues unchanged. */
@@ -48,7 +48,7 @@ export class FrozenRun {
     }
   }
 
-  /** The process IDs of the templates. */
+  /** The PIDs of the templates. */
   get templates(): number[] {
     return this.processes.map(({ template }) => template).filter((pid) => pid !== 0);
   }
@@ -57,7 +57,7 @@ export class FrozenRun {
   freeze(owner: number): void {
     const { run, processes } = this;
     run.keepsFolder = true;
-    // Lent directories stay where they are.
+    // Skip the cleanup that would return pooled directory copies (`lent-copies.ts`).
     for (const { files } of run.kernels) files.atEnd.length = 0;
     this.preservingPages(() => {
       const saved = new Set<string>();

@@ -5,7 +5,7 @@ import { Tracee } from '../trace/tracee.ts';
 /** Bytes of the shared page that injected calls use for their arguments. */
 export const SCRATCH_BYTES = 8192;
 
-/** Makes system calls in a stopped thread. It has a `Tracee` of its own, so the register changes that the kernel's `Tracee` has buffered stay intact. */
+/** Runs system calls in a stopped thread. It uses its own `Tracee`, so that the register changes buffered in the virtual kernel's `Tracee` stay intact. */
 export class Injector {
   readonly tracee: Tracee;
   /** The address of a system call instruction in the process. */
@@ -53,7 +53,7 @@ export class Injector {
     this.resumeUntil('syscall');
   }
 
-  /** Moves the thread to a seccomp stop. Its registers decide later which call is made there. */
+  /** Moves the thread to a seccomp stop. The registers restored later determine the call. */
   enterCall(): void {
     this.tracee.look();
     this.tracee.aim(this.gadget, CALL.getpid);

@@ -20,11 +20,11 @@ interface Lock {
   readonly kind: string;
   readonly mode: 'READ' | 'WRITE' | 'UNLOCK';
   readonly start: bigint;
-  /** 0: to the end of the file. */
+  /** 0 means up to the end of the file. */
   readonly length: bigint;
 }
 
-/** A descriptor of a real file or directory. Descriptors of sockets and pipes only hold the place of emulated ones, and need no restoring. */
+/** A descriptor of a real file or directory. Real sockets and pipes are only placeholders for emulated ones, and need no restoring. */
 export interface OpenFile {
   readonly pid: number;
   readonly fd: number;
@@ -40,9 +40,9 @@ export interface OpenFile {
 export function openFilesOf(pid: number): OpenFile[] {
   return readdirSync(`/proc/${pid}/fd`).flatMap((name) => {
     const link = `/proc/${pid}/fd/${name}`;
-    // The descriptor with which this process has listed its own directory is closed by now.
-    const about = statSync(link, { throwIfNoEntry: false });
-    if (about === undefined || !(about.isFile() || about.isDirectory())) return [];
+    // The descriptor that this process used to list its own /proc directory is already closed.
+    const stats = statSync(link, { throwIfNoEntry: false });
+    if (stats === undefined || !(stats.isFile() || stats.isDirectory())) return [];
     const path = readlinkSync(link);
     if (!path.startsWith('/')) return [];
     const info = readFileSync(`/proc/${pid}/fdinfo/${name}`, 'latin1');
@@ -50,7 +50,7 @@ export function openFilesOf(pid: number): OpenFile[] {
     const locks = [...info.matchAll(/^lock:.*/gm)].map(([line]) => lockOf(line));
     const isRemoved = path.endsWith(DELETED);
     const state = { position: Number(position), flags: Number.parseInt(flags!, 8), locks };
-    return [{ pid, fd: Number(name), path, inode: about.ino, isRemoved, ...state }];
+    return [{ pid, fd: Number(name), path, inode: stats.ino, isRemoved, ...state }];
   });
 }
 
@@ -63,25 +63,26 @@ function lockOf(line: string): Lock {
   return { kind, mode, start, length: last === 'EOF' ? 0n : BigInt(last) - start + 1n };
 }
 
-/** The descriptors that share their open file description with another one. Throws if such a description owns a lock. */
+/** The descriptors that share their open file description with another descriptor. Throws if such a description owns a lock. */
 export function sharedAmong(files: readonly OpenFile[]): Set<OpenFile> {
   const isSame = (a: OpenFile, b: OpenFile) =>
     a !== b && a.inode === b.inode && checkedCall('kcmp', a.pid, b.pid, KCMP_FILE, a.fd, b.fd) === 0;
   const shared = files.filter((file) => files.some((other) => isSame(file, other)));
-  if (shared.some(({ locks }) => locks.some(isOfDescription))) throw new Error('a shared file is locked');
+  if (shared.some(({ locks }) => locks.some(isOwnedByDescription)))
+    throw new Error('a shared file is locked');
   return new Set(shared);
 }
 
-function isOfDescription({ kind }: Lock): boolean {
+function isOwnedByDescription({ kind }: Lock): boolean {
   return kind !== 'POSIX';
 }
 
 /** Releases the locks that a forked process would keep alive. */
 export function releaseLocks(process: Injector, { fd, locks }: OpenFile): void {
-  for (const lock of locks.filter(isOfDescription)) setLock(process, fd, { ...lock, mode: 'UNLOCK' });
+  for (const lock of locks.filter(isOwnedByDescription)) setLock(process, fd, { ...lock, mode: 'UNLOCK' });
 }
 
-/** Takes the locks of a file. Closing any descriptor of a file drops its POSIX locks, so this comes after all of `reopen`. */
+/** Reacquires the locks of a file. Call it after all calls of `reopen`, because closing any descriptor of a file drops its POSIX locks. */
 export function takeLocks(process: Injector, { fd, locks }: OpenFile): void {
   for (const lock of locks) setLock(process, fd, lock);
 }
@@ -98,7 +99,7 @@ function setLock(process: Injector, fd: number, { kind, mode, start, length }: L
   process.call('fcntl', fd, kind === 'POSIX' ? F_SETLK : F_OFD_SETLK, process.page.put(flock));
 }
 
-/** Gives a copy an open file description of its own, so that its locks and offsets end with it. */
+/** Gives a copy its own open file description, so that its locks and offsets do not outlive it. */
 export function reopen(process: Injector, file: OpenFile): void {
   const { fd, position, flags } = file;
   const { path, how } = howToOpen(file);
@@ -115,7 +116,7 @@ export function rewind(process: Injector, { fd, position, flags }: OpenFile): vo
   process.call('lseek', fd, position, 0);
 }
 
-/** As `reopen`, for a file that Momus itself has open. An earlier copy may have renamed it, which its descriptor would still show. */
+/** Like `reopen`, for a file that Momus itself has open. An earlier copy may have renamed it, which its descriptor would still show. */
 export function reopenHere(file: OpenFile): void {
   const { path, how } = howToOpen(file);
   const opened = openSync(path, how);

@@ -25,7 +25,7 @@ interface Entry {
 
 /**
  * The files of a run, which are restored in place: the kernel and the disk model identify files by their real paths and inodes, and
- * programs have them mapped. A hard link in the attic keeps the inode of each file alive when a later run removes it.
+ * programs have them mapped. A hard link in a side directory, the attic, keeps the inode of each file alive when a later run removes it.
  */
 export class SavedFiles {
   /** By path, each directory before its entries. */
@@ -36,7 +36,7 @@ export class SavedFiles {
   private readonly attic: string;
   private bytes = 0;
 
-  /** `pinned`: the files that already have a link in the attic. The others are added. */
+  /** `pinned` holds the files that already have a link in the attic. Newly linked files are added to it. */
   constructor(roots: readonly string[], attic: string, pinned: Set<string>) {
     this.roots = roots;
     this.attic = attic;
@@ -44,13 +44,13 @@ export class SavedFiles {
     for (const root of roots) this.save(root, pinned);
   }
 
-  /** The directories below a root that have another inode than when they were saved. */
+  /** The directories below a root whose inode has changed since they were saved. */
   recreatedIn(root: string): [before: Stats, after: Stats][] {
     const below = [...this.originals].filter(([path]) => path.startsWith(`${root}/`));
     return below.map(([path, before]) => [before, this.entries.get(path)!.about]);
   }
 
-  /** The inode of a removed directory cannot be brought back, so this throws unless `mayRecreate` accepts a new one. */
+  /** Restores all files. The inode of a removed directory cannot be restored, so this throws unless `mayRecreate` accepts a new inode. */
   restore(mayRecreate: (path: string) => boolean): void {
     for (const root of this.roots) this.removeStrangers(root);
     for (const [path, { about, content }] of this.entries) {
@@ -91,18 +91,17 @@ export class SavedFiles {
     }
   }
 
-  /** Removes every entry that is not the saved one. Directories go to the attic, since this snapshot or another may need them. */
-  private removeStrangers(path: string, isInStranger = false): void {
+  /** Removes every entry that is not part of the snapshot. Directories go to the attic, since this snapshot or another may need them. */
+  private removeStrangers(path: string, isInExtra = false): void {
     const about = lstatSync(path);
     const saved = this.entries.get(path)?.about;
-    const isStranger =
-      isInStranger || saved?.ino !== about.ino || saved.isDirectory() !== about.isDirectory();
+    const isExtra = isInExtra || saved?.ino !== about.ino || saved.isDirectory() !== about.isDirectory();
     if (!about.isDirectory()) {
-      if (isStranger) removeFile(path);
+      if (isExtra) removeFile(path);
       return;
     }
-    for (const name of readdirSync(path)) this.removeStrangers(join(path, name), isStranger);
-    if (isStranger) renameSync(path, this.inAttic(about));
+    for (const name of readdirSync(path)) this.removeStrangers(join(path, name), isExtra);
+    if (isExtra) renameSync(path, this.inAttic(about));
   }
 
   private inAttic(about: Stats): string {

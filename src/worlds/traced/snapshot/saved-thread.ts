@@ -65,7 +65,7 @@ export class SavedThread {
     this.signalStack = (flags & SS_DISABLE) === 0 ? stack : null;
   }
 
-  /** Turns a new thread into this one. `leader`: the first thread of the process, from which it inherited its name. */
+  /** Applies the saved state to a new thread. `leader` is the main thread, from which the new thread inherited its name. */
   restore(copy: Injector, leader: SavedThread): void {
     const { tid, page } = copy;
     const { clearAddress } = this.thread;

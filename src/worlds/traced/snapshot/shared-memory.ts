@@ -7,7 +7,7 @@ const MADV_REMOVE = 9;
 /** `readMemory` returns at most this many pages. */
 const PAGES_AT_ONCE = 256;
 
-/** A memory mapping that `fork` does not copy as a snapshot needs it. */
+/** A memory mapping that `fork` shares, omits or wipes, so that a snapshot must handle it specially. */
 export interface Mapping {
   readonly start: number;
   readonly length: number;
@@ -20,11 +20,11 @@ export interface Mapping {
 /** Resident pages of shared anonymous memory. */
 export type Pages = readonly { readonly offset: number; readonly bytes: Buffer }[];
 
-/** The mappings of a process that need care. Throws for shared memory that cannot be restored. */
+/** Lists such mappings of a process. Throws for shared memory that cannot be restored. */
 export function specialMappingsOf(pid: number): Mapping[] {
   const entries = readFileSync(`/proc/${pid}/smaps`, 'latin1').split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
   return entries.flatMap((entry) => {
-    const [, from, to, place, path] = /^(\w+)-(\w+) \S+ (\w+ \S+ \d+) *(.*)/.exec(entry)!;
+    const [, from, to, backing, path] = /^(\w+)-(\w+) \S+ (\w+ \S+ \d+) *(.*)/.exec(entry)!;
     const flags = /^VmFlags:(.*)/m.exec(entry)![1]!.trim().split(' ');
     // Named files are restored with their directory.
     const isNameless = flags.includes('sh') && flags.includes('mw') && path!.endsWith(' (deleted)');
@@ -36,7 +36,7 @@ export function specialMappingsOf(pid: number): Mapping[] {
     if (!isNameless && !flags.includes('dc') && !flags.includes('wf')) return [];
     const start = Number.parseInt(from!, 16);
     const length = Number.parseInt(to!, 16) - start;
-    return [{ start, length, flags, anonymous: isNameless ? `${place} ${length}` : null }];
+    return [{ start, length, flags, anonymous: isNameless ? `${backing} ${length}` : null }];
   });
 }
 
