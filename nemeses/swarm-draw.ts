@@ -33,24 +33,21 @@ export interface SwarmMember {
 interface Setting {
   readonly random: RandomStream;
   readonly nodes: number;
-  /** How many of them may go wrong by themselves, and how many may lie. */
+  /** The number of nodes that may fail, and that may lie. */
   readonly mayFail: number;
   readonly mayLie: number;
-  /** At how many nodes the faults are aimed; absent: at all. */
+  /** The number of target nodes. Default: all nodes. */
   readonly aim?: number | undefined;
-  /** Whether clients have connections of their own. */
+  /** Whether clients have their own connections, which faults can hit. */
   readonly clients?: boolean | undefined;
   readonly model: SystemModel;
 }
 
-/**
- * A nemesis, and how its parameters are drawn. It is left out where a drawn list is empty: then no fault of it is
- * possible.
- */
+/** A nemesis, and a function that draws its parameters. An empty list among them means that it can inject no fault, so it is left out. */
 type Feature = readonly [nemesis: EpisodicNemesis, draw: (setting: Setting) => AnyParameterValues];
 
-/** The least that the clock nemesis lets a wall clock jump. */
-const LEAST_JUMPS = { bump: MILLISECOND, strobe: MILLISECOND };
+/** The smallest jumps that the clock nemesis allows. */
+const MIN_JUMPS = { bump: MILLISECOND, strobe: MILLISECOND };
 
 const FEATURES: readonly Feature[] = [
   [
@@ -89,7 +86,7 @@ const FEATURES: readonly Feature[] = [
       return {
         kinds: some(
           random,
-          permitted(clock, defaultsOf(clock).kinds as readonly string[], { ...LEAST_JUMPS, drift }, model),
+          permitted(clock, defaultsOf(clock).kinds as readonly string[], { ...MIN_JUMPS, drift }, model),
         ),
         targets: someTargets(random, mayFail),
         bump: jump(random, 10 * MINUTE, model),
@@ -128,7 +125,7 @@ const FEATURES: readonly Feature[] = [
     ({ random, nodes, clients = false }) => ({
       between: some(
         random,
-        choicesOf(reconnect, 'between').filter((whose) => (whose === 'nodes' ? nodes > 1 : clients)),
+        choicesOf(reconnect, 'between').filter((kind) => (kind === 'nodes' ? nodes > 1 : clients)),
       ),
       // No fault may outlast the lull.
       spread: 1,
@@ -136,7 +133,7 @@ const FEATURES: readonly Feature[] = [
   ],
 ];
 
-/** The nemeses among which a swarm draws. */
+/** The nemeses from which a swarm chooses. */
 export const SWARM_NEMESES: readonly EpisodicNemesis[] = FEATURES.map(([nemesis]) => nemesis);
 
 /**
@@ -153,8 +150,8 @@ export function drawSwarm(names: readonly string[], setting: Setting): SwarmDraw
       interval: logScale(stream, 100 * MILLISECOND, 2 * SECOND),
       duration: logScale(stream, 50 * MILLISECOND, 3 * SECOND),
     };
-    const wild = draw({ ...setting, random: stream });
-    const parameters = { ...defaultsOf(nemesis), ...pace, ...wild };
+    const drawnParameters = draw({ ...setting, random: stream });
+    const parameters = { ...defaultsOf(nemesis), ...pace, ...drawnParameters };
     if (names.includes(nemesis.name) && isPossible(nemesis, parameters, model))
       possible.push({ nemesis, parameters });
   }
@@ -167,14 +164,14 @@ export function drawSwarm(names: readonly string[], setting: Setting): SwarmDraw
 }
 
 function isPossible(nemesis: EpisodicNemesis, parameters: AnyParameterValues, model: SystemModel): boolean {
-  const nothing = Object.values(parameters).some((value) => Array.isArray(value) && value.length === 0);
-  return !nothing && beyond(model, nemesis.permits(parameters)).length === 0;
+  const hasEmptyList = Object.values(parameters).some((value) => Array.isArray(value) && value.length === 0);
+  return !hasEmptyList && beyond(model, nemesis.permits(parameters)).length === 0;
 }
 
-/** How far a wall clock may jump this time; within the model, if that bounds it. */
-function jump(random: RandomStream, most: Nanos, { clockError }: SystemModel): Nanos {
-  if (clockError === undefined) return logScale(random, 10 * MILLISECOND, most);
-  return logScale(random, MILLISECOND, Math.min(most, clockError));
+/** Draws the maximum jump of a wall clock, within the model's bound if it has one. */
+function jump(random: RandomStream, max: Nanos, { clockError }: SystemModel): Nanos {
+  if (clockError === undefined) return logScale(random, 10 * MILLISECOND, max);
+  return logScale(random, MILLISECOND, Math.min(max, clockError));
 }
 
 /** The kinds of fault that the model allows. */
@@ -188,7 +185,7 @@ function permitted(
   return kinds.filter((kind) => beyond(model, needs(kind)).length === 0);
 }
 
-/** Some of the choices, at least one if there is any. */
+/** Picks a random subset of the choices, which is non-empty unless there are no choices. */
 function some(random: RandomStream, choices: readonly string[]): string[] {
   const drawn = choices.filter(() => random.chance(0.5));
   return drawn.length > 0 || choices.length === 0 ? drawn : [random.pick(choices)];

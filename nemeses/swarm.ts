@@ -15,19 +15,24 @@ import { drawSwarm, SWARM_NEMESES, type SwarmDraw, type SwarmMember } from './sw
 
 const NAMES = SWARM_NEMESES.map(({ name }) => name);
 
-/** Not `reconnect`, unless it is asked for: it came later, and would change what a seed stands for. */
-const USUAL = NAMES.filter((name) => name !== 'reconnect');
+/** The default nemeses. `reconnect` was added later, and including it would change the runs of existing seeds. */
+const DEFAULT_NAMES = NAMES.filter((name) => name !== 'reconnect');
 
 const parameters = {
-  faults: { type: 'choices', of: NAMES, default: USUAL, about: 'the nemeses that each seed chooses from' },
+  faults: {
+    type: 'choices',
+    of: NAMES,
+    default: DEFAULT_NAMES,
+    about: 'the nemeses that each seed chooses from',
+  },
 } as const satisfies Parameters;
 
 const typed = (values: unknown) => values as ParameterValues<typeof parameters>;
 
 /**
- * Swarm testing: each seed draws some of the other nemeses and the intensity of their faults. They inject faults together in storms; between
- * two storms all faults end and the system has a second or more to recover, so that operations succeed in every run. It draws only what
- * the model permits, and so needs none in particular.
+ * Swarm testing: each seed chooses a subset of the other nemeses, and their intensity. They inject faults together in storms.
+ * Between storms, all faults end and the system gets at least a second to recover, so that some operations succeed in every run.
+ * The swarm chooses only faults that the model permits, so it works with any model.
  */
 export const swarm: Nemesis = {
   name: 'swarm',
@@ -75,30 +80,30 @@ export const swarm: Nemesis = {
   },
 };
 
-/** The faults of one drawn nemesis. All draw the times of storms from equal streams, so that their storms coincide. */
+/** The generator of one member of the swarm. All members draw the storm times from identical streams, so their storms coincide. */
 function memberOf(draw: SwarmDraw, { nemesis, parameters }: SwarmMember, options: NemesisOptions): Generator {
   const random = options.random.fork(nemesis.name);
-  const supply = nemesis.episodes({ ...options, parameters, random });
-  const weather = options.random.fork('weather');
-  const script = throughStorms(supply, parameters.interval as Nanos, draw, weather, random);
-  return scripted(script, (event) => supply.observe?.(event));
+  const episodes = nemesis.episodes({ ...options, parameters, random });
+  const stormRandom = options.random.fork('weather');
+  const script = throughStorms(episodes, parameters.interval as Nanos, draw, stormRandom, random);
+  return scripted(script, (event) => episodes.observe?.(event));
 }
 
 function* throughStorms(
-  supply: Episodes,
+  episodes: Episodes,
   interval: Nanos,
   draw: SwarmDraw,
-  weather: RandomStream,
+  stormRandom: RandomStream,
   random: RandomStream,
 ): Script {
   let now = yield { wait: 0 };
-  for (let begins = now + around(weather, SECOND); ; ) {
-    const ends = begins + around(weather, draw.storm);
-    // The first fault comes at any time within the first interval, but surely within the storm.
+  for (let begins = now + around(stormRandom, SECOND); ; ) {
+    const ends = begins + around(stormRandom, draw.storm);
+    // The first fault comes at a random time within the first interval, and always within the storm.
     const first = begins + random.float() * Math.min(interval, ends - begins);
     now = yield { wait: Math.max(0, Math.floor(first) - now) };
     while (now < ends) {
-      yield* supply.episode();
+      yield* episodes.episode();
       now = yield { wait: around(random, interval) };
     }
     begins = ends + draw.lull;

@@ -60,5 +60,5 @@ export type { UserSystem } from './run/user-files/system-file.ts';
 export { type Query, requestClient } from './systems/algorithms/shared/request-client.ts';
 export { type SimOptions, simWorld } from './worlds/sim/world.ts';
 
-// Programs import this module, and keep what they find when they are loaded: `const now = Date.now`.
+// Patch the globals on import, since programs may capture them when they load: `const now = Date.now`.
 guardThread();

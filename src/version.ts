@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
-/** Momus's own version. The compiled file lies one folder deeper than its source. */
+/** Momus's own version. The path is relative to the compiled file, which is one directory deeper than its source. */
 export const VERSION: string = createRequire(import.meta.url)('../../package.json').version;
 
 const COMMIT_FILE = new URL('./commit.txt', import.meta.url);

@@ -1,29 +1,29 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { removeFile } from '../core/runtime/remove.ts';
 
-/** Writes a file so that a reader, or a process killed midway, finds either all of it or none. */
+/** Writes a file atomically: readers never see a partial file, even if this process is killed. */
 export function writeAtomically(path: string, content: string): void {
-  const unfinished = `${path}.tmp`;
+  const temporary = `${path}.tmp`;
   try {
-    writeFileSync(unfinished, content);
-    renamePatiently(unfinished, path);
+    writeFileSync(temporary, content);
+    renamePatiently(temporary, path);
   } catch (error) {
-    removeFile(unfinished);
+    removeFile(temporary);
     throw error;
   }
 }
 
-/** Pauses between tries, ms. */
-const PAUSES = [5, 20, 75, 200, 700];
+/** Delays between retries, ms. */
+const RETRY_DELAYS = [5, 20, 75, 200, 700];
 
-/** Renames a file or folder. Windows refuses that while another process has it open, as a virus scanner has each new file, so there it is tried for a second. */
+/** Renames a file or directory. On Windows it retries for a second, since a rename fails while a virus scanner or other process has the file open. */
 export function renamePatiently(
   from: string,
   to: string,
   platform = process.platform,
   rename = renameSync,
 ): void {
-  for (const pause of platform === 'win32' ? PAUSES : []) {
+  for (const pause of platform === 'win32' ? RETRY_DELAYS : []) {
     try {
       rename(from, to);
       return;

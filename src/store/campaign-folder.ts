@@ -15,26 +15,26 @@ const CAMPAIGN_FILE = 'campaign.json';
 const RUNS_FILE = 'runs.jsonl';
 const LOCK_FILE = 'lock';
 
-/** `campaign.json`: a campaign that goes on or has ended. */
+/** The content of `campaign.json`, for a running or finished campaign. */
 export interface CampaignRecord {
   readonly name: string;
-  /** The build of Momus that performs it; another might find something else. */
+  /** The build of Momus that runs the campaign. Another build might give different results. */
   readonly build: string;
-  /** Whether it came to its end; if not, it goes on where it stopped. */
+  /** Whether the campaign finished. Otherwise it resumes where it stopped. */
   readonly ended: boolean;
   /** Expected result. */
   readonly expect: 'valid' | 'bugs-found';
-  /** Set for the general campaign of a server, in which each kind of anomaly is a failure of its own. */
+  /** Set for the general campaign of a server, in which each kind of anomaly counts as a separate failure. */
   readonly isGeneral?: true;
-  /** Runs that there will be in the end; absent where that depends on what they find. */
+  /** The total number of runs. Absent if it depends on their results. */
   readonly runs?: number | undefined;
   /** The results of reducing failing runs, by the ID of their cause. */
   readonly reductions?: Readonly<Record<string, unknown>> | undefined;
   /** The entries of its known-findings file; absent if it has none. */
-  readonly known?: readonly unknown[] | undefined;
+  readonly checkVersion?: readonly unknown[] | undefined;
   /** The systems with their parameters, as known findings name them. */
   readonly subjects?: readonly string[] | undefined;
-  /** Its tests by the ids that the index uses, each as in a spec file. */
+  /** The campaign's tests in the form of spec files, by the IDs that the index uses. */
   readonly cells: Readonly<Record<string, unknown>>;
 }
 
@@ -52,7 +52,7 @@ export class CampaignFolder {
     this.path = join(store, 'campaigns', name);
   }
 
-  /** Takes the folder for this process; throws a `UsageError` when another has it. */
+  /** Locks the directory for this process. Throws a `UsageError` if another process holds the lock. */
   open(): void {
     const file = join(this.path, LOCK_FILE);
     storing(this.store, () => {
@@ -69,7 +69,7 @@ export class CampaignFolder {
     this.lock = undefined;
   }
 
-  /** Throws a `UsageError` when the folder is no longer there, or another one stands in its place. */
+  /** Throws a `UsageError` if the directory was deleted or replaced. */
   ensureOwn(): void {
     if (this.lock?.isHeld()) return;
     throw new UsageError(
@@ -77,11 +77,11 @@ export class CampaignFolder {
     );
   }
 
-  /** The record of the campaign; undefined before the first. */
+  /** Reads the campaign's record. Returns undefined if none was written yet. */
   record(): CampaignRecord | undefined {
     const file = join(this.path, CAMPAIGN_FILE);
     const text = textIn(file);
-    return text === undefined ? undefined : known(file, JSON.parse(text) as CampaignRecord);
+    return text === undefined ? undefined : checkVersion(file, JSON.parse(text) as CampaignRecord);
   }
 
   /** Replaces the record. */
@@ -94,7 +94,7 @@ export class CampaignFolder {
     );
   }
 
-  /** Forgets all runs, but for those of a newer release. */
+  /** Deletes the list of runs. Throws instead if a newer release wrote it. */
   clear(): void {
     const file = join(this.path, RUNS_FILE);
     if (hasFile(file)) {
@@ -106,7 +106,7 @@ export class CampaignFolder {
     storing(this.store, () => removeFile(file));
   }
 
-  /** Adds lines: all or, whatever goes wrong, none. */
+  /** Appends lines. If the write fails, none of them is kept. */
   append(lines: readonly object[]): void {
     const text = lines.map((line) => `${JSON.stringify({ ...line, ...versionOf('campaign') })}\n`).join('');
     const file = join(this.path, RUNS_FILE);
@@ -116,13 +116,13 @@ export class CampaignFolder {
       try {
         appendFileSync(file, text);
       } catch (error) {
-        cutOff(file, before);
+        tryTruncate(file, before);
         throw error;
       }
     });
   }
 
-  /** Gives every line to `take`. A last line without its end, as a killed process leaves it, is cut off; damaged lines are left out. */
+  /** Passes each line to `take`, skipping damaged lines. Truncates a partial last line, which a killed process may leave. */
   read(take: (line: unknown) => void): void {
     const file = join(this.path, RUNS_FILE);
     if (!hasFile(file)) return;
@@ -130,12 +130,12 @@ export class CampaignFolder {
     storing(this.store, () => truncateSync(file, whole));
   }
 
-  /** Whether a process has it, or had it and was killed. */
+  /** Whether a process holds the lock, or was killed while holding it. */
   isOpen(): boolean {
     return existsSync(join(this.path, LOCK_FILE));
   }
 
-  /** When the last run was added, ms since 1970; undefined before the first. */
+  /** The time at which the last run was added, in ms since 1970. Undefined if there is no run yet. */
   touched(): number | undefined {
     return statSync(join(this.path, RUNS_FILE), { throwIfNoEntry: false })?.mtimeMs;
   }
@@ -145,30 +145,30 @@ export class CampaignFolder {
     return statSync(join(this.path, CAMPAIGN_FILE), { throwIfNoEntry: false })?.mtimeMs;
   }
 
-  /** Reads new lines while another process writes: gives those from a byte on to `take`, and returns where the last one ends. */
+  /** Passes the lines after byte offset `from` to `take`, while another process may be writing. Returns the offset after the last line. */
   follow(from: number, take: (line: unknown) => void): number {
     const file = join(this.path, RUNS_FILE);
     return hasFile(file) ? eachLine(file, from, (text) => takeParsed(file, text, take)) : from;
   }
 }
 
-/** The owner of the folder, by its lock file. */
+/** Describes the process that holds the lock, for an error message. */
 function ownerIn(lock: string): string {
   if (!existsSync(lock)) return 'another process, which just ended,';
-  // There a file that is locked can't be read.
+  // Windows does not allow reading a locked file.
   if (process.platform === 'win32') return 'another process';
   const [pid, host] = readFileSync(lock, 'utf8').split(' ');
   return host === undefined || host === hostname() ? `process ${pid}` : `on ${host}, process ${pid}`;
 }
 
-/** Removes lines that the disk had no room for. Where even that fails, `read` cuts off the torn line. */
-function cutOff(file: string, size: number): void {
+/** Removes the remains of a failed append. If this fails too, `read` truncates the partial line later. */
+function tryTruncate(file: string, size: number): void {
   try {
     truncateSync(file, size);
   } catch {}
 }
 
-/** Passes on the data of a line. A line that a failing disk has damaged is left out, so its run is performed again. */
+/** Parses a line and passes it to `take`. A damaged line is skipped, so its run is performed again. */
 function takeParsed(file: string, text: string, take: (line: unknown) => void): void {
   let line: unknown;
   try {
@@ -176,11 +176,11 @@ function takeParsed(file: string, text: string, take: (line: unknown) => void): 
   } catch {
     return;
   }
-  take(known(file, line));
+  take(checkVersion(file, line));
 }
 
-/** Data of a campaign. Throws a `UsageError` where a newer release has written them. */
-function known<T>(file: string, data: T): T {
+/** Returns the data, or throws a `UsageError` if a newer release wrote it. */
+function checkVersion<T>(file: string, data: T): T {
   const tooNew = whyTooNew('campaign', data);
   if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
   return data;

@@ -1,14 +1,15 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { hasFile } from './plain-file.ts';
 
-/** Bytes that are read at a time. */
+/** The number of bytes read at a time. */
 const BLOCK = 1 << 20;
 
 /**
- * Calls `take` for every whole line of a file from a byte on, until it has enough, with a block of the file in memory at a time; returns
- * where the last one ends.
+ * Streams the complete lines of a file to `take`, starting at byte offset `begin`. Stops early if `take` returns `'enough'`.
+ * Returns the offset after the last line delivered.
  */
 export function eachLine(file: string, begin: number, take: (line: string) => unknown): number {
+  // Throws if the path is not a regular file.
   hasFile(file);
   const block = Buffer.alloc(BLOCK);
   const handle = openSync(file, 'r');

@@ -13,20 +13,20 @@ export interface FileLock {
 }
 
 /**
- * Locks a file, which is made if need be, and writes `owner` into it; undefined while it is locked already, be it by
- * this very process.
+ * Locks a file, creating it if needed, and writes `owner` into it. Returns undefined if the file is already locked, even by
+ * this process.
  *
- * The operating system keeps the lock, by flock(2), and releases it when the process ends, however that happens. So killed processes leave
- * no lock behind, nothing depends on whether a pid is alive (in containers pids repeat, and can't be seen from another one), and two
- * processes never both get it. Network file systems share it between hosts.
+ * The lock is an flock(2) lock, which the operating system releases however the process ends. Killed processes therefore leave
+ * no stale lock, and no PID check is needed (PIDs repeat across containers, and are invisible between them). Network file
+ * systems share the lock between hosts.
  */
 export function lockFile(path: string, owner: string): FileLock | undefined {
   for (;;) {
     const fd = openToLock(path);
     if (fd === undefined) return undefined;
-    // On Windows nobody can delete or replace it meanwhile.
+    // On Windows, a locked file cannot be deleted or replaced.
     const isHeld = () => IS_WINDOWS || isSameFile(fd, path);
-    // Deleted between the two steps: then the lock is that of a file which nobody else will find.
+    // The file was deleted between opening and locking, so other processes would not see this lock. Retry.
     if (!isHeld()) {
       closeSync(fd);
       continue;
@@ -42,22 +42,22 @@ export function lockFile(path: string, owner: string): FileLock | undefined {
   }
 }
 
-/** Deletes the file and unlocks it. A process that has opened it meanwhile checks whether it is still there. */
+/** Deletes and unlocks the file. A process that has opened it meanwhile notices the deletion through `isHeld`. */
 function release(fd: number, path: string): void {
-  // Windows deletes it only once it is closed, and refuses if another process has locked it since.
+  // Windows can delete the file only after it is closed, and fails if another process has locked it since.
   if (IS_WINDOWS) closeSync(fd);
   try {
     if (IS_WINDOWS || isSameFile(fd, path)) removeFile(path);
   } catch {
-    // A file that can't be deleted stays, and says nothing.
+    // A leftover file is harmless, since only the lock counts.
   } finally {
     if (!IS_WINDOWS) closeSync(fd);
   }
 }
 
-/** An open file that nobody else has locked. */
+/** Opens and locks a file. Returns undefined if it is already locked. */
 function openToLock(path: string): number | undefined {
-  if (IS_WINDOWS) return openAlone(path);
+  if (IS_WINDOWS) return openExclusive(path);
   const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o666);
   try {
     if (flock(fd)) return fd;
@@ -69,34 +69,34 @@ function openToLock(path: string): number | undefined {
   return undefined;
 }
 
-/** Flag that opens a file on Windows for one process alone (UV_FS_O_EXLOCK). */
-const ALONE = 0x1000_0000;
+/** The libuv flag that opens a file exclusively on Windows. */
+const UV_FS_O_EXLOCK = 0x1000_0000;
 
-function openAlone(path: string): number | undefined {
+function openExclusive(path: string): number | undefined {
   try {
-    return openSync(path, constants.O_RDWR | constants.O_CREAT | ALONE);
+    return openSync(path, constants.O_RDWR | constants.O_CREAT | UV_FS_O_EXLOCK);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EBUSY') return undefined;
     throw error;
   }
 }
 
-const EXCLUSIVE = 2;
-const AT_ONCE = 4;
+const LOCK_EX = 2;
+const LOCK_NB = 4;
 
-/** Calls flock(2), which Node doesn't offer; false when another process has the lock. */
+/** Calls flock(2), which Node does not expose. Returns false if the file is already locked. */
 function flock(fd: number): boolean {
-  const koffi = libraryCalls();
-  // The C library, whatever its name is, is part of this process.
+  const koffi = loadKoffi();
+  // Load the symbol from this process, so that the C library's file name does not matter.
   const call = koffi.load(null).func('int flock(int fd, int operation)');
-  if (call(fd, EXCLUSIVE | AT_ONCE) === 0) return true;
+  if (call(fd, LOCK_EX | LOCK_NB) === 0) return true;
   const errno = koffi.errno();
   if (errno === koffi.os.errno.EWOULDBLOCK || errno === koffi.os.errno.EAGAIN) return false;
   const [code] = Object.entries(koffi.os.errno).find(([, number]) => number === errno) ?? [`errno ${errno}`];
   throw Object.assign(new Error('the file system has no locks'), { code });
 }
 
-function libraryCalls(): ReturnType<typeof openKoffi> {
+function loadKoffi(): ReturnType<typeof openKoffi> {
   try {
     return openKoffi();
   } catch (error) {
@@ -105,7 +105,7 @@ function libraryCalls(): ReturnType<typeof openKoffi> {
 }
 
 function isSameFile(fd: number, path: string): boolean {
-  const mine = fstatSync(fd);
-  const there = statSync(path, { throwIfNoEntry: false });
-  return there !== undefined && there.ino === mine.ino && there.dev === mine.dev;
+  const opened = fstatSync(fd);
+  const current = statSync(path, { throwIfNoEntry: false });
+  return current !== undefined && current.ino === opened.ino && current.dev === opened.dev;
 }

@@ -2,11 +2,11 @@ import { accessSync, closeSync, constants, openSync, readdirSync, readSync, stat
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-/** Lines that are kept of each host, and where they stand in a log at the latest (bytes from its end). */
+/** The number of lines kept per log, and the number of bytes at its end that are searched for them. */
 const LAST_LINES = 5;
 const TAIL = 16_384;
 
-/** The last lines that the servers of a run wrote to their logs, by host; of several logs each begins with its name. */
+/** Returns the last lines of a run's server logs, by host. If a host has several logs, each line is prefixed with its log's name. */
 export function lastLogLines(run: string): Readonly<Record<string, readonly string[]>> {
   const logs = join(run, 'logs');
   const hosts = foldersIn(logs).flatMap((host) => {
@@ -28,7 +28,7 @@ function linesOf(folder: string): string[] {
   });
 }
 
-/** False for a log that is a pipe, or a link to nowhere: it has no last lines. */
+/** False for a pipe or a dangling link, which has no last lines. */
 function isReadable(file: string): boolean {
   try {
     accessSync(file, constants.R_OK);
@@ -44,7 +44,7 @@ function tailOf(file: string): string {
     const { size } = statSync(file);
     const tail = Buffer.alloc(Math.min(TAIL, size));
     const text = tail.subarray(0, readSync(handle, tail, 0, tail.length, size - tail.length)).toString();
-    // What stands before the first line break is half a line.
+    // Drop the partial first line.
     return size > TAIL ? text.slice(text.indexOf('\n') + 1) : text;
   } finally {
     closeSync(handle);

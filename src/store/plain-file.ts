@@ -2,32 +2,32 @@ import { readFileSync, type Stats, statSync } from 'node:fs';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { statsAt } from '../core/runtime/stats-at.ts';
 
-// Anything may lie in the folder of a store: a pipe, whose reader would wait for ever, or a link that leads to itself.
+// Guards for the files of a store. Its directory may contain anything, such as a pipe that blocks readers forever, or a symlink loop.
 
-/** Whether there is a file. Throws a `UsageError` where something else stands in its place, or where it can't be seen. */
+/** Whether a regular file exists. Throws a `UsageError` if the path is something else, or is inaccessible. */
 export function hasFile(path: string): boolean {
-  const found = look(path);
-  if (found !== undefined && !found.isFile()) throw noFile(path, found);
+  const found = tryStat(path);
+  if (found !== undefined && !found.isFile()) throw notAFileError(path, found);
   return found !== undefined;
 }
 
-function noFile(path: string, found: Stats): UsageError {
+function notAFileError(path: string, found: Stats): UsageError {
   return new UsageError(`${path}: is ${nameOf(found)}, where a file of the store should be`);
 }
 
-/** Whether a path that a user typed leads to a file. */
+/** Whether a user-supplied path leads to a regular file. */
 export function isFile(path: string): boolean {
   return statsAt(path)?.isFile() ?? false;
 }
 
-/** Throws a `UsageError` where something else than a file stands at the path. `orDevice`: a character device will do, for files that a running command only adds to. */
+/** Throws a `UsageError` if the path exists but is not a regular file. `orDevice` also allows a character device, for append-only files. */
 export function ensureFile(path: string, { orDevice = false } = {}): void {
-  const found = look(path);
+  const found = tryStat(path);
   if (found === undefined || found.isFile() || (orDevice && found.isCharacterDevice())) return;
-  throw noFile(path, found);
+  throw notAFileError(path, found);
 }
 
-/** The text of a file of the store; undefined if there is none. Throws a `UsageError` where it can't be read. */
+/** Reads a file of the store. Returns undefined if it does not exist, and throws a `UsageError` if it cannot be read. */
 export function textIn(path: string): string | undefined {
   if (!hasFile(path)) return undefined;
   try {
@@ -37,11 +37,11 @@ export function textIn(path: string): string | undefined {
   }
 }
 
-function look(path: string): Stats | undefined {
+function tryStat(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
   } catch (cause) {
-    // What can't be the path of a file leads to none.
+    // Other errors, such as ENAMETOOLONG, mean that no such file exists.
     if (!((cause as NodeJS.ErrnoException).code! in REASONS)) return undefined;
     throw unreadable(path, cause);
   }

@@ -31,22 +31,22 @@ export interface RecordedRun {
   readonly specFile: string;
   /** Absent when the run was cut short. */
   readonly record: RunManifest | undefined;
-  /** Its verdict; absent when the run was cut short. */
+  /** The overall verdict. Absent if the run was cut short. */
   readonly valid: Validity | undefined;
   /** Verdicts of the checkers. */
   readonly verdicts: readonly Verdict[];
   readonly beyond: Outcome['beyond'];
   readonly endedBy: Outcome['endedBy'];
   readonly output: Outcome['output'];
-  /** Why there is no verdict, where that is known. */
+  /** Why there is no verdict, if that is known. */
   readonly reason: string | undefined;
   /** The kinds of anomaly that were found, each once. */
   readonly anomalies: readonly string[];
-  /** When its failure became inevitable, where `momus why` has found that. */
+  /** When the failure became inevitable, if `momus why` has determined that. */
   readonly why: Inevitability | undefined;
-  /** The trail of its lost value, where a replay has followed that. */
+  /** The trail of the lost value, if a replay has traced it. */
   readonly trail: DataTrail | undefined;
-  /** All that the run was made of. No system is loaded for that: it may have changed, or be gone. */
+  /** Reads the run's spec. It does not load the system, which may have changed or been deleted. */
   spec(): TestSpec;
   /** The history, or as much of it as reached the disk. */
   history(): Promise<History>;
@@ -66,21 +66,26 @@ export function openRun(folder: string): RecordedRun {
   return {
     specFile,
     record: manifestIn(folder),
-    ...{ valid, verdicts, beyond, endedBy, output, reason },
+    valid,
+    verdicts,
+    beyond,
+    endedBy,
+    output,
+    reason,
     anomalies: anomalyKinds({ verdicts }),
-    why: addedIn(join(folder, WHY_FILE)),
+    why: readOptional(join(folder, WHY_FILE)),
     trail: trailIn(folder),
     spec: () => specIn(specFile),
     async history() {
       const file = join(folder, HISTORY_FILE);
-      // What is missing is the reader's to say.
+      // A missing file is reported by `readHistory`.
       ensureFile(file);
       return (await readHistory(file, { processes: 'any', tuples: false })).history;
     },
   };
 }
 
-/** A stored spec has every setting written out; only that of a test that is a function has few. */
+/** Reads a stored spec. It lists every setting, except for a function test, whose other settings are filled in here. */
 function specIn(file: string): TestSpec {
   ensureFile(file);
   const { anomalies, ...data } = readStoredSpec(file).data;
@@ -91,7 +96,7 @@ function specIn(file: string): TestSpec {
   return data.nodes === undefined ? functionTestSpec(given) : given;
 }
 
-/** Reads a spec file, perhaps that of a run: then it says how that run went, also where the release that stored it had no setting for that. */
+/** Reads a spec file. If it belongs to a stored run of an early release, adds the settings that this release implied but did not record. */
 export function readStoredSpec(file: string): YamlFile<SpecInput> {
   const { data, ...rest } = readSpecFile(file);
   const isFunctionTest = data.nodes === undefined;
@@ -107,7 +112,7 @@ export function manifestIn(folder: string): RunManifest | undefined {
   const text = textIn(path);
   if (text === undefined) return undefined;
   try {
-    const record = known(path, JSON.parse(text) as Partial<RunManifest> | null);
+    const record = checkVersion(path, JSON.parse(text) as Partial<RunManifest> | null);
     if (typeof record?.fingerprint === 'string') return record as RunManifest;
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
@@ -118,16 +123,16 @@ export function manifestIn(folder: string): RunManifest | undefined {
 
 /** Reads the trail of a run's lost value; undefined if there is none. */
 export function trailIn(folder: string): DataTrail | undefined {
-  const trail = addedIn<DataTrail>(join(folder, TRAIL_FILE));
+  const trail = readOptional<DataTrail>(join(folder, TRAIL_FILE));
   return Array.isArray(trail?.steps) && Array.isArray(trail.conclusion) ? trail : undefined;
 }
 
 /** Reads a file that a later command has added to a run; undefined if it is missing or unreadable. */
-function addedIn<T>(path: string): T | undefined {
+function readOptional<T>(path: string): T | undefined {
   const text = textIn(path);
   if (text === undefined) return undefined;
   try {
-    const { formatVersion: _, ...found } = known(path, JSON.parse(text));
+    const { formatVersion: _, ...found } = checkVersion(path, JSON.parse(text));
     return found;
   } catch (error) {
     if (error instanceof UsageError) throw error;
@@ -143,15 +148,15 @@ type StoredVerdict = Pick<Outcome, 'valid' | 'verdicts' | 'beyond' | 'endedBy' |
 function readVerdict(path: string): Partial<StoredVerdict> {
   const text = textIn(path);
   try {
-    return known(path, JSON.parse(text ?? '')) ?? {};
+    return checkVersion(path, JSON.parse(text ?? '')) ?? {};
   } catch (error) {
     if (error instanceof UsageError) throw error;
     return {};
   }
 }
 
-/** The data of a file of a run. Throws a `UsageError` where a newer release has written it. */
-function known<T>(path: string, data: T): T {
+/** Returns the data, or throws a `UsageError` if a newer release wrote it. */
+function checkVersion<T>(path: string, data: T): T {
   const tooNew = whyTooNew('run', data);
   if (tooNew !== undefined) throw new UsageError(`${path}: ${tooNew}`);
   return data;

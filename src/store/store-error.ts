@@ -11,7 +11,7 @@ const HINTS: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',
 };
 
-/** A disk takes nothing more, or the store can't be read. */
+/** The store cannot be read or written, for example because the disk is full. */
 export class StoreError extends UsageError {
   /** The problem without the advice. */
   readonly problem: string;
@@ -22,12 +22,12 @@ export class StoreError extends UsageError {
   }
 }
 
-/** Does something with files of the store; what goes wrong becomes a `StoreError`, one clear line. */
+/** Runs an action on the store's files, and converts any system error to a one-line `StoreError`. */
 export function storing<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {
-    // A history that is written says so in its own way.
+    // The history writer wraps system errors, so check the cause too.
     const code = codeOf(cause) ?? codeOf((cause as Error | undefined)?.cause);
     if (code === undefined) throw cause;
     throw new StoreError(

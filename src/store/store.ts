@@ -42,24 +42,24 @@ import { storing } from './store-error.ts';
 /** Where runs are stored unless the user says otherwise. */
 export const DEFAULT_STORE = '.momus';
 
-/** A line of `index.jsonl`: a run of which nothing else may have been kept. */
+/** A line of `index.jsonl`. It may be the only record of its run. */
 export interface IndexLine extends Pick<Outcome, 'spec' | 'valid' | 'fingerprint'> {
-  /** Its folder, if it was kept. */
+  /** The run's directory, if it was kept. */
   readonly run?: string | undefined;
 }
 
 /** Details of a run that `Store.keep` stores. */
 export interface KeepOptions {
-  /** Which changed run of an explored test it is, because several may have the same seed. */
+  /** The run's trial number in an exploration, where several runs may have the same seed. */
   readonly trial?: number | undefined;
-  /** Ends the run's ID. Default: its trial. */
+  /** A suffix for the run's ID. Default: its trial number. */
   readonly suffix?: string | undefined;
-  /** The command that repeats it, if its spec cannot. */
+  /** The command that replays the run, if its spec is not enough. */
   readonly replay?: string | undefined;
   readonly logs?: Logs | undefined;
 }
 
-/** Runs on disk: a folder each under `runs/`, and a line each in `index.jsonl`. Every method may throw a `UsageError`. */
+/** The stored runs, each with a directory under `runs/` and a line in `index.jsonl`. Every method may throw a `UsageError`. */
 export class Store {
   readonly folder: string;
   readonly runs: string;
@@ -79,22 +79,20 @@ export class Store {
   /** Makes sure that runs can be stored, before time is spent on one. */
   prepare(): void {
     storing(this.folder, () => {
-      // Runs are no part of the project in whose folder they are found.
-      if (this.folder === DEFAULT_STORE && !existsSync(this.folder)) ignoredByGit(this.folder);
+      // Keep the default store out of the project's version control.
+      if (this.folder === DEFAULT_STORE && !existsSync(this.folder)) createGitIgnored(this.folder);
       makeFolders(this.runs);
       accessSync(this.runs, constants.W_OK);
       sweepUnfinished(this.unfinished);
     });
   }
 
-  /** A folder for a run that is about to start. */
+  /** Creates the directory for a run that is about to start. */
   begin(spec: TestSpec): RunFolder {
     return storing(this.folder, () => beginRun(this.runs, runId(spec), spec));
   }
 
-  /**
-   * Stores a run that is over, once however often it is repeated; returns its id. A text is a history in JSON Lines.
-   */
+  /** Stores a finished run and returns its ID. An identical run is stored only once. `history` may be given as JSON Lines. */
   keep(
     outcome: Outcome,
     history: History | string,
@@ -113,24 +111,24 @@ export class Store {
     });
   }
 
-  /** Stores the spec of a run that left nothing else; returns its id. */
+  /** Stores the spec of a run that produced nothing else, and returns its ID. */
   keepSpec(spec: TestSpec): string {
     const folder = this.begin(spec);
     storing(this.folder, () => folder.close());
     return folder.id;
   }
 
-  /** Notes with a failed run how many failed of those that were started with it. */
+  /** Records, with a failed run, the failure rate of the runs that were started with it. */
   noteRate(id: string, rate: FailureRate): void {
     storing(this.folder, () => writeRate(this.folderOf(id), rate));
   }
 
-  /** Where a run of this id is, or would be. */
+  /** Returns the directory for a run ID, whether or not it exists. */
   folderOf(id: string): string {
     return join(this.runs, id);
   }
 
-  /** Facts about a stored run for its record, by its id or its path: folder, page, output, trail, versions, the command that repeats it. */
+  /** Looks up a run by ID or path, and returns the details for its record: directory, report, output, trail, versions and replay command. */
   place(run: string) {
     const folder = this.find(run);
     const record = manifestIn(folder);
@@ -138,13 +136,14 @@ export class Store {
     const trail = trailIn(folder);
     const isHere = resolve(dirname(folder)) === resolve(this.runs);
     return {
-      // A path needs no store.
+      // A run outside this store is identified by its path alone.
       ...(isHere ? { run: basename(folder), store: this.named } : { run: folder, store: undefined }),
-      ...{ folder, output: lastLogLines(folder) },
+      folder,
+      output: lastLogLines(folder),
       ...(hasFile(report) ? { report } : {}),
       ...(record && { versions: { momus: record.momus, commit: record.commit, node: record.node } }),
       ...(trail && { trail }),
-      // Else its id will do.
+      // Without a recorded command, the run is replayed by its ID.
       replay: record?.replay,
     };
   }
@@ -156,7 +155,7 @@ export class Store {
     );
     const file = join(this.folder, 'index.jsonl');
     ensureFile(file);
-    // What a killed process or a full disk left of a line stands alone, and takes no other with it.
+    // Terminate a partial line left by a killed process or a full disk, so that it does not corrupt the next line.
     storing(this.folder, () => appendFileSync(file, `${endsTorn(file) ? '\n' : ''}${text.join('')}`));
   }
 
@@ -167,12 +166,12 @@ export class Store {
     }
     const ids = this.ids();
     const has = ids.length === 0 ? 'no run is stored there' : `the newest are ${ids.slice(0, 3).join(', ')}`;
-    const hint = this.whatElse(run) ?? didYouMean(run, ids);
+    const hint = this.hintFor(run) ?? didYouMean(run, ids);
     throw new UsageError(`no run ${inQuotes(run)} in ${this.runs}${hint}; ${has}`);
   }
 
-  /** Hint for a name that belongs to a campaign or a file. */
-  private whatElse(name: string): string | undefined {
+  /** Returns a hint if the name belongs to a campaign or a file rather than a run. */
+  private hintFor(name: string): string | undefined {
     if (existsSync(join(this.folder, 'campaigns', name)))
       return ' (it is a campaign; each of its failing runs is stored by itself)';
     if (isFile(name)) return ' (it is a file: momus check takes a history, momus test a test)';
@@ -189,7 +188,7 @@ export class Store {
   /** The ids of all stored runs, newest first. */
   ids(): string[] {
     if (!existsSync(this.runs)) return [];
-    // One may be deleted meanwhile, and what is no folder is no run.
+    // Skip entries that were deleted meanwhile or are not directories.
     const ages = storing(this.folder, () => readdirSync(this.runs)).flatMap((id) => {
       const found = statsAt(join(this.runs, id));
       return found?.isDirectory() ? [{ id, age: found.mtimeMs }] : [];
@@ -198,12 +197,12 @@ export class Store {
   }
 }
 
-function ignoredByGit(folder: string): void {
+function createGitIgnored(folder: string): void {
   makeFolders(folder);
   writeFileSync(join(folder, '.gitignore'), '*\n');
 }
 
-/** Whether the last line of a file has no end. */
+/** Whether a file ends with an unterminated line. */
 function endsTorn(file: string): boolean {
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   if (size === 0) return false;

@@ -21,7 +21,7 @@ export * from '../worlds/hosts/real-time/current-tools.ts';
 export type { Test, TestFunction, TestOptions } from './runners/test.ts';
 
 /**
- * Declares a test. The test runner that loads the file gets a test of its own for each seed. To run it in virtual time, the simulator loads
+ * Declares a test. The test runner that loads the file gets one test per seed. To run a test in virtual time, the simulator loads
  * the file again, with a `test` that only collects declarations.
  */
 export const test: Test = await runnerOf();

@@ -9,7 +9,7 @@ import { linuxSupport } from '../../worlds/local/support.ts';
 import { virtualSupport } from '../../worlds/traced/support.ts';
 import { runAsTest, TIMEOUT } from './run-as-test.ts';
 
-/** Adds a test to those of a runner, once for each seed. `here`: the test with its function, where it runs in this process. */
+/** Registers a test with a test runner, once per seed. `here` is the test with its function, if it runs in this process. */
 export type Add = (
   name: string,
   all: readonly Seed[],
@@ -18,7 +18,7 @@ export type Add = (
   world: TestWorld,
 ) => void;
 
-/** Time that a run in real time has to take its hosts away, ms. */
+/** Time (ms) that a real-time run gets to tear down its hosts. */
 const GRACE = 30_000;
 
 export async function addToVitest(): Promise<Add> {
@@ -31,15 +31,15 @@ export async function addToVitest(): Promise<Add> {
     afterAll(seeds.print);
     for (const seed of all)
       declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
-        const lack = await lackFor(world);
-        if (lack !== undefined) return context.skip(lack);
+        const skipReason = await skipReasonFor(world);
+        if (skipReason !== undefined) return context.skip(skipReason);
         const { task, signal } = context;
         const groups: string[] = [];
         for (let suite = task.suite; suite !== undefined; suite = suite.suite) groups.unshift(suite.name);
-        // In vitest 1 the file itself is one, without a name.
+        // In vitest 1, the file itself is an unnamed suite.
         if (groups[0] === '') groups.shift();
-        const written = { file: task.file.filepath, test: [...groups, name].join(' > '), seed };
-        return runAsTest(written, signal, {
+        const testTask = { file: task.file.filepath, test: [...groups, name].join(' > '), seed };
+        return runAsTest(testTask, signal, {
           seeds,
           here,
           onFailure: (record) => annotateReport(context, record),
@@ -58,8 +58,8 @@ export function addToNode(): Add {
     after(seeds.print);
     for (const seed of all)
       void declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
-        const lack = await lackFor(world);
-        if (lack !== undefined) return context.skip(lack);
+        const skipReason = await skipReasonFor(world);
+        if (skipReason !== undefined) return context.skip(skipReason);
         // Not in the types of Node 20.
         const { filePath = process.argv[1]!, fullName = context.name } = context as Partial<NewerContext> & {
           readonly name: string;
@@ -76,11 +76,11 @@ export function addToNode(): Add {
 
 interface NewerContext {
   readonly filePath: string;
-  /** With the groups around it: `accounts > no deposit is lost`. */
+  /** The name including the enclosing suites: `accounts > no deposit is lost`. */
   readonly fullName: string;
 }
 
-/** Gives the time limit for the runner, ms: in real time that of the test, and the time to take its hosts away. */
+/** Returns the runner's timeout in ms. In real time, this is the test's time limit plus the time for teardown. */
 function timeoutOf(here: Declared | undefined, world: TestWorld): number {
   return here === undefined ? TIMEOUT : (here.timeLimit ?? usualTimeLimit(world)) / 1e6 + GRACE;
 }
@@ -89,8 +89,8 @@ function titleOf(name: string, seed: Seed): string {
   return `${name} (seed ${seed})`;
 }
 
-/** Says why this machine can't run tests in a world, so that they are skipped; undefined: it can. */
-async function lackFor(world: TestWorld): Promise<string | undefined> {
+/** Returns the reason for skipping tests if this machine does not support their world. */
+async function skipReasonFor(world: TestWorld): Promise<string | undefined> {
   if (world !== 'linux' && world !== 'virtual') return undefined;
   const support = world === 'linux' ? linuxSupport() : await virtualSupport();
   return support === true ? undefined : `the ${world} world: ${support}`;

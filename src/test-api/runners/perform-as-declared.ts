@@ -16,7 +16,7 @@ interface JudgedTest extends Trial {
   readonly outcome: Outcome;
 }
 
-/** Performs and judges a test. If it declares `crashPoints`, returns the run that the search shows, with the verdict of the search. */
+/** Performs and judges a test. If it declares `crashPoints`, returns the search's failing run, or else its passing run, with the search's verdict. */
 export async function performAsDeclared(
   spec: TestSpec,
   { crashPoints, fileSystem }: DeclaredTest,

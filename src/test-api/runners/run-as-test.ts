@@ -31,33 +31,33 @@ import { declaredInWorker, runInWorker } from '../../worlds/hosts/worker-process
 import { performAsDeclared } from './perform-as-declared.ts';
 import { askedWorld } from './test-here.ts';
 
-/** The connection of a run with its test runner. */
+/** The interface between a run and its test runner. */
 export interface RunnerContext {
   readonly seeds?: SeedsOfTest;
-  /** The test with its function, if it runs in this very process and in real time. */
+  /** The test with its function, if it runs in this process, in real time. */
   readonly here?: Declared | undefined;
-  /** Receives the record of a run that did not pass, which is kept. */
+  /** Receives the record of a run that did not pass and was stored. */
   onFailure?(record: RunRecord): unknown;
   /** Attaches a blind spot of a pass to the runner's own report. */
   onBlindSpot?(description: string): unknown;
 }
 
-/** Tests whose output was shown, and how many lines of it are. */
+/** The tests whose output has been shown, and the maximum number of lines to show. */
 const shown = new Set<string>();
 const MAX_PRINTED = 100;
 
-/** Time limit of a run, ms. It is long, for busy machines; a run that hangs is ended before. */
+/** The runner's timeout in ms. It is generous, for busy machines, and a hanging run is ended before it expires. */
 export const TIMEOUT = 3_600_000;
 
-/** The folder of Momus's own calls, which are left out of stacks. */
+/** The directory of Momus's own code, whose frames are removed from stacks. */
 const OWN_CODE = new URL('../../', import.meta.url).pathname;
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 
-/** Tests by their files, as these declare them in the simulation. */
+/** The tests of each file, as the file declares them in the simulation. */
 const declared = new Map<string, Promise<readonly DeclaredTest[]>>();
 
-/** Runs a test for a test runner. Rejects unless it passes, with an error that runners show well. */
+/** Runs a test for a test runner. Unless it passes, rejects with an error that runners display well. */
 export async function runAsTest(
   task: Omit<TestTask, 'world'>,
   signal: AbortSignal,
@@ -112,7 +112,7 @@ export async function runAsTest(
   throw asError(harmless(messageOf(record, thrown)), thrown);
 }
 
-/** Runs a test in this very process, in real time. */
+/** Runs a test in this process, in real time. */
 async function runHere(
   test: Declared,
   task: TestTask,
@@ -126,7 +126,7 @@ async function runHere(
   return { ...result, programs: started.describe(), mistake: started.mistakeBehind(run.failure?.error) };
 }
 
-/** Prints the output of a test and its programs, as other tests do; of many seeds that of the first. */
+/** Prints the output of a test and its programs. If the test has several seeds, only the first seed's output is printed. */
 function showPrinted(test: string, printed: Printed | undefined): void {
   if (printed === undefined || shown.has(test)) return;
   shown.add(test);
@@ -135,7 +135,7 @@ function showPrinted(test: string, printed: Printed | undefined): void {
   );
 }
 
-/** Servers that were shown. */
+/** The descriptions of servers that have been printed. */
 const shownServers = new Set<string>();
 
 /** Prints which servers ran, once for all tests. */
@@ -154,13 +154,13 @@ async function declaredInside({ file, test }: Pick<TestTask, 'file' | 'test'>): 
   return found;
 }
 
-/** Gives the command that repeats a run that is kept nowhere. `chosen`: its world, if anybody has chosen one. */
+/** Returns the command that replays a run that was not stored. `chosen` is its world, if one was chosen explicitly. */
 function replayOf(file: string, { test, seed }: Omit<TestTask, 'world'>, chosen?: TestWorld): string {
   const where = chosen === undefined ? '' : ` --world ${chosen}`;
   return `npx momus test ${quoted(file)} -t ${quoted(test)}${where} --seed ${quoted(String(seed))}`;
 }
 
-/** Makes the message of a failure. The runner itself shows the place of an error and what differs; a checker's violation needs its proof. */
+/** Builds the message of a failure. The runner already shows an error's location and diff, so this adds the checkers' counterexamples. */
 function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string {
   const isOther = ({ checker }: { readonly checker: string }) =>
     thrown === undefined || checker !== 'failures';
@@ -168,14 +168,14 @@ function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string 
   const valid = together(checks.map((check) => check.valid));
   const findings = record.findings.filter(isOther);
   const others = { ...record, valid, checks, findings };
-  // `await check(...)` throws what its checker found.
+  // Avoid repeating a violation that `check(...)` also threw.
   const found = findings.map(({ message, loss = '' }) => message.slice(loss.length).trimStart());
-  const isNews = thrown !== undefined && !found.some((message) => thrown.message.includes(message));
+  const isNewInformation = thrown !== undefined && !found.some((message) => thrown.message.includes(message));
   return [
-    ...(isNews ? [thrown.message.trimEnd()] : []),
+    ...(isNewInformation ? [thrown.message.trimEnd()] : []),
     ...(valid === true ? [] : [judgement(others, STYLE)]),
     ...record.checks.flatMap((check) => (isOther(check) ? [] : (check.notes ?? []))),
-    // A program's crash has its own lines.
+    // The report of a program's crash already includes its output.
     ...(thrown === undefined ? [] : lastOutput(record.output, STYLE, '')),
     pointers(record)
       .map(([name, what]) => `${name}  ${what}`)
@@ -183,11 +183,11 @@ function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string 
   ].join('\n\n');
 }
 
-/** Makes an error with the stack of the one that the test threw, and the values that an assertion compared. */
+/** Creates an error with the stack of the test's own error, and the values that an assertion compared. */
 function asError(message: string, thrown: ThrownInside | undefined): Error {
   const error = new Error(message);
   const { name = 'Error', stack = '', actual, expected } = thrown ?? {};
-  const calls = stack.split('\n').filter((line) => /^\s+at /.test(line) && !line.includes(OWN_CODE));
-  Object.assign(error, { name, stack: [`${name}: ${message}`, ...calls].join('\n') });
+  const frames = stack.split('\n').filter((line) => /^\s+at /.test(line) && !line.includes(OWN_CODE));
+  Object.assign(error, { name, stack: [`${name}: ${message}`, ...frames].join('\n') });
   return actual === undefined && expected === undefined ? error : Object.assign(error, { actual, expected });
 }

@@ -9,23 +9,23 @@ import type { Declare, DeclareEach, Test } from './test.ts';
 import { testHere, worldFor } from './test-here.ts';
 
 /**
- * Creates `test` for the test runner that loads the file now. What runs tests is loaded only for a runner: programs import the tools of `momus/test`
- * too, and should not start later for it.
+ * Creates `test` for the test runner that is loading the file. The code that runs tests is imported only under a runner, since
+ * programs also import `momus/test` and should start quickly.
  */
 export async function runnerOf(): Promise<Test> {
   const isVitest = process.env.VITEST !== undefined;
-  if (!isVitest && !isNodeTest()) return testWith(sayHow());
+  if (!isVitest && !isNodeTest()) return testWith(printUsageOnce());
   const { addToNode, addToVitest } = await import('./add-to-runner.ts');
-  // Programs that a test starts inherit the variable, and there vitest refuses.
+  // Programs that a test starts inherit `VITEST`, but importing vitest fails in them.
   const add = isVitest ? await addToVitest().catch(unlessTooOld) : null;
-  return testWith(add ?? (isNodeTest() ? addToNode() : sayHow()));
+  return testWith(add ?? (isNodeTest() ? addToNode() : printUsageOnce()));
 }
 
-/** Creates it for a file that can't await that. */
+/** Like `runnerOf`, but synchronous, for files that use `require`. */
 export function requiredRunner(): Test {
   if (process.env.VITEST !== undefined)
     throw new Error("vitest needs its tests as modules: write import { test } from 'momus/test'");
-  if (!isNodeTest()) return testWith(sayHow());
+  if (!isNodeTest()) return testWith(printUsageOnce());
   const require = createRequire(import.meta.url);
   const { addToNode } = require('./add-to-runner.js') as typeof import('./add-to-runner.ts');
   return testWith(addToNode());
@@ -51,18 +51,18 @@ function testWith(add: Add): Test {
   return Object.assign(declare(), { only: declare('only'), skip: declare('skip'), todo });
 }
 
-/** Gives null where vitest can't be imported; the error of a version that is too old is thrown on. */
+/** Turns a failure to import vitest into null, but rethrows the error for a version that is too old. */
 function unlessTooOld(error: unknown): null {
   if (error instanceof UsageError) throw error;
   return null;
 }
 
-/** Prints how to run the tests, where no test runner has loaded the file. */
-function sayHow(): Add {
-  let isSaid = false;
+/** The `Add` for a file that no test runner has loaded. It prints how to run the tests, once. */
+function printUsageOnce(): Add {
+  let hasPrinted = false;
   return () => {
-    if (isSaid) return;
-    isSaid = true;
+    if (hasPrinted) return;
+    hasPrinted = true;
     const file = process.argv[1] ?? '';
     const path = `./${relative('', file)}`;
     console.error(`${basename(file)} has tests for the simulator; run them with: npx momus test ${path}`);

@@ -11,8 +11,8 @@ import * as tools from '../../worlds/hosts/real-time/current-tools.ts';
 import { isReal } from '../../worlds/hosts/real-time/providers.ts';
 
 /**
- * Declares a test that runs in real time, with its function: it runs in the process of the test runner, so that it can use whatever its file and the
- * runner's hooks have made. Undefined for all others. `rest`: what the test was declared with after its name.
+ * Returns the declaration of a real-time test, including its function, or undefined for any other test. Such a test runs in the
+ * runner's process, so it can use anything that its file and hooks have set up. `rest` holds the arguments after the test's name.
  */
 export function testHere(name: string, rest: readonly unknown[], world: TestWorld): Declared | undefined {
   if (!isReal(world)) return undefined;
@@ -21,14 +21,14 @@ export function testHere(name: string, rest: readonly unknown[], world: TestWorl
   return { ...declared[0]!, world };
 }
 
-/** Finds the world of a test by the arguments of its declaration. */
+/** Determines a test's world from the arguments of its declaration. */
 export function worldFor(name: string, rest: readonly unknown[]): TestWorld {
   const options = rest.length > 1 ? (rest[0] as TestOptions) : {};
-  const usual = chosenWorld(options.world) ?? (options.running === undefined ? undefined : 'running');
-  return askedWorld() ?? worldOfTest({ name, seeds: [], world: usual });
+  const declaredWorld = chosenWorld(options.world) ?? (options.running === undefined ? undefined : 'running');
+  return askedWorld() ?? worldOfTest({ name, seeds: [], world: declaredWorld });
 }
 
-/** Reads the world that the environment names for all tests; undefined: each test has its own. */
+/** Returns the world that `MOMUS_WORLD` selects for all tests, if any. */
 export function askedWorld(): TestWorld | undefined {
   const asked = process.env.MOMUS_WORLD;
   if (asked === undefined || asked === '' || asked === AUTO) return undefined;

@@ -44,7 +44,7 @@ declare module 'vitest' {
 /** Style of explanations: without colours, 100 columns wide. */
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 
-/** How vitest calls a matcher. */
+/** The `this` that vitest passes to a matcher. */
 interface MatcherState {
   readonly isNot: boolean;
 }
@@ -53,37 +53,37 @@ export const matchers = {
   toBeLinearizable(this: MatcherState, received: unknown, options: LinearizableOptions = {}) {
     const history = historyFrom(received);
     const model = options.model ?? suitedModel(vocabularyOf(history)) ?? 'register';
-    return hold(this, history, linearizable({ ...options, model }));
+    return applyChecker(this, history, linearizable({ ...options, model }));
   },
   toBeSequential(this: MatcherState, received: unknown) {
-    return hold(this, historyFrom(received), sequential());
+    return applyChecker(this, historyFrom(received), sequential());
   },
   toBeSerializable(
     this: MatcherState,
     received: unknown,
     { model = 'serializable' }: { readonly model?: ConsistencyModel } = {},
   ) {
-    return hold(this, historyFrom(received), serializable({ model }));
+    return applyChecker(this, historyFrom(received), serializable({ model }));
   },
   toBeCausal(this: MatcherState, received: unknown) {
-    return hold(this, historyFrom(received), causal());
+    return applyChecker(this, historyFrom(received), causal());
   },
   toBePram(this: MatcherState, received: unknown) {
-    return hold(this, historyFrom(received), pram());
+    return applyChecker(this, historyFrom(received), pram());
   },
   toConverge(this: MatcherState, received: unknown) {
-    return hold(this, historyFrom(received), convergence());
+    return applyChecker(this, historyFrom(received), convergence());
   },
   toSatisfyChecker(this: MatcherState, received: unknown, checker: Checker) {
-    return hold(this, historyFrom(received), checker);
+    return applyChecker(this, historyFrom(received), checker);
   },
 };
 
-function hold({ isNot }: MatcherState, history: History, checker: Checker) {
+function applyChecker({ isNot }: MatcherState, history: History, checker: Checker) {
   const verdicts = runCheckers([checker], history, { budget: DEFAULT_BUDGET });
   const valid = together(verdicts.map((verdict) => verdict.valid));
   return {
-    // An unknown verdict fails the assertion, also after `.not`.
+    // An unknown verdict fails the assertion, even with `.not`.
     pass: valid === 'unknown' ? isNot : valid,
     message: () =>
       isNot && valid === true
@@ -92,7 +92,7 @@ function hold({ isNot }: MatcherState, history: History, checker: Checker) {
   };
 }
 
-/** Throws a `TypeError` for what is no history. */
+/** Converts a matcher's argument to a `History`. Throws a `TypeError` if it is neither a history nor a list of events. */
 function historyFrom(received: unknown): History {
   if (received instanceof History) return received;
   if (Array.isArray(received)) return historyOf(received as readonly (OpEvent | Op)[]);

@@ -39,7 +39,7 @@ export interface Simulated {
 /** Further checks of a run, besides its own checkers. */
 export type MoreChecks = (simulated: Simulated) => void | Promise<void>;
 
-/** Time limit of a run, ms. It is long, because the machine may be busy; a run that hangs is ended before. */
+/** The runner's timeout in ms. It is generous, for busy machines, and a hanging run is ended before it expires. */
 const TIMEOUT = 3_600_000;
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
@@ -62,7 +62,7 @@ function each(seeds: readonly Seed[]) {
           history,
           outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },
         };
-        // A system that only the test file knows is replayed by that test.
+        // A system defined in the test file can be replayed only through that test.
         const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
         const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
         if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context);
@@ -96,12 +96,12 @@ async function resolve(spec: SimulationSpec | string, seed: Seed): Promise<Resol
     const test = await resolved(spec, seed);
     return isStrictByEnvironment() ? strictly(test) : test;
   } catch (error) {
-    throw error instanceof UsageError ? withoutPlace(error) : error;
+    throw error instanceof UsageError ? withoutStack(error) : error;
   }
 }
 
-/** The place in Momus where an error was thrown is of no use to its users. */
-function withoutPlace(error: Error): Error {
+/** Removes an error's stack, since locations inside Momus are of no use to users. */
+function withoutStack(error: Error): Error {
   error.stack = `${error.name}: ${error.message}`;
   return error;
 }
@@ -139,5 +139,5 @@ async function fail(
   const place = { momus: 'npx momus', replay, ...(await keepFailure(outcome, history, own)) };
   const record = recordOf(outcome, judged, place);
   await annotateReport(context, record);
-  throw withoutPlace(new Error(harmless(wholeRun(record, STYLE))));
+  throw withoutStack(new Error(harmless(wholeRun(record, STYLE))));
 }
