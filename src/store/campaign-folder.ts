@@ -31,7 +31,7 @@ export interface CampaignRecord {
   /** The results of reducing failing runs, by the ID of their cause. */
   readonly reductions?: Readonly<Record<string, unknown>> | undefined;
   /** The entries of its known-findings file; absent if it has none. */
-  readonly checkVersion?: readonly unknown[] | undefined;
+  readonly known?: readonly unknown[] | undefined;
   /** The systems with their parameters, as known findings name them. */
   readonly subjects?: readonly string[] | undefined;
   /** The campaign's tests in the form of spec files, by the IDs that the index uses. */
