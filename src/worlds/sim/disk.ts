@@ -33,7 +33,7 @@ import { type Change, type Files, fits, modelOf, perform, TextBytes, TextWrite }
 /** A sync in progress, with the actor's tag. */
 export interface Sync extends DiskSync {
   readonly tag: string;
-  /** It makes the changes before this number durable. */
+  /** The sync makes all changes with lower numbers durable. */
   readonly upTo: number;
   /** Its position among the syncs of the disk. */
   readonly number: number;
@@ -64,7 +64,7 @@ export class SimDisk implements MachineDisk {
   private cache: Files = new Map();
   private platter: Files = new Map();
   private unsynced: Change[] = [];
-  /** The number of changes that are durable or lost, and so the number of the first in `unsynced`. */
+  /** The number of changes that are durable or lost, which is also the number of the first change in `unsynced`. */
   private settled = 0;
   /** Changes before this number were covered by a sync that a sabotaged disk ignored. */
   private ignoredUpTo = 0;
@@ -81,7 +81,7 @@ export class SimDisk implements MachineDisk {
   private readonly space: DiskSpace<string>;
   readonly options: SimDiskOptions;
 
-  /** `chance`: the random numbers for syncs. */
+  /** `chance` supplies the random numbers for syncs. */
   constructor(random: RandomStream, chance: Chance = streamOfChance(random), options: SimDiskOptions = {}) {
     this.random = random;
     this.pending = new DiskSyncs(chance);
@@ -126,7 +126,7 @@ export class SimDisk implements MachineDisk {
     if (this.observers.size > 0) this.notify(this.eventOf(change));
   }
 
-  /** Begins a sync; the caller calls `finishSync` at its time. */
+  /** Starts a sync. The caller must call `finishSync` at the time `done`. */
   beginSync(tag: string, now: number): Sync {
     // Field by field: spreading the object would cost as much as the rest of a sync.
     const { done, fails, era } = this.pending.begin(this.policy, now);
@@ -143,7 +143,7 @@ export class SimDisk implements MachineDisk {
   }
 
   /**
-   * Makes the changes that a sync covers durable. Returns false if the power went before. If the sync fails and the actor gets the error at
+   * Makes the changes that a sync covers durable. Returns false if the power failed first. If the sync fails and the actor gets the error at
    * once (`isReported`), all unsynced changes are discarded, as on Btrfs: another sync does not bring them back.
    */
   finishSync(sync: Sync, isReported = true): boolean {
@@ -176,7 +176,7 @@ export class SimDisk implements MachineDisk {
   crashStates(): CrashStates {
     if (this.unsynced.length === 0) return { digests: [String(this.settled)], isComplete: true };
     const { digests, isComplete } = this.model().model.crashStates();
-    // State 0 is the platter, whatever is unsynced.
+    // State 0 is the platter alone, so its digest must not depend on the unsynced changes.
     return { digests: digests.map((digest, i) => `${this.settled}${i === 0 ? '' : digest}`), isComplete };
   }
 
@@ -188,7 +188,7 @@ export class SimDisk implements MachineDisk {
     return this.options.isForgiving || lost.length === 0 ? outcome : { ...outcome, lost: abridge(lost) };
   }
 
-  /** Flips a bit of synced data in a file that matches; null if there is none. The text stays valid. */
+  /** Flips a bit of synced data in a matching file, keeping the text valid. Returns null if no file matches. */
   flipBit(pattern: string): { file: string; at: number } | Damage | null {
     const files = this.filesMatching(pattern);
     if (files.length === 0) return null;
@@ -224,7 +224,7 @@ export class SimDisk implements MachineDisk {
     return damage;
   }
 
-  /** A failed sync leaves nothing in the cache to evict. */
+  /** Nothing to evict: a failed sync has already discarded its data from the cache. */
   maybeEvict(): FileRanges[] {
     return [];
   }
@@ -275,7 +275,7 @@ export class SimDisk implements MachineDisk {
     this.cache = new Map(this.platter);
     this.settled += this.unsynced.length;
     this.unsynced = [];
-    for (const one of lost) this.notify({ call: 'lost', ...one });
+    for (const lostFile of lost) this.notify({ call: 'lost', ...lostFile });
     return lost;
   }
 

@@ -1,42 +1,42 @@
 import { invariant } from '../../core/faults/invariant.ts';
 
-/** A queued call; `wake` is null once it is cancelled. */
+/** A scheduled callback. Set `wake` to null to cancel it. */
 export interface Alarm {
   wake: (() => void) | null;
 }
 
-// Kinds of events, which `Simulation.step` performs, with the meaning of their numbers `a` and `b`.
+// Event kinds, which `Simulation.step` handles, and the meaning of their operands `a` and `b`.
 
 /** Arrival of a message at node `a` from node `b`. */
 export const DELIVER = 0;
 /** Arrival of a request at node `a` from client `b`. */
 export const REQUEST = 1;
-/** Arrival of an answer at client `a` from node `b`. */
+/** Arrival of a response at client `a` from node `b`. */
 export const ANSWER = 2;
 /** Timer of node `a`; `b` is the timer's version. */
 export const TIMER = 3;
 /** End of a disk sync of node `a`. */
 export const SYNCED = 4;
-/** Call outside the machines, which may settle promises. */
+/** A callback outside the machines, which may settle JavaScript promises. */
 export const WAKE = 5;
-/** Call within a machine, which settles no promise of the simulator. */
+/** A callback within a machine, which settles none of the simulator's promises. */
 export const CALL = 6;
 
 const NOTHING: Alarm = { wake: null };
 
 /**
- * Future events, ordered by (time, order of pushing): a binary heap of slots in typed arrays, so that an event costs no
+ * The future events, ordered by time and then by insertion. It is a binary heap of slots in typed arrays, so that an event costs no
  * allocation. `pop` copies the first event into the public fields.
  */
 export class EventQueue {
   /** The popped event. */
   time = 0;
   kind = WAKE;
-  /** Two numbers whose meaning depends on the kind. */
+  /** Two operands whose meaning depends on the kind. */
   a = 0;
   b = 0;
   payload: unknown = undefined;
-  /** Its number in the order of pushing. */
+  /** The popped event's sequence number. */
   order = 0;
 
   size = 0;
@@ -54,7 +54,7 @@ export class EventQueue {
   private readonly payloads: unknown[] = new Array(1024).fill(undefined);
   private free = Int32Array.from({ length: 1024 }, (_, i) => i);
 
-  /** Number of the event pushed last. */
+  /** The sequence number of the most recently pushed event. */
   get newest(): number {
     return this.pushed - 1;
   }
@@ -82,7 +82,7 @@ export class EventQueue {
     this.siftUp(this.size++, slot);
   }
 
-  /** Takes the first event; false when there is none. */
+  /** Removes the first event. Returns false if the queue is empty. */
   pop(): boolean {
     if (this.size === 0) return false;
     const slot = this.heap[0]!;
@@ -113,14 +113,13 @@ export class EventQueue {
   }
 
   /**
-   * Moves events forward to the time that `by` gives for their kind and numbers, if it gives an earlier one. Events of one
-   * time keep the order in which they were pushed.
+   * Reschedules each event for which `newTime` returns an earlier time. Events with equal times keep their insertion order.
    */
-  hasten(by: (kind: number, a: number, b: number) => number | undefined): void {
+  hasten(newTime: (kind: number, a: number, b: number) => number | undefined): void {
     const { heap, times, kinds, as, bs, size } = this;
     for (let i = 0; i < size; i++) {
       const slot = heap[i]!;
-      const time = by(kinds[slot]!, as[slot]!, bs[slot]!);
+      const time = newTime(kinds[slot]!, as[slot]!, bs[slot]!);
       if (time === undefined || times[slot]! <= time) continue;
       invariant(
         time >= this.present || this.allowsPast,
@@ -133,12 +132,12 @@ export class EventQueue {
     for (let i = (size >> 1) - 1; i >= 0; i--) this.siftDown(heap[i]!, i);
   }
 
-  /** Cancels the events for which `which` holds, by their kind and numbers. */
-  annul(which: (kind: number, a: number, b: number) => boolean): void {
+  /** Cancels the events whose kind and operands match. */
+  annul(matches: (kind: number, a: number, b: number) => boolean): void {
     const { heap, kinds, as, bs, payloads, size } = this;
     for (let i = 0; i < size; i++) {
       const slot = heap[i]!;
-      if (!which(kinds[slot]!, as[slot]!, bs[slot]!)) continue;
+      if (!matches(kinds[slot]!, as[slot]!, bs[slot]!)) continue;
       kinds[slot] = CALL;
       payloads[slot] = NOTHING;
     }
@@ -152,7 +151,7 @@ export class EventQueue {
       const parent = (at - 1) >> 1;
       const above = heap[parent]!;
       const t = times[above]!;
-      // The slot is the newest of all, so on equal times it stays below.
+      // The slot is the newest event, so on a tie it stays below its parent.
       if (t < time || (t === time && orders[above]! < orders[slot]!)) break;
       heap[at] = above;
       at = parent;

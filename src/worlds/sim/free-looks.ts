@@ -1,5 +1,5 @@
 /**
- * Looking changes nothing: what a program prints, and its looks at a clock for that, take no time and draw no chance, so that a run stays the same with one more line of output. That holds for
- * so many looks without anything else in between: a program that prints or looks at a clock until a time is over must reach it.
+ * The maximum number of consecutive free calls. Logging, including a logger's clock reads, uses no virtual time and no random numbers, so adding
+ * a log line does not change a run. The limit ensures that a program that only logs or reads the clock still reaches its deadline.
  */
 export const FREE_LOOKS = 10_000;

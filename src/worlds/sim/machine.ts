@@ -7,13 +7,13 @@ import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
 import type { DiskObservers, FileRanges } from '../../core/faults/storage/disk-event.ts';
 import type { Traffic } from './traffic.ts';
 
-/** A machine's disk as faults know it. */
+/** The interface through which faults act on a machine's disk. */
 export interface MachineDisk {
   policy: DiskPolicy;
-  /** Syncs begun so far. */
+  /** The number of syncs started so far. */
   readonly syncs: number;
   readonly observers: DiskObservers;
-  /** The files and bytes that a power loss could take now. */
+  /** The files and bytes that a power loss could lose now. */
   unsyncedData(): readonly FileRanges[];
   /** The states in which a power loss may leave the disk now. It does not change the run. */
   crashStates(): CrashStates;
@@ -28,35 +28,34 @@ export interface MachineDisk {
 }
 
 /**
- * A simulated machine as faults see it, whatever runs on it: programs written for the simulator, unmodified Node programs, or
- * any Linux program in virtual time.
+ * The interface through which faults act on a simulated machine, whether it runs an actor, unmodified Node.js programs or traced Linux programs.
  */
 export interface Machine {
   readonly id: NodeId;
   readonly disk: MachineDisk;
   readonly traffic: Traffic;
   clock: ClockState;
-  /** Crash-stop: nothing is started on it again. */
+  /** Whether the machine has crashed permanently (crash-stop). */
   gone: boolean;
-  /** Starts its programs; false if they run, or may not. */
+  /** Starts the programs. Returns false if they are already running or the machine is gone. */
   start(): boolean;
-  /** Ends its programs; false if none ran. `resets`: the machine lives on and resets its connections. */
+  /** Kills the programs. Returns false if none was running. With `resets`, the machine stays up and resets their connections. */
   kill(resets: boolean): boolean;
   /**
-   * Injects a fault once unmodified programs there have made so many more system calls for files, or a little later if they
-   * make none. False if no such program runs.
+   * Injects a fault after unmodified programs have made `calls` more system calls, or after a short time if they make too few. Returns false if no
+   * such program is running.
    */
   strikeAfter?(calls: number, inject: () => void): boolean;
-  /** Stops its programs until `resume`; false if none runs. */
+  /** Pauses the programs until `resume`. Returns false if none is running. */
   pause(): boolean;
-  /** False if nothing was paused. */
+  /** Returns false if nothing was paused. */
   resume(): boolean;
-  /** Makes its oscillator, and with it its running timers, `ppm` parts in a million too fast from now on. */
+  /** Makes the clock, and with it the running timers, run fast by `ppm` parts per million. */
   drift(ppm: number): void;
-  /** Makes it Byzantine: it lies to other machines from now on. Null ends that. Absent where its programs can't be made to lie. */
+  /** Makes the machine Byzantine, or honest again if `policy` is null. Absent if its programs cannot be made to lie. */
   lie?(policy: LiePolicy | null): void;
-  /** Asks its program to add a node to the cluster, or to remove it. Absent where programs know no members. */
+  /** Asks the program to add a node to the cluster, or to remove it. Absent if the programs have no membership changes. */
   wantMember?(member: NodeId, isWanted: boolean): void;
-  /** Whether it believes itself leader. */
+  /** Whether the machine believes that it is the leader. */
   leads(): boolean;
 }

@@ -7,13 +7,13 @@ interface Held {
 }
 
 /**
- * Cuts of the connections between clients and nodes. Each direction is a line with a number: of n nodes, the lines to them
- * are 0 to n - 1, and those from them n to 2n - 1.
+ * Partitions between clients and nodes. Each direction is a numbered line: with n nodes, lines 0 to n - 1 lead to the nodes, and lines n to
+ * 2n - 1 lead back to the clients.
  */
 export class ClientCuts {
   private readonly nodes: ReadonlyMap<NodeId, number>;
   private readonly modes: (CutMode | 'none')[];
-  /** Requests and answers that a cut delays, in their order: connections send again what was lost. */
+  /** Requests and responses that a partition delays, in order. They model TCP retransmission. */
   private held: readonly Held[] = [];
 
   constructor(nodes: ReadonlyMap<NodeId, number>) {
@@ -25,7 +25,7 @@ export class ClientCuts {
     return this.modes[line]!;
   }
 
-  /** Calls `send` once the line is healed, unless the connections to its node are reset before. */
+  /** Calls `send` once the line is healed, unless the node's connections are reset first. */
   hold(line: number, send: () => void): void {
     this.held = [...this.held, { line, send }];
   }
@@ -34,7 +34,7 @@ export class ClientCuts {
     for (const line of this.lines(grudge)) this.modes[line] = mode;
   }
 
-  /** Heals the cuts of `grudge`, or all. */
+  /** Heals the cuts of `grudge`, or by default all cuts. */
   heal(grudge?: Grudge): void {
     for (const line of grudge === undefined ? this.modes.keys() : this.lines(grudge))
       this.modes[line] = 'none';
@@ -43,7 +43,7 @@ export class ClientCuts {
     for (const { send } of free) send();
   }
 
-  /** Drops what is delayed between clients and the node. */
+  /** Drops the delayed messages between the clients and a node. */
   forget(node: number): void {
     this.held = this.held.filter(({ line }) => line % this.nodes.size !== node);
   }

@@ -5,7 +5,7 @@ import { isAimedAt, type MachineEvent, observeMachine } from './machine-events.t
 
 type Part = Pick<Step, 'what' | 'usesDisk' | 'nth'>;
 
-/** Calls `onStep` after each step of a host, at the moment at which a fault that is aimed at that step would strike. This does not change the run. */
+/** Calls `onStep` after each step of a host, at the moment when a fault aimed at that step would be injected. This does not change the run. */
 export function crashSitesOf(sim: Simulation, onStep: (step: Step) => void): CrashSites {
   const { machines } = sim;
   const pending = new Map<NodeId, Part>();
@@ -31,7 +31,7 @@ export function crashSitesOf(sim: Simulation, onStep: (step: Step) => void): Cra
       nth = sim.now === time ? nth + 1 : 1;
       time = sim.now;
       if (event.call === 'response') responses++;
-      add(machine.id, { what: inWords(event), usesDisk: event.call !== 'response', nth });
+      add(machine.id, { what: describeEvent(event), usesDisk: event.call !== 'response', nth });
     });
   });
 
@@ -45,7 +45,7 @@ export function crashSitesOf(sim: Simulation, onStep: (step: Step) => void): Cra
       const machine = machines.get(node)!;
       machine.gone = true;
       machines.noteKill(node);
-      // With its connections reset, the operations under way fail at once instead of hanging.
+      // Reset the connections, so that pending operations fail immediately instead of hanging.
       machine.kill(true);
       return machine.disk.losePower('subset', state);
     },
@@ -55,7 +55,7 @@ export function crashSitesOf(sim: Simulation, onStep: (step: Step) => void): Cra
   };
 }
 
-function inWords(event: MachineEvent): string {
+function describeEvent(event: MachineEvent): string {
   switch (event.call) {
     case 'write':
       return `a write to ${event.file}`;

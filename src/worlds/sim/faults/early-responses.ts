@@ -6,10 +6,10 @@ import type { Simulation } from '../simulation.ts';
 import { isErrorResponse } from './error-responses.ts';
 import { type MachineEvent, observeMachine } from './machine-events.ts';
 
-/** Hints that a run keeps. */
+/** The maximum number of hints per run. */
 const MAX_HINTS = 3;
 
-/** Characters of a request that a hint shows. */
+/** The maximum number of characters of a request that a hint shows. */
 const LONGEST_REQUEST = 60;
 
 /** The part of a file that is not synced. */
@@ -18,7 +18,7 @@ type Unsynced = 'data' | 'name';
 interface Request {
   readonly id: unknown;
   readonly content: unknown;
-  /** The files that were changed for it, and not synced since. */
+  /** The files that were changed for this request and not synced since. */
   files?: Map<string, Unsynced>;
 }
 
@@ -42,7 +42,7 @@ export class EarlyResponses {
   /** The latest early response for each file. */
   private readonly early = new Map<string, EarlyResponse>();
 
-  /** `syncsAll`: a sync covers all files, as an actor's does. */
+  /** With `syncsAll`, a sync covers all files, as an actor's sync does. */
   constructor(host: NodeId, onHint: (file: string, hint: string) => void, syncsAll = false) {
     this.syncsAll = syncsAll;
     this.host = host;
@@ -146,7 +146,7 @@ export function durabilityHints(sim: Simulation): string[] {
   return [...(found.get(sim)?.values() ?? [])];
 }
 
-/** The beginning of a request: the query of an actor as JSON, the request line of HTTP, or else its text. Binary data is not quoted. */
+/** Summarizes a request: an actor's query as JSON, the request line of HTTP, or else the start of its text. Binary data is not quoted. */
 function requestText(content: unknown): string {
   if (!ArrayBuffer.isView(content)) return shortened(JSON.stringify(content, withoutBigInts) ?? 'a request');
   const { buffer, byteOffset, byteLength } = content;

@@ -1,4 +1,4 @@
-/** Bytes of a response that identify an error. */
+/** The number of leading bytes of a response that are checked. */
 const HEAD = 24;
 
 /** The beginnings of error responses, read as Latin-1. */

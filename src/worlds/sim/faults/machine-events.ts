@@ -5,7 +5,7 @@ import type { TrafficEvent } from '../traffic.ts';
 
 export type MachineEvent = DiskEvent | TrafficEvent;
 
-/** Observes the disk, the requests and the responses of a machine. Returns the function that stops it. */
+/** Observes the disk, the requests and the responses of a machine. Returns a function that stops observing. */
 export function observeMachine(
   { disk, traffic }: Machine,
   observer: (event: MachineEvent) => void,
@@ -18,7 +18,7 @@ export function observeMachine(
   };
 }
 
-/** Whether a fault that is aimed at `on` strikes at this event. */
+/** Whether this event triggers a fault that is aimed at `on`. */
 export function isAimedAt(on: FaultEvent, event: MachineEvent): boolean {
   switch (event.call) {
     case 'request':

@@ -2,7 +2,7 @@ import type { FaultKind } from '../../../core/faults/fault.ts';
 import { HONEST_PROGRAMS } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 
-/** Faults that need a method of `Machine` that not every machine has, and why it is absent. */
+/** Faults that need an optional method of `Machine`, with the explanation to give if it is absent. */
 const NEEDS = {
   'process/lie': ['lie', HONEST_PROGRAMS],
   'process/honest': ['lie', HONEST_PROGRAMS],
@@ -10,14 +10,14 @@ const NEEDS = {
 
 type SpecialFault = keyof typeof NEEDS;
 
-/** Whether some of these machines take a fault, or why none does. */
+/** Returns true if any of the machines supports a fault, and otherwise the reason why none does. */
 export function isTaken(kind: FaultKind, machines: readonly Machine[]): true | string {
   if (!(kind in NEEDS)) return true;
   const [method, why] = NEEDS[kind as SpecialFault];
   return machines.some((machine) => machine[method] !== undefined) || why;
 }
 
-/** Method of a machine that a fault needs. Throws where it is absent. */
+/** Returns the machine's method for a fault. Throws if the machine lacks it. */
 export function methodFor<K extends SpecialFault>(kind: K, machine: Machine) {
   const [method, why] = NEEDS[kind];
   if (machine[method] === undefined) throw new Error(`${machine.id}: ${why}`);

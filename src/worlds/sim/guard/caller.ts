@@ -1,14 +1,14 @@
 import { type Frame, framesOf } from '../../../core/errors/stack-frames.ts';
 import { placeText } from '../../../core/text/place.ts';
 
-/** Frames of a stack that are read: programs call deep. */
+/** The number of stack frames to capture. Programs can have deep stacks. */
 const DEPTH = 100;
 
-/** Parts of Node that run callbacks of the program, so that a call from there is the program's own. */
+/** Node.js modules that run the program's callbacks, so a call from there counts as the program's own. */
 const RUNS_CALLBACKS =
   /^node:(events|async_hooks|internal\/(process\/task_queues|event_target|timers|async_hooks))/;
 
-/** Parts of Node that may call anything for purposes of their own: printing, and loading modules. */
+/** Node.js modules that may call anything for their own purposes: the console and the module loader. */
 const MACHINERY = /^node:internal\/(console|modules)\//;
 
 /** The stack above `callee`. */
@@ -22,38 +22,38 @@ export function framesAbove(callee: object): readonly NodeJS.CallSite[] {
   }
 }
 
-/** Whether a call is Node's own, or made for `console`, for the loading of a module or the description of an error. */
+/** Whether Node.js itself made a call, either directly or as part of a service (`isService`). */
 export function isMachinery(frames: readonly NodeJS.CallSite[]): boolean {
   const caller = fileOf(frames[0]);
   if (caller.startsWith('node:') && !RUNS_CALLBACKS.test(caller)) return true;
   return isService(frames);
 }
 
-/** Whether a call is made for `console`, for the loading of a module or the description of an error. */
+/** Whether a call is made on behalf of `console`, the module loader or stack trace formatting. */
 export function isService(frames: readonly NodeJS.CallSite[]): boolean {
   return frames.some(
     (frame) => MACHINERY.test(fileOf(frame)) || frame.getFunctionName() === 'prepareStackTraceCallback',
   );
 }
 
-/** The function of Node that the program called: `http.request`, say, when the refused call is made deep below it. */
+/** The Node.js API that the program called, such as `http.request`, when the forbidden call happens deep inside it. */
 export function doorOf(frames: readonly NodeJS.CallSite[]): string | undefined {
   const program = frames.findIndex((frame) => !fileOf(frame).startsWith('node:'));
-  const door = frames[program < 0 ? frames.length - 1 : program - 1];
-  const [, module] = /^node:([a-z]\w*)$/.exec(fileOf(door)) ?? [];
-  const name = door?.getFunctionName()?.split('.').at(-1);
+  const entry = frames[program < 0 ? frames.length - 1 : program - 1];
+  const [, module] = /^node:([a-z]\w*)$/.exec(fileOf(entry)) ?? [];
+  const name = entry?.getFunctionName()?.split('.').at(-1);
   return module === undefined || !name ? undefined : `${module}.${name}`;
 }
 
-/** Where a call came from, as `file:line:column` from the current folder. */
+/** The source location of a call, as `file:line:column` relative to the working directory. */
 export interface Place {
-  /** First place in the user's files. */
+  /** The innermost frame in the user's files. */
   readonly user: string | undefined;
-  /** Place in an installed package, if that made the call. */
+  /** The calling frame, if it is in an installed package. */
   readonly dependency: string | undefined;
 }
 
-/** The place above `callee`. */
+/** The location from which `callee` was called. */
 export function placeAbove(callee: object): Place {
   const frames = framesOf(stackAbove(callee) ?? '', '');
   const user = frames.find((frame) => frame.of === 'user');

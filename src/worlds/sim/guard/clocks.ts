@@ -10,7 +10,7 @@ const CLOCKS: readonly (readonly [name: string, owner: object, functions: readon
   ['process', process, ['hrtime', 'uptime']],
 ];
 
-/** Refuses everything that reads a real clock. */
+/** Forbids all functions that read a real clock. */
 export function guardClocks(): void {
   for (const [name, owner, functions] of CLOCKS)
     for (const f of functions) replaceFunction(owner, f, `${name}.${f}`, refusing(CLOCK));
@@ -34,14 +34,14 @@ function guardDate(): void {
   Object.defineProperty(prototype, 'constructor', { value: Date, writable: true, configurable: true });
 }
 
-/** Refuses formatters without a date: they show the present one. */
+/** Forbids formatting without a date argument, which formats the current time. */
 function guardFormats(): void {
   const present = refusing({ ...CLOCK, when: ([date]) => date === undefined });
   for (const f of ['format', 'formatToParts'])
     replaceFunction(Intl.DateTimeFormat.prototype, f, `Intl.DateTimeFormat.${f}`, present);
 }
 
-/** Refuses the present time of `Temporal`, which newer engines have. */
+/** Forbids `Temporal.Now`, on engines that have it. */
 function guardTemporal(): void {
   const { Temporal } = globalThis as { readonly Temporal?: { readonly Now: object } };
   if (Temporal === undefined) return;

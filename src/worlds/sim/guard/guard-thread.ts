@@ -8,14 +8,14 @@ import { guardSurroundings } from './surroundings.ts';
 import { guardTimers } from './timers.ts';
 
 /**
- * Replaces the functions of this thread that read real clocks, random numbers, timers, files or the network. Simulated
- * programs get random numbers from the seed, and a `NondeterminismError` for the rest; for all other code nothing changes.
- * To be called before a program is imported, which may keep the functions that it finds then (`const now = Date.now`).
+ * Patches this thread's functions for real clocks, randomness, timers, files and the network. Simulated programs get seeded numbers from
+ * `node:crypto`, and a `NondeterminismError` for the rest. Other code is not affected. Call this before importing a program, because it may
+ * capture the functions at import time (`const now = Date.now`).
  */
 export function guardThread(): void {
   if (THREAD.installed) return;
   THREAD.installed = true;
-  // The standard streams are opened at first use, which must not meet the replaced functions.
+  // The standard streams are opened lazily, so open them before the functions that they need are patched.
   void process.stdout;
   void process.stderr;
   guardClocks();

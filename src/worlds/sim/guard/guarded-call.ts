@@ -4,7 +4,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { guardThread } from './guard-thread.ts';
 
 /**
- * Calls `act` with the rules of a simulated program, before the simulation begins. `random` feeds `node:crypto`. Throws a
+ * Calls `act` under the restrictions of a simulated program, before the simulation starts. `random` seeds `node:crypto`. Throws a
  * `NondeterminismError` if it made a forbidden call, even if it caught the exception.
  */
 export function guardedCall<T>(random: RandomStream, act: () => T): T {

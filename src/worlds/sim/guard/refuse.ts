@@ -3,21 +3,21 @@ import { outside, THREAD } from '../../../core/determinism/thread-state.ts';
 import { doorOf, framesAbove, isMachinery, isService, placeAbove } from './caller.ts';
 import type { AnyFunction, Stand } from './replace.ts';
 
-/** How a function is refused to simulated programs. */
+/** Options for forbidding a function in simulated programs. */
 export interface Advice {
-  /** Replacement that the error names, if there is one. */
+  /** The alternative that the error suggests. */
   readonly instead?: string;
-  /** Whether to refuse the call also where Node makes it for another function, such as `http.request`, which the error then names. */
+  /** Whether to forbid the call even when Node.js makes it inside another API, such as `http.request`. The error then names that API. */
   readonly deep?: boolean;
-  /** Arguments with which it is refused; default: any. */
+  /** Selects the forbidden arguments. Default: all. */
   readonly when?: (args: readonly unknown[]) => boolean;
 }
 
-/** Makes a function that simulated programs are refused, and that is the original for all other code. */
+/** Builds a wrapper that throws in simulated programs, and calls the original function in all other code. */
 export function refusing(advice: Advice): Stand {
   const { when = () => true } = advice;
   return (original, call) => {
-    // A method: other functions have a `prototype`.
+    // Defined as a method, because a plain function would have a `prototype` property.
     const { stand } = {
       stand(this: unknown, ...args: unknown[]): unknown {
         if (THREAD.watch !== null && when(args)) refuse(call, advice, stand);
@@ -29,13 +29,13 @@ export function refusing(advice: Advice): Stand {
 }
 
 /**
- * Throws a `NondeterminismError`, and ends the run with it, if a simulated program is calling `callee`. Does nothing if Node
- * makes the call for purposes of its own.
+ * Throws a `NondeterminismError`, which also ends the run, if a simulated program is calling `callee`. Does nothing if Node.js makes the call
+ * for its own purposes.
  */
 export function refuse(call: string, { instead, deep = false }: Advice, callee: AnyFunction): void {
   const { watch } = THREAD;
   if (watch === null) return;
-  // To find the place may take files: source maps.
+  // Finding the location may read source maps, so it must run outside the guard.
   const error = outside(() => {
     const frames = framesAbove(callee);
     if (deep ? isService(frames) : isMachinery(frames)) return undefined;
@@ -51,7 +51,7 @@ export function refuse(call: string, { instead, deep = false }: Advice, callee: 
     return new NondeterminismError(place === undefined ? what : `${place}: ${what}`);
   });
   if (error === undefined) return;
-  // Test runners show the code where the stack begins.
+  // Test runners show the code at the top of the stack, so hide the guard's frames.
   Error.captureStackTrace(error, callee);
   watch.fail(error);
   throw error;

@@ -3,17 +3,17 @@ export type AnyFunction = (...args: any[]) => any;
 // biome-ignore lint/suspicious/noExplicitAny: any class at all
 type AnyClass = abstract new (...args: any[]) => any;
 
-/** Makes the replacement of a function; `call` is its name as users write it. */
+/** Builds the replacement of a function. `call` is the function's name as users write it. */
 export type Stand = (original: AnyFunction, call: string) => AnyFunction;
 
-/** Replacements by their originals, so that a function in two places (`timers.setTimeout` is the global one) has one. */
+/** Replacements by original, so that aliases, such as `timers.setTimeout` and the global `setTimeout`, stay identical. */
 const REPLACEMENTS = new WeakMap<object, object>();
 
-/** Replaces a function of `owner` or of its prototypes. Does nothing where there is none. */
+/** Replaces a function of `owner` or of its prototypes. Does nothing if there is no such function. */
 export function replaceFunction(owner: object, name: string, call: string, stand: Stand): void {
   redefine(owner, name, ({ value, get }) => {
     if (typeof value === 'function') return { value: replacementOf(value, call, stand) };
-    return get && { get: getterInsteadOf(get, (f) => replacementOf(f, call, stand)) };
+    return get && { get: wrapGetter(get, (f) => replacementOf(f, call, stand)) };
   });
 }
 
@@ -28,23 +28,23 @@ export function replaceClass(owner: object, name: string, handler: ProxyHandler<
     REPLACEMENTS.get(original) ?? remember(original, new Proxy(original, handler));
   redefine(owner, name, ({ value, get }) => {
     if (typeof value === 'function') return { value: proxyOf(value) };
-    // Some classes are loaded at first use, by a getter.
-    return get && { get: getterInsteadOf(get, (f) => proxyOf(f as unknown as AnyClass)) };
+    // Some classes are loaded lazily by a getter.
+    return get && { get: wrapGetter(get, (f) => proxyOf(f as unknown as AnyClass)) };
   });
 }
 
-/** A function with the name, the length and the other properties of the original. */
+/** Builds a replacement with the name, the length and the other properties of the original. */
 function replacementOf(original: AnyFunction, call: string, stand: Stand): AnyFunction {
   const known = REPLACEMENTS.get(original);
   if (known !== undefined) return known as AnyFunction;
-  // Functions among the properties are replaced too: `process.hrtime.bigint`, what `util.promisify` makes of `setTimeout`.
+  // Function-valued properties are replaced too, such as `process.hrtime.bigint` and the promisified form of `setTimeout`.
   return copyProperties(original, remember(original, stand(original, call)), (property, key) =>
     replacementOf(property, typeof key === 'string' ? `${call}.${key}` : call, stand),
   );
 }
 
-/** Replaces the functions that a getter answers with. */
-function getterInsteadOf(original: AnyFunction, replacement: (f: AnyFunction) => object): AnyFunction {
+/** Wraps a getter so that any function that it returns is replaced. */
+function wrapGetter(original: AnyFunction, replacement: (f: AnyFunction) => object): AnyFunction {
   const { getter } = {
     getter(this: unknown): unknown {
       const value: unknown = Reflect.apply(original, this, []);

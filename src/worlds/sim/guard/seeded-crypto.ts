@@ -4,16 +4,16 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
 import { type AnyFunction, replaceFunction, type Stand } from './replace.ts';
 
-/** Makes an answer from the seed. The original has checked the arguments, and its answer shows the kind that is wanted. */
-// biome-ignore lint/suspicious/noExplicitAny: each function has arguments and an answer of its own
-type Draw = (random: RandomStream, answer: any, args: any) => unknown;
+/** Draws a seeded result. The original function has already validated the arguments, and its `result` provides the type and size. */
+// biome-ignore lint/suspicious/noExplicitAny: each function has its own argument and result types
+type Draw = (random: RandomStream, result: any, args: any) => unknown;
 
-type Callback = (error: null, answer: unknown) => void;
+type Callback = (error: null, result: unknown) => void;
 
-/** Range of the numbers that `randomInt` draws: a double holds each exactly. */
+/** The range of the raw numbers that `randomInt` draws. A double represents each exactly. */
 const RANGE = 2 ** 48;
 
-/** Replaces the random functions of `node:crypto` and the global `crypto`: simulated programs get numbers from the seed. */
+/** Patches the random functions of `node:crypto` and the global `crypto`, so that simulated programs get seeded numbers. */
 export function seedCrypto(): void {
   const { webcrypto } = crypto;
   const sync = crypto.randomFillSync;
@@ -27,7 +27,7 @@ export function seedCrypto(): void {
   seed(webcrypto, 'getRandomValues', seeded(fillWhole));
 }
 
-/** Makes a replacement that draws from the seed. `direct`: the synchronous form, where the original only calls back. */
+/** Builds a seeded replacement. `direct` is the synchronous form, for an original that only takes a callback. */
 function seeded(draw: Draw, direct?: AnyFunction): Stand {
   return (original) => {
     const { stand } = {
@@ -38,9 +38,9 @@ function seeded(draw: Draw, direct?: AnyFunction): Stand {
         if (watch === null || (direct !== undefined && !callsBack))
           return Reflect.apply(original, this, args);
         const rest = callsBack ? args.slice(0, -1) : args;
-        const answer = draw(watch.random, Reflect.apply(direct ?? original, this, rest), rest);
-        if (!callsBack) return answer;
-        return watch.defer(() => (callback as Callback)(null, answer));
+        const result = draw(watch.random, Reflect.apply(direct ?? original, this, rest), rest);
+        if (!callsBack) return result;
+        return watch.defer(() => (callback as Callback)(null, result));
       },
     };
     return stand;
@@ -52,7 +52,7 @@ function fillWhole<T extends ArrayBufferView>(random: RandomStream, view: T): T 
   return view;
 }
 
-/** Fills part of an array; offset and size count its elements. */
+/** Fills part of an array. Offset and size are in elements. */
 function fillPart<T extends ArrayBuffer | Uint16Array>(
   random: RandomStream,
   target: T,
@@ -66,7 +66,7 @@ function fillPart<T extends ArrayBuffer | Uint16Array>(
   return target;
 }
 
-/** Draws a whole number, without the bias that a remainder alone would have. */
+/** Draws an integer by rejection sampling, which avoids modulo bias. */
 function integer(random: RandomStream, _: number, args: readonly [number, number?]): number {
   const [min, max] = args[1] === undefined ? [0, args[0]] : [args[0], args[1]];
   const range = max - min;

@@ -15,12 +15,12 @@ const DISK: Advice = { instead: 'context.disk' };
 const MESSAGE: Advice = { instead: 'context.send(), or context.request() in a client' };
 const SOCKET: Advice = { ...MESSAGE, deep: true };
 const NOTHING: Advice = {};
-/** For functions that run on Node's thread pool: real time decides when their answers come. */
+/** For functions that run on Node.js's thread pool, and so complete at a nondeterministic time. */
 const SYNCHRONOUS: Advice = { instead: 'the synchronous form' };
 const HASH: Advice = { instead: 'the synchronous functions of node:crypto' };
 const KEY: Advice = { instead: 'a key that the program has from the start' };
 
-/** Functions by their names, or those of a module that pass a test. */
+/** A list of function names, or a predicate on the names in a module. */
 type Functions = readonly string[] | ((name: string) => boolean);
 
 const isFunctionName = (name: string) => /^[a-z]/.test(name);
@@ -58,7 +58,7 @@ const CLASSES: readonly (readonly [name: string, owners: readonly object[], advi
   ['EventSource', [globalThis], MESSAGE],
 ];
 
-/** Refuses files, the network, other processes and threads, and properties of this machine. */
+/** Forbids access to files, the network, other processes and threads, and the properties of the real machine. */
 export function guardSurroundings(): void {
   for (const [name, owner, functions, advice] of REFUSED)
     for (const f of typeof functions === 'function' ? functionsOf(owner).filter(functions) : functions)

@@ -7,7 +7,7 @@ const TIMER = refusing({ instead: 'context.setTimer(), or context.sleep() in a c
 
 const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 
-/** Refuses everything that calls back after some real time. */
+/** Forbids all timers that use real time. */
 export function guardTimers(): void {
   for (const f of TIMERS) {
     replaceFunction(globalThis, f, f, TIMER);

@@ -3,26 +3,26 @@ import type { Halt } from '../../../core/world/halt.ts';
 import type { AskForInput } from '../../../core/world/program-input.ts';
 import type { Simulation } from '../simulation.ts';
 
-/** A run at its halt: everything before the moment has happened, and nothing of what comes at it or later. */
+/** A run that is halted at a point in time. All earlier events have happened, and no event at that time or later has. */
 export interface HaltedRun {
   readonly sim: Simulation;
-  /** Its hosts, where these run unmodified programs. */
+  /** The hosts, if the run has unmodified programs. */
   readonly hosts?: HostsOfRun | undefined;
 }
 
-/** Hosts on which commands can be run, besides the programs that are there. */
+/** Hosts on which commands can be run next to their programs. */
 export interface HostsOfRun {
   readonly names: readonly NodeId[];
-  /** Whether any program was ever started there, and not only functions of the test. */
+  /** Whether any program, as opposed to a function of the test, was ever started on the host. */
   hasPrograms(host: NodeId): boolean;
-  /** Why nothing runs on a host that had programs; null: something does, or they have come to their end. */
+  /** Why a host's programs are down. Null if any is running, or if they have finished normally. */
   whyDown(host: NodeId): string | null;
   execute(host: NodeId, command: CommandAtHalt): void;
-  /** Evaluates an expression in the simulated Node program of a host. A text says why it can't. Absent: there are no such programs. */
+  /** Evaluates an expression in a host's simulated Node.js program. Returns an error message if it cannot. Absent if the run has no such programs. */
   evaluate?(host: NodeId, expression: string, done: (result: Evaluated) => void): string | null;
 }
 
-/** The value of an expression as Node would print it, or the error. */
+/** The value of an expression as Node.js would print it, or the error. */
 export interface Evaluated {
   readonly text: string;
   readonly isError: boolean;
@@ -30,20 +30,20 @@ export interface Evaluated {
 
 export interface CommandAtHalt {
   readonly command: readonly [program: string, ...args: string[]];
-  /** Its standard input; absent: there is none. */
+  /** Standard input, if the command has any. */
   readonly input?: AskForInput | undefined;
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
-  /** `exitCode`: null where a fault has ended it, or it can't be run; `error` then says why. */
+  /** `exitCode` is null if a fault killed the command or it could not start. `error` then gives the reason. */
   onEnd(end: { readonly exitCode: number | null; readonly error: string | null }): void;
 }
 
 /**
- * Called at the moment, in the thread of the run, as code of the host: it may use real time, files and so on. Time stands still for the whole run until its promise settles.
- * Then the run goes on, and is the very same if nothing was changed. An error ends it.
+ * The callback of a halt. It runs in the run's thread but outside the simulation, so it may use real time and files. Virtual time is frozen until
+ * its promise settles. The run then continues exactly as it would have, unless the callback changed something. An error ends the run.
  */
 export type AtHalt = (run: HaltedRun, task: unknown) => void | Promise<void>;
 
-/** Halts a run that has not begun. A program that is blocked at the moment, as by `execFileSync`, first comes to the end of its call. */
+/** Schedules a halt in a run that has not started. A program that is blocked at that time, as by `execFileSync`, first completes its call. */
 export function haltIn(run: HaltedRun, halt: Halt | undefined): void {
   if (halt === undefined) return;
   const { at, module, task } = halt;
@@ -55,7 +55,7 @@ export function haltIn(run: HaltedRun, halt: Halt | undefined): void {
   );
 }
 
-/** Lets no virtual time pass until `act`, which may take real time, has settled. An error ends the run. */
+/** Freezes virtual time until `act`, which may take real time, has settled. An error ends the run. */
 export function holdTime({ sim }: HaltedRun, act: () => Promise<void>): void {
   sim.needsHost = true;
   sim.hostWork.push(act);

@@ -5,21 +5,21 @@ interface Stop {
   readonly act: () => void;
 }
 
-/** Calls at moments of a simulation, each before anything else that happens at its time. They are no events, so a run is the same without them. */
+/** Callbacks at given virtual times, each before any event at its time. They are not events, so they do not affect the run. */
 export class Stops {
   private stops: readonly Stop[] = [];
-  /** Time of the next one. Without one it is not a number, to which no time compares, not even that of an empty queue. */
+  /** The time of the next stop, or NaN if there is none. NaN fails every comparison, even with the infinite time of an empty queue. */
   next: Nanos = Number.NaN;
 
   add(at: Nanos, act: () => void): void {
-    this.set([...this.stops, { at, act }].sort((one, other) => one.at - other.at));
+    this.set([...this.stops, { at, act }].sort((a, b) => a.at - b.at));
   }
 
   clear(): void {
     this.set([]);
   }
 
-  /** Makes the next call. Returns true, as `Simulation.step` does. */
+  /** Advances to the next stop and runs its callback. Returns true, as `Simulation.step` does. */
   reach(sim: { now: Nanos }): true {
     const [stop, ...others] = this.stops;
     this.set(others);

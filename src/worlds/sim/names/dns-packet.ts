@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 
 export type { Answer, Packet, Question } from 'dns-packet';
 
-/** The package `dns-packet`. An import would scan its source for exports, which takes longer than loading it. */
+/** The package `dns-packet`, loaded with `require`. An `import` would scan its source for exports, which takes longer than loading it. */
 export const {
   decode,
   encode,

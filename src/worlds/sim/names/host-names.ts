@@ -2,12 +2,12 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { isLoopback, LOOPBACK, LOOPBACK6 } from '../sockets/address.ts';
 
-/** Machines for which a name stands. */
+/** The hosts that a name resolves to, and for whom. */
 export interface Meaning {
   readonly hosts: readonly NodeId[];
-  /** Machines that know the name in this meaning; absent: all. */
+  /** The machines that see this mapping. Default: all. */
   readonly knownTo?: readonly NodeId[];
-  /** Machines that don't know it. */
+  /** The machines that do not see it. */
   readonly unknownTo?: readonly NodeId[];
 }
 
@@ -16,18 +16,18 @@ interface NamedHost {
   readonly address: string;
 }
 
-/** The only name of a machine for itself, with its addresses; the preferred one first. */
+/** The loopback name and its addresses, in order of preference. */
 const LOCALHOST = 'localhost';
 const LOOPBACKS = [LOOPBACK6, LOOPBACK];
 
-/** Form in which names are compared: they have no case, and may end with a dot. */
-function plain(name: string): string {
+/** Normalizes a name: DNS names are case-insensitive and may end with a dot. */
+function normalized(name: string): string {
   return name.toLowerCase().replace(/\.$/, '');
 }
 
 /**
- * The names of a network. Simulated programs, the name server of each machine and `/etc/hosts` all take them from here. Each machine is known by its own name to all
- * others, until `define` says something else.
+ * The host names of a network: the single source for simulated programs, each machine's DNS server and `/etc/hosts`. By default every machine can
+ * resolve the name of every other machine, which `define` can override.
  */
 export class HostNames {
   private readonly hosts = new Map<string, NamedHost>();
@@ -42,29 +42,29 @@ export class HostNames {
   /** Adds a machine. */
   add(name: NodeId, address: string): void {
     const host = { name, address };
-    this.hosts.set(plain(name), host);
+    this.hosts.set(normalized(name), host);
     this.byAddress.set(address, host);
-    if (!this.meanings.has(plain(name))) this.define(name, [{ hosts: [name] }]);
+    if (!this.meanings.has(normalized(name))) this.define(name, [{ hosts: [name] }]);
   }
 
-  /** Says for which machines a name stands from now on. A machine that knows several meanings gets them all. */
+  /** Replaces the mappings of a name. A machine that sees several mappings gets the hosts of all of them. */
   define(name: string, meanings: readonly Meaning[]): void {
-    this.meanings.set(plain(name), meanings);
+    this.meanings.set(normalized(name), meanings);
   }
 
-  /** Addresses of a name for the machine that asks; none if it doesn't know the name. Those of several machines come in another order each time. */
+  /** Resolves a name for the machine `asker`. Several addresses are shuffled at each lookup. An unknown name has none. */
   lookup(name: string, asker: NodeId): readonly string[] {
     if (isLocal(name)) return LOOPBACKS;
     const addresses = this.hostsOf(name, asker).map(({ address }) => address);
     return addresses.length > 1 ? this.random.shuffle(addresses) : addresses;
   }
 
-  /** Names of the machines for which a name stands. */
+  /** The names of the hosts that a name resolves to. */
   targets(name: string, asker: NodeId): readonly string[] {
     return isLocal(name) ? [LOCALHOST] : this.hostsOf(name, asker).map((host) => host.name);
   }
 
-  /** Name of the machine with this address. */
+  /** Reverse lookup of an address. */
   nameOf(address: string, asker: NodeId): string | undefined {
     if (isLoopback(address)) return LOCALHOST;
     const host = this.byAddress.get(address);
@@ -73,26 +73,26 @@ export class HostNames {
       : undefined;
   }
 
-  /** The text of `/etc/hosts` on a machine: itself, and each name that stands for one other machine. */
+  /** A machine's `/etc/hosts`: localhost, and each name that resolves to exactly one host. */
   hostsFile(asker: NodeId): string {
     const lines = [`127.0.0.1 ${LOCALHOST}`, `::1 ${LOCALHOST}`];
     for (const [key] of this.meanings) {
       const [host, ...others] = this.hostsOf(key, asker);
       if (host !== undefined && others.length === 0)
-        lines.push(`${host.address} ${plain(host.name) === key ? host.name : key}`);
+        lines.push(`${host.address} ${normalized(host.name) === key ? host.name : key}`);
     }
     return `${lines.join('\n')}\n`;
   }
 
   private hostsOf(name: string, asker: NodeId): readonly NamedHost[] {
-    const known = (this.meanings.get(plain(name)) ?? []).filter(
+    const known = (this.meanings.get(normalized(name)) ?? []).filter(
       ({ knownTo, unknownTo }) => (knownTo?.includes(asker) ?? true) && !unknownTo?.includes(asker),
     );
-    const hosts = known.flatMap((meaning) => meaning.hosts).map((host) => this.hosts.get(plain(host)));
+    const hosts = known.flatMap((meaning) => meaning.hosts).map((host) => this.hosts.get(normalized(host)));
     return [...new Set(hosts)].filter((host) => host !== undefined);
   }
 }
 
 function isLocal(name: string): boolean {
-  return /(^|\.)localhost$/.test(plain(name));
+  return /(^|\.)localhost$/.test(normalized(name));
 }

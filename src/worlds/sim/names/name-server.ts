@@ -13,29 +13,29 @@ import {
 } from './dns-packet.ts';
 import { LIFETIME, type NameRecord, recordsOf } from './records.ts';
 
-/** Address of the name server that each machine has for itself, as with Docker. Nobody else needs the port there. */
+/** The address of each machine's own DNS server, as in Docker. Programs do not otherwise use this address. */
 export const NAME_SERVER = '127.0.0.11';
 export const PORT = 53;
 
-/** Longest answer over UDP for clients that say nothing else (bytes), and the longest that it sends to any. */
-const USUAL = 512;
-const LONGEST_DATAGRAM = 4096;
+/** The default size limit of a UDP response, and the highest limit that a client can request with EDNS (bytes). */
+const DEFAULT_UDP_LIMIT = 512;
+const MAX_UDP_LIMIT = 4096;
 
-/** Codes of answers (RFC 1035, 4.1.1; RFC 6891, 9). */
-const MALFORMED = 1;
-const NO_NAME = 3;
-const NOT_IMPLEMENTED = 4;
+/** Response codes (RFC 1035, 4.1.1; RFC 6891, 9). */
+const FORMERR = 1;
+const NXDOMAIN = 3;
+const NOTIMP = 4;
 
-/** Bits of the flags that say what is asked for; 0 in queries. */
-const OPERATION = 15 << 11;
+/** The opcode bits of the flags. They are 0 in a standard query. */
+const OPCODE_MASK = 15 << 11;
 
-/** Bytes of a packet before its questions. */
+/** The size of the packet header. */
 const HEADER = 12;
 
-/** Finds the records of a name; null: there is no such name. */
+/** Finds the records of a name. Returns null if the name does not exist. */
 type Find = (name: string) => readonly NameRecord[] | null;
 
-/** Starts the name server of a machine, over UDP and TCP. It belongs to the machine, not to its programs: faults of the network don't reach it, a pause of the programs doesn't stop it. */
+/** Starts a machine's DNS server on UDP and TCP. It is part of the machine, so network faults and pauses of the programs do not affect it. */
 export function serveNames(stack: NetworkStack): void {
   const find: Find = (name) => recordsOf(stack.names, name, stack.name);
   const claim = { address: NAME_SERVER, port: PORT, only6: false };
@@ -56,7 +56,7 @@ export function serveNames(stack: NetworkStack): void {
   listener.onReady = () => serveConnection(listener.accept()!, find);
 }
 
-/** Answers the queries of a connection, each of which has its length before it. */
+/** Serves the length-prefixed queries of a TCP connection. */
 function serveConnection(socket: StreamSocket, find: Find): void {
   let received: Uint8Array = new Uint8Array(0);
   const read = () => {
@@ -78,40 +78,43 @@ function serveConnection(socket: StreamSocket, find: Find): void {
   read();
 }
 
-/** Where the first query of a connection ends. */
+/** The end offset of the first query in the buffer. Infinite if its length is not known yet. */
 function endOf(received: Uint8Array): number {
   return received.length < 2 ? Number.POSITIVE_INFINITY : 2 + received[0]! * 256 + received[1]!;
 }
 
-/** The answer to a query; null if that is none. */
+/** The response to a packet, or null if the packet is not a query. */
 function answerTo(bytes: Uint8Array, find: Find, protocol: 'udp' | 'tcp'): Buffer | null {
   const query = read(bytes);
   if (query === null || query.type === 'response') return null;
   const { id = 0, flags = 0, questions = [], additionals = [] } = query;
-  const extension = additionals.find((record) => record.type === 'OPT');
-  const answer = (code: number, answers: Answer[] = [], more = 0) =>
+  const edns = additionals.find((record) => record.type === 'OPT');
+  const answer = (code: number, answers: Answer[] = [], extraFlags = 0) =>
     encode({
       ...{ type: 'response', id, questions, answers },
-      flags: (flags & (OPERATION | RECURSION_DESIRED)) | RECURSION_AVAILABLE | more | code,
-      ...(extension && { additionals: [{ ...extension, udpPayloadSize: LONGEST_DATAGRAM, options: [] }] }),
+      flags: (flags & (OPCODE_MASK | RECURSION_DESIRED)) | RECURSION_AVAILABLE | extraFlags | code,
+      ...(edns && { additionals: [{ ...edns, udpPayloadSize: MAX_UDP_LIMIT, options: [] }] }),
     });
   const [question] = questions;
-  if ((flags & OPERATION) !== 0) return answer(NOT_IMPLEMENTED);
-  if (question === undefined || questions.length > 1) return answer(MALFORMED);
+  if ((flags & OPCODE_MASK) !== 0) return answer(NOTIMP);
+  if (question === undefined || questions.length > 1) return answer(FORMERR);
 
   const { name, type } = question;
   const all = find(name);
-  if (all === null) return answer(NO_NAME);
+  if (all === null) return answer(NXDOMAIN);
   const wanted = all.filter((record) => (type as string) === 'ANY' || record.type === type);
   const whole = answer(
     0,
     wanted.map((record) => ({ ...record, name, ttl: LIFETIME })),
   );
-  const room = Math.min(Math.max(extension?.udpPayloadSize ?? USUAL, USUAL), LONGEST_DATAGRAM);
+  const room = Math.min(
+    Math.max(edns?.udpPayloadSize ?? DEFAULT_UDP_LIMIT, DEFAULT_UDP_LIMIT),
+    MAX_UDP_LIMIT,
+  );
   return protocol === 'tcp' || whole.length <= room ? whole : answer(0, [], TRUNCATED_RESPONSE);
 }
 
-/** Decodes a packet. Of one that is damaged only the number is read; null: there is none. */
+/** Decodes a packet. For a malformed packet, only the ID and the type are read. Returns null if even the header is incomplete. */
 function read(bytes: Uint8Array): Packet | null {
   if (bytes.length < HEADER) return null;
   const packet = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
