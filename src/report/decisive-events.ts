@@ -33,11 +33,11 @@ function healedAt(history: History): Nanos {
   return healed;
 }
 
-/** Operations of clients before the final reads, by what they asked and what they were answered. */
+/** An index of the client operations before the final reads, by their arguments and results. */
 class OperationsByValue {
   /** The last operation with a value, by its JSON. */
   private readonly last = new Map<string, number>();
-  /** Values that more than one operation has: `attack` says nothing, the number of a council does. */
+  /** Values of more than one operation, which identify none: an order such as `attack`, unlike a council's number. */
   private readonly shared = new Set<string>();
 
   constructor(history: History, until: Nanos) {
@@ -45,7 +45,7 @@ class OperationsByValue {
       if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
       const end = history.pair[i]!;
       const answer = end < 0 ? null : history.value(end);
-      // A list is what was read, and not what the operation is about.
+      // Skip list results: they contain other operations' values and do not identify this one.
       const values = [history.value(i), ...(Array.isArray(answer) ? [] : partsOf(answer))];
       for (const key of new Set(values.map((value) => JSON.stringify(value)))) {
         if (this.last.has(key)) this.shared.add(key);
@@ -54,7 +54,7 @@ class OperationsByValue {
     }
   }
 
-  /** The operation that an entry of a log is about: one that alone has a part of it, or else the last with its element. */
+  /** The operation that a log entry refers to: the only one that shares a part of it, or else the last with its last part. */
   about(entry: unknown): number[] {
     const keys = partsOf(entry).map((part) => JSON.stringify(part));
     const key = keys.find((one) => this.last.has(one) && !this.shared.has(one)) ?? keys.at(-1)!;
@@ -67,7 +67,7 @@ function partsOf(value: unknown): readonly unknown[] {
   return typeof value === 'object' && value !== null ? Object.values(value) : [value];
 }
 
-/** When all faults were undone for the final reads. */
+/** The time at which all faults were healed for the final reads. */
 function findHealing(history: History): Nanos {
   for (let i = history.length - 1; i >= 0; i--)
     if (history.process[i] === NEMESIS && history.type[i] === INVOKE && history.fName(i) === HEAL)

@@ -9,7 +9,7 @@ import type { Style } from './style.ts';
 const BEFORE = 3;
 const AFTER = 3;
 
-/** The events around the one, `index`, at which two histories diverge: those of the first are marked -, of the second +. */
+/** A diff of two histories around `index`, where they diverge. Events of `a` are marked -, and events of `b` +. */
 export function divergence(a: History, b: History, index: number, { paint, width }: Style): string {
   const rows = [
     ...eventRows(' ', a, Math.max(0, index - BEFORE), index),

@@ -1,16 +1,16 @@
 import { wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** Something with a name that can be listed. */
+/** A named entry of a list. */
 export interface Entry {
   readonly name: string;
   readonly about: string;
   readonly details: readonly string[];
-  /** The heading that it stands under; entries of one group follow each other. */
+  /** The heading that it is listed under. Entries of one group must be adjacent. */
   readonly group?: string;
 }
 
-/** Each entry: its name, beside it what it is, below that the details. */
+/** Formats entries: each name with its description beside it and its details below. */
 export function entryList(entries: readonly Entry[], { paint, width }: Style): string {
   const column = Math.max(...entries.map(({ name }) => name.length)) + 2;
   const indent = ' '.repeat(column);
@@ -26,7 +26,7 @@ export function entryList(entries: readonly Entry[], { paint, width }: Style): s
     .join('\n');
 }
 
-/** Wraps a detail with what goes on indented below its beginning. */
+/** Wraps a text with a hanging indent. */
 function hanging(text: string, width: number, indent: string): string {
   const [first, ...rest] = wrap(text, width - 2, indent).split('\n');
   return [first, ...rest.map((line) => `  ${line}`)].join('\n');

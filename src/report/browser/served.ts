@@ -1,8 +1,8 @@
 import { toClipboard } from './clipboard.ts';
 import { followSystem } from './theme.ts';
 
-/** How often a page that lives is asked for again, ms. */
-const AGAIN = 2000;
+/** The refresh interval of a live page, in ms. */
+const REFRESH_INTERVAL = 2000;
 
 followSystem();
 document.addEventListener('click', ({ target }) => {
@@ -18,10 +18,10 @@ document.addEventListener('click', ({ target }) => {
 
 const main = document.querySelector('main')!;
 const gone = document.querySelector<HTMLElement>('#gone')!;
-if ('live' in main.dataset) setInterval(look, AGAIN);
+if ('live' in main.dataset) setInterval(refresh, REFRESH_INTERVAL);
 
-/** Puts what has changed in the place of what was there; a part that somebody is about to use stays as it is. */
-async function look(): Promise<void> {
+/** Fetches the page again and replaces the parts that changed, except those with the focus or a text selection. */
+async function refresh(): Promise<void> {
   if (document.hidden) return;
   try {
     const answer = await fetch(location.href);
@@ -30,8 +30,8 @@ async function look(): Promise<void> {
     const isSame = parts.length === main.children.length;
     if (!isSame) main.replaceChildren(...parts);
     else
-      for (const [i, there] of [...main.children].entries())
-        if (there.outerHTML !== parts[i]!.outerHTML && !isInUse(there)) there.replaceWith(parts[i]!);
+      for (const [i, current] of [...main.children].entries())
+        if (current.outerHTML !== parts[i]!.outerHTML && !isInUse(current)) current.replaceWith(parts[i]!);
     gone.hidden = true;
   } catch {
     gone.hidden = false;

@@ -1,19 +1,19 @@
-/** The explanation of one name: plain data, which the terminal and the pages of the docs each lay out in their own way. */
+/** The explanation of one name, as plain data that is formatted for the terminal or for the docs. */
 export interface Explanation {
   readonly name: string;
-  /** The kind of thing that the name stands for: `system`, `bug of raft`, `anomaly` ... */
+  /** The kind of thing that the name refers to: `system`, `bug of raft`, `anomaly` ... */
   readonly kind: string;
   readonly about: string;
   readonly sections: readonly Section[];
 }
 
 export interface Section {
-  /** Absent: goes on below what the thing is. */
+  /** Without a heading, the section continues the introduction. */
   readonly heading?: string;
   readonly blocks: readonly Block[];
 }
 
-/** A paragraph, items of a list, terms with what they mean, or commands with what they do. */
+/** A paragraph, a bulleted list, a list of definitions, or commands with their descriptions. */
 export type Block =
   | { readonly text: string }
   | { readonly items: readonly string[] }

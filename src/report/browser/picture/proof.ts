@@ -7,10 +7,10 @@ import type { Frame } from './frame.ts';
 import { arrowHead, badge, fitted, pill, widthOf, write, writeAbove } from './pen.ts';
 import { GUTTER, RIGHT, type Row } from './scene.ts';
 
-/** Lanes that are lower have no room for words above or below their bars. */
+/** The minimum lane height, in px, for labels above or below the bars. */
 const ROOMY = 40;
 
-/** Where an operation of the proof stands, and its words. */
+/** The position of a counterexample operation and of its label. */
 interface Place {
   readonly op: number;
   readonly row: Row;
@@ -18,7 +18,7 @@ interface Place {
   readonly x1: number;
   readonly y: number;
   readonly height: number;
-  /** Words stand above the bar in the first lane, below it in the others: arrows run between. */
+  /** Labels go above the bar in the first lane and below it in the others, which leaves room for arrows between. */
   readonly above: boolean;
   readonly label: Label;
 }
@@ -30,7 +30,7 @@ interface Label {
   readonly text: string;
 }
 
-/** The operations of the proof on top of all else, numbered as in the words, and what ties them together. */
+/** Draws the counterexample's operations on top of everything else, numbered as in the text, with arrows between them. */
 export function drawProof(frame: Frame): void {
   const { pen, run, view, ink, proof } = frame;
   if (proof === undefined) return;
@@ -43,7 +43,7 @@ export function drawProof(frame: Frame): void {
     const isHot = view.hover?.kind === 'op' && view.hover.id === op;
     pill(pen, x0, y - 1, x1 - x0, height + 2, isHot ? ink.proof : ink['proof-soft'], ink.proof);
   }
-  // More than two would be a tangle; the words have a drawing of their own for them.
+  // More than two arrows would be unreadable. The text panel has its own diagram for such cycles.
   const ties = tiesOf(run, proof);
   for (const { from, to, text } of ties.length <= 2 ? ties : []) {
     const [a, b] = [from, to].map((op) => places.find((place) => place.op === op));
@@ -87,15 +87,15 @@ function placeOf(frame: Frame, op: number, before: readonly Place[]): Place | un
   return { ...bar, label: row.height < ROOMY ? labelWithin(frame, bar) : labelOf(frame, bar, before) };
 }
 
-function wordsOf({ run, proof }: Frame, op: number): string {
+function labelText({ run, proof }: Frame, op: number): string {
   const answer = answered(run, op);
   return `${asked(run, op, proof!.keys)}${answer === 'ok' ? '' : ` = ${answer}`}`;
 }
 
-/** In the bar; beside the proof alone there is room after a short one too. */
+/** A label inside the bar. If only the counterexample's lanes are shown, a short bar's label may extend past it. */
 function labelWithin(frame: Frame, { op, x0, x1, y, height }: Omit<Place, 'label'>): Label {
   const { pen, scene, view } = frame;
-  const words = wordsOf(frame, op);
+  const words = labelText(frame, op);
   const width = widthOf(pen, words, 12, 600) + 26;
   const middle = y + height / 2;
   if (height >= 14 && width <= x1 - x0) return { left: x0 + 11, right: x1, y: middle, text: words };
@@ -109,12 +109,12 @@ function labelOf(
   before: readonly Place[],
 ): Label {
   const { pen, scene } = frame;
-  const text = fitted(pen, wordsOf(frame, op), 250, 12, 600);
+  const text = fitted(pen, labelText(frame, op), 250, 12, 600);
   const width = widthOf(pen, text, 12, 600) + 16;
   const own = Math.max(GUTTER + 9, Math.min(x0 + 2, scene.width - RIGHT - width));
   const free = Math.max(0, ...before.filter((one) => one.row === row).map(({ label }) => label.right + 14));
   const left = Math.max(own, free);
-  // Words may move along their bar; where that is too short the number must do.
+  // A label may shift along its bar to avoid the previous one. If the bar is too short, only the number is shown.
   const fits = left === own || (left < x1 && left + width < scene.width - RIGHT);
   return {
     left,
@@ -124,21 +124,21 @@ function labelOf(
   };
 }
 
-/** A relation between two operations, in a few words. */
+/** A labelled dependency between two operations. */
 interface Tie {
   readonly from: number;
   readonly to: number;
   readonly text: string;
 }
 
-/** The relations that are drawn: which write a read saw or missed. The order in time can be seen without them. */
+/** The dependencies to draw, such as which write a read saw or missed. Time order is visible without arrows. */
 function tiesOf(run: Run, { edges, ops, kind }: Finding): Tie[] {
   if (edges.length > 0)
     return edges
       .filter((edge) => edge.kind !== 'process' && edge.kind !== 'realtime')
       .map(({ from, to, kind: why }) => ({ from, to, text: REASONS[why] ?? why }));
   if (kind !== 'stale-read') return [];
-  // A read that returned what a write of the same proof had written.
+  // Link a stale read to the write whose value it returned.
   const read = ops.findLast((op) => run.value(op, 'asked') === '' && run.value(op, 'answered') !== '');
   if (read === undefined) return [];
   const found = run.value(read, 'answered');
@@ -146,7 +146,7 @@ function tiesOf(run: Run, { edges, ops, kind }: Finding): Tie[] {
   return written === undefined ? [] : [{ from: read, to: written, text: `still found ${found}` }];
 }
 
-/** Draws a relation as an arrow from one bar to the words of the other, or from bar to bar in one lane. */
+/** Draws a dependency as an arrow from one bar to the other's label, or from bar to bar within one lane. */
 function drawTie({ pen, ink }: Frame, a: Place, b: Place, text: string): void {
   const isLevel = a.row === b.row;
   const xa = (a.x0 + a.x1) / 2;

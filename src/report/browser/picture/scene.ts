@@ -3,46 +3,46 @@ import { isTimed } from '../run/clock.ts';
 import type { Run } from '../run/run.ts';
 import type { View } from '../view/view.ts';
 
-/** Where names end, and the margin on the other side, px. */
+/** The width of the name column on the left, and of the right margin, in px. */
 export const GUTTER = 92;
 export const RIGHT = 14;
-/** Heights, px: of the time axis, of the faults' names, between clients and nodes, of the legend. */
+/** Heights in px: the time axis, the fault labels, the gap between clients and nodes, and the legend. */
 const AXIS = 22;
 const FAULTS = 20;
 const GAP = 12;
 export const LEGEND = 22;
-/** A lane that is lower than this can't be read: then there is a scroll bar. */
-const LOWEST = 9;
-const TALLEST = 58;
+/** The minimum readable lane height, in px. If the lanes do not fit at this height, they scroll. */
+const MIN_ROW_HEIGHT = 9;
+const MAX_ROW_HEIGHT = 58;
 
-/** A lane of operations, the life of a node, or both: of a program that lives on a machine of its own. */
+/** A row of the picture: a lane of operations, a node's timeline, or both for a program that runs on that node. */
 export interface Row {
   readonly name: string;
-  /** Numbers; -1: none. */
+  /** The indexes of the lane and of the node, or -1 for none. */
   readonly lane: number;
   readonly node: number;
   readonly y: number;
   readonly height: number;
 }
 
-/** Where things stand on the lanes' canvas. */
+/** The layout of the lanes' canvas. */
 export interface Scene {
   readonly rows: readonly Row[];
   readonly width: number;
   readonly height: number;
   readonly top: number;
-  /** Rows that there are, and how many of them have room; the others are scrolled to. */
+  /** The total number of rows, and how many fit without scrolling. */
   readonly all: number;
   readonly shown: number;
   readonly x: (time: number) => number;
   readonly time: (x: number) => number;
-  /** The row of an end of a message. */
+  /** The row of a message's sender or recipient. */
   readonly rowOf: (endpoint: number) => Row | undefined;
 }
 
 type Content = Pick<Row, 'name' | 'lane' | 'node'>;
 
-/** `wanted`: the names of the lanes that a proof needs; null: all have their place. */
+/** Computes the layout. `wanted` holds the names of the lanes to show, or is null to show all. */
 export function sceneOf(
   run: Run,
   view: Pick<View, 'from' | 'to' | 'filter' | 'scroll'>,
@@ -55,9 +55,9 @@ export function sceneOf(
   const top = AXIS + FAULTS;
   const room = height - top - GAP - 6 - LEGEND;
   const all = clients.length + others.length;
-  const shown = Math.min(all, Math.max(1, Math.floor(room / LOWEST)));
+  const shown = Math.min(all, Math.max(1, Math.floor(room / MIN_ROW_HEIGHT)));
   const scroll = Math.min(view.scroll, all - shown);
-  // Clients scroll by above the nodes, as long as these leave them most of the room.
+  // Pin the nodes at the bottom while the clients scroll, unless the nodes would take more than half of the rows.
   const pinned = others.length <= shown / 2 ? others.length : 0;
   const scrolling = pinned > 0 ? clients : [...clients, ...others];
   const seen = scrolling.slice(scroll, scroll + shown - pinned);
@@ -81,7 +81,7 @@ export function sceneOf(
   };
 }
 
-/** Clients first. A machine on which clients live has its place with the first of them. */
+/** The rows, clients first. A node that hosts clients shares the row of its first client. */
 function contentOf(run: Run, { filter }: Pick<View, 'filter'>, wanted: ReadonlySet<string> | null) {
   const { processes, nodes } = run.header;
   const homes = new Map(processes.map(({ lane, home }) => [lane, home]));
@@ -112,25 +112,25 @@ function placed(
   const isClient = ({ lane }: Content) => lane >= 0;
   const clients = first.filter(isClient).length;
   const nodes = first.length + second.length - clients;
-  const even = Math.min(room / (clients + nodes || 1), TALLEST);
-  // A client's lane in a proof has room for words above and below its bars, at the cost of the nodes.
+  const even = Math.min(room / (clients + nodes || 1), MAX_ROW_HEIGHT);
+  // In a counterexample, client lanes get room for labels above and below their bars, at the nodes' expense.
   const isRoomy = isProof && clients > 0 && clients <= 5;
-  const ofNode = isRoomy
+  const nodeHeight = isRoomy
     ? Math.min(Math.max((room - clients * 60) / (nodes || 1), Math.min(15, even)), 48)
     : even;
-  const ofClient = isRoomy ? Math.min((room - ofNode * nodes) / clients, 84) : even;
+  const clientHeight = isRoomy ? Math.min((room - nodeHeight * nodes) / clients, 84) : even;
   let y = top;
   let before: Content | undefined;
   return [...first, ...second].map((content) => {
     if (before !== undefined && isClient(before) && !isClient(content)) y += GAP;
     before = content;
-    const height = isClient(content) ? ofClient : ofNode;
+    const height = isClient(content) ? clientHeight : nodeHeight;
     y += height;
     return { ...content, y: y - height, height };
   });
 }
 
-/** Round steps for an axis, some 110 px apart. */
+/** Axis ticks at round times, at least 110 px apart. */
 export function ticks(
   from: number,
   to: number,

@@ -6,10 +6,10 @@ import { first } from '../run/search.ts';
 import { answered, asked } from '../run/words.ts';
 import type { View } from '../view/view.ts';
 
-/** Operations and faults that are named; a screen reader can't skip. */
-const MOST = 8;
+/** Maximum number of operations or faults to describe, since a listener cannot skim. */
+const MAX_ITEMS = 8;
 
-/** The lanes in words, for screen readers. */
+/** A text description of the lanes, for screen readers. */
 export function speak(run: Run, view: Pick<View, 'from' | 'to'>, proof: Finding | undefined): string {
   const { from, to } = view;
   const { start } = run.op;
@@ -21,7 +21,7 @@ export function speak(run: Run, view: Pick<View, 'from' | 'to'>, proof: Finding 
     `From ${moment(Math.max(0, from))} to ${moment(Math.min(to, run.header.end))}: ${begun} operations of clients begin.`,
   ];
   const ops = proof?.ops.filter((op) => isSeen({ begin: start[op]!, end: run.end(op) })) ?? [];
-  for (const op of ops.slice(0, MOST)) {
+  for (const op of ops.slice(0, MAX_ITEMS)) {
     const node = run.nodeOf(op);
     const who = `${run.clientOf(op)}${node === '' ? '' : ` at ${node}`}`;
     sentences.push(
@@ -33,11 +33,11 @@ export function speak(run: Run, view: Pick<View, 'from' | 'to'>, proof: Finding 
       sentences.push(
         `${proof!.ops.indexOf(op) + 1}: ${run.header.nodes[node]}, ${text}, at ${moment(time)}.`,
       );
-  for (const { kind, text } of run.header.faults.filter(isSeen).slice(0, MOST))
+  for (const { kind, text } of run.header.faults.filter(isSeen).slice(0, MAX_ITEMS))
     sentences.push(`Fault: ${faultName(kind)} ${text}.`);
-  for (const { node, name } of run.reigns.filter(isSeen).slice(-MOST))
+  for (const { node, name } of run.reigns.filter(isSeen).slice(-MAX_ITEMS))
     sentences.push(`${run.header.nodes[node]}: ${name}.`);
-  for (const { node, why } of run.header.downs.filter(isSeen).slice(0, MOST))
+  for (const { node, why } of run.header.downs.filter(isSeen).slice(0, MAX_ITEMS))
     sentences.push(`${run.header.nodes[node]} is ${why}.`);
   return sentences.join(' ');
 }

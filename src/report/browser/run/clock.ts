@@ -1,6 +1,6 @@
 import type { Header } from '../format/header.ts';
 
-/** A unit of time; `nanos` is 1 where times are no more than the numbers of events. */
+/** A unit of time. `nanos` is 1 if times are only event numbers. */
 interface Unit {
   readonly nanos: number;
   readonly name: string;
@@ -12,7 +12,7 @@ const SECONDS: Unit = { nanos: 1e9, name: ' s' };
 
 let unit = SECONDS;
 
-/** Call it once, when the page knows how long the run took. */
+/** Chooses the page's time unit from the run's duration. Call it once. */
 export function setUnit({ end, timed }: Pick<Header, 'end' | 'timed'>): void {
   unit = !timed ? EVENTS : end < 2e7 ? MILLISECONDS : SECONDS;
 }
@@ -21,7 +21,7 @@ export function isTimed(): boolean {
   return unit !== EVENTS;
 }
 
-/** A moment with its unit; `precise`: how many nanoseconds may be lost. */
+/** Formats a time with its unit, to a precision of `precise` ns. */
 export function moment(time: number, precise = unit.nanos / 1000): string {
   return isTimed() ? `${digits(time, precise)}${unit.name}` : `event ${Math.round(time)}`;
 }

@@ -5,17 +5,17 @@ import type { Run } from './run.ts';
 import { first } from './search.ts';
 import { answered, asked } from './words.ts';
 
-/** Where an event comes from; of events at one moment the first come first. */
+/** The sources of events. Their values order events that have the same time. */
 export const SOURCE = { fault: 0, step: 1, answer: 2, request: 3, none: 9 } as const;
 
-/** A place between two events. `source`: one of `SOURCE`; `index`: which event of it. */
+/** A position in the run's sequence of events. `source` is one of `SOURCE`, and `index` is the event within it. */
 export interface Cursor {
   readonly time: number;
   readonly source: number;
   readonly index: number;
 }
 
-/** Something that can be pointed at. */
+/** An item that can be hovered over or selected. */
 export interface Thing {
   readonly kind: 'op' | 'message' | 'fault' | 'log' | 'node';
   readonly id: number;
@@ -25,7 +25,7 @@ export function atTime(time: number): Cursor {
   return { time, source: SOURCE.none, index: 0 };
 }
 
-/** The next event of any kind; null at the end. Costs a binary search for each lane, so a million events need no merged list. */
+/** The next or previous event, or null at the end. One binary search per lane avoids merging millions of events. */
 export function stepTo(run: Run, from: Cursor, direction: 1 | -1): Cursor | null {
   const next = (source: number, length: number, time: (i: number) => number, index = (i: number) => i) => {
     const at = (i: number): Cursor => ({ time: time(i), source, index: index(i) });
@@ -61,7 +61,7 @@ function compare(a: Cursor, b: Cursor): number {
   return a.time - b.time || a.source - b.source || a.index - b.index;
 }
 
-/** Where the cursor stands for something that was picked; null where it may stay. */
+/** The cursor position for a selected item, or null to leave the cursor where it is. */
 export function momentOf(run: Run, { kind, id }: Thing): Cursor | null {
   const { message, log, step } = run;
   switch (kind) {
@@ -89,15 +89,15 @@ export function stepAt({ step }: Run, { time, source, index }: Cursor): number {
   return first(step.time.length, isOver) - 1;
 }
 
-/** An event in words. */
+/** The description of an event. */
 export interface Event {
   readonly who: string;
   readonly what: string;
-  /** The thing of which details can be shown. */
+  /** The item whose details can be shown. */
   readonly thing?: Thing;
 }
 
-/** The event under the cursor; undefined where it stands at none. */
+/** The event under the cursor, or undefined if it is between events. */
 export function eventAt(run: Run, { source, index }: Cursor): Event | undefined {
   switch (source) {
     case SOURCE.fault: {
@@ -135,7 +135,7 @@ function stepEvent(run: Run, index: number): Event {
       return { who, what: 'goes on' };
     case STEP.log: {
       const [line] = run.text(run.log.text[id]!).split('\n');
-      return { who, what: `${spoken(run.log.level[id]!)}${line}`, thing: { kind: 'log', id } };
+      return { who, what: `${logPrefix(run.log.level[id]!)}${line}`, thing: { kind: 'log', id } };
     }
     default: {
       if (id < 0) return { who, what: 'gets a message' };
@@ -146,8 +146,8 @@ function stepEvent(run: Run, index: number): Event {
   }
 }
 
-/** The prefix of a line in a log. */
-function spoken(level: number): string {
+/** The prefix for a log line of this level. */
+function logPrefix(level: number): string {
   if (level === LEVEL.crash) return 'crashes: ';
   if (level === LEVEL.start || level === LEVEL.stop || level === LEVEL.lost) return '';
   return level === LEVEL.trace ? 'trace: ' : 'log: ';

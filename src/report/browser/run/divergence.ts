@@ -1,6 +1,6 @@
 import type { Run } from './run.ts';
 
-/** The time at which two runs diverge, ns; undefined where they are equal in all that the page holds. */
+/** The time at which two runs diverge, in ns. Undefined if they agree in all the data that the page holds. */
 export function divergenceOf(a: Run, b: Run): number | undefined {
   const found = Math.min(
     firstDifference(a.header.faults, b.header.faults),
@@ -19,14 +19,14 @@ function firstDifference(a: Run['header']['faults'], b: Run['header']['faults'])
   return Number.POSITIVE_INFINITY;
 }
 
-/** An operation may begin alike and end otherwise, after others have begun: those too must be looked at. */
+/** The first difference in operations. A differing completion does not end the scan: a later operation may differ sooner. */
 function operationDivergence(a: Run, b: Run): number {
   let diverged = Number.POSITIVE_INFINITY;
   const startOf = (run: Run, op: number) => run.op.start[op] ?? Number.POSITIVE_INFINITY;
   for (let op = 0; ; op++) {
     const begins = Math.min(startOf(a, op), startOf(b, op));
     if (begins >= diverged || begins === Number.POSITIVE_INFINITY) return diverged;
-    const isAsked = (run: Run) =>
+    const invocationOf = (run: Run) =>
       [
         run.op.start[op],
         run.clientOf(op),
@@ -34,13 +34,15 @@ function operationDivergence(a: Run, b: Run): number {
         run.keyOf(op),
         run.value(op, 'asked'),
       ].join();
-    if (startOf(a, op) !== startOf(b, op) || isAsked(a) !== isAsked(b)) return Math.min(diverged, begins);
-    const isAnswered = (run: Run) => [run.op.took[op], run.op.outcome[op], run.value(op, 'answered')].join();
-    if (isAnswered(a) !== isAnswered(b)) diverged = Math.min(diverged, a.end(op), b.end(op));
+    if (startOf(a, op) !== startOf(b, op) || invocationOf(a) !== invocationOf(b))
+      return Math.min(diverged, begins);
+    const completionOf = (run: Run) =>
+      [run.op.took[op], run.op.outcome[op], run.value(op, 'answered')].join();
+    if (completionOf(a) !== completionOf(b)) diverged = Math.min(diverged, a.end(op), b.end(op));
   }
 }
 
-/** Only where no messages were left out. */
+/** The first difference in messages. They are compared only if both pages hold all messages. */
 function messageDivergence(a: Run, b: Run): number {
   if (a.header.near !== null || b.header.near !== null) return Number.POSITIVE_INFINITY;
   const count = Math.min(a.message.sent.length, b.message.sent.length);

@@ -1,7 +1,7 @@
-/** A filter for the picture; empty strings let everything through. */
+/** A filter for the picture. An empty string matches everything. */
 export interface Filter {
   readonly key: string;
-  /** The number of a lane. */
+  /** The index of a lane. */
   readonly client: string;
   readonly node: string;
   readonly outcome: string;

@@ -1,14 +1,14 @@
 import { first } from './search.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
-/** A value in a node's memory, and the simulation's step that put it there. */
+/** A value of a node's state field, and the simulation step that set it. */
 export interface Held {
   readonly text: string;
   readonly step: number;
   readonly time: number;
 }
 
-/** The memories of nodes over time, as far as the trace has them. */
+/** The state of each node over time, as recorded in the trace. */
 export class Memory {
   private readonly text: Unpacked['text'];
   private readonly change: Tables['change'];
@@ -24,23 +24,23 @@ export class Memory {
     this.times = tables.step.time;
     const { node, field, text: held } = this.change;
     for (let i = 0; i < node.length; i++) {
-      const place = `${node[i]! - 1} ${field[i]!}`;
+      const key = `${node[i]! - 1} ${field[i]!}`;
       this.known.add(node[i]! - 1);
-      const there = this.changes.get(place);
-      if (there === undefined) this.changes.set(place, [i]);
+      const fieldChanges = this.changes.get(key);
+      if (fieldChanges === undefined) this.changes.set(key, [i]);
       else {
-        if (held[there[0]!] !== held[i]) this.varying.add(field[i]!);
-        there.push(i);
+        if (held[fieldChanges[0]!] !== held[i]) this.varying.add(field[i]!);
+        fieldChanges.push(i);
       }
     }
   }
 
-  /** Whether anything is known of a node's memory, at any time. */
+  /** Whether the trace has any state for a node. */
   knows(node: number): boolean {
     return this.known.has(node);
   }
 
-  /** Whether a field ever had another value than at first, on any node: settings don't, and explain nothing of a run. */
+  /** Whether a field ever changes on any node. Constant fields, such as settings, explain nothing about a run. */
   varies(field: number): boolean {
     return this.varying.has(field);
   }
@@ -52,7 +52,7 @@ export class Memory {
     return i < 0 ? undefined : this.heldSince(changes[i]!);
   }
 
-  /** All that a node ever held in a field. */
+  /** Every value that a node's field ever had. */
   all(node: number, field: number): readonly Held[] {
     return (this.changes.get(`${node} ${field}`) ?? []).map((change) => this.heldSince(change));
   }

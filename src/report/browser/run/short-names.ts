@@ -1,16 +1,16 @@
-/** Names without the ending that they all share. */
+/** Names without their common domain. `byEnds` means that they start alike, so truncation should keep their ends. */
 export interface ShortNames {
   readonly names: ReadonlyMap<string, string>;
   readonly byEnds: boolean;
 }
 
-/** Shortens long names: `db-eu-1.example.org` and `db-eu-2.example.org` become `db-eu-1` and `db-eu-2`, and their shared ending. */
+/** Removes a common domain: `db-eu-1.example.org` and `db-eu-2.example.org` become `db-eu-1` and `db-eu-2`. */
 export function shortNames(all: readonly string[]): ShortNames {
   const [first = '', ...others] = all;
   const parts = first.split('.');
   const isShared = (from: number) => {
     const end = `.${parts.slice(from).join('.')}`;
-    // The end of an address is no domain.
+    // The last octets of an IP address are not a domain.
     return /[a-z]/i.test(end) && others.every((name) => name.endsWith(end) && name.length > end.length);
   };
   const from = others.length === 0 ? -1 : parts.findIndex((_, i) => i > 0 && isShared(i));

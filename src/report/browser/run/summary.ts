@@ -3,15 +3,15 @@ import type { Run } from './run.ts';
 const MAX_BUCKETS = 900;
 const LEVELS = 48;
 
-/** The whole run in a few hundred columns: how many operations were answered how, and how long that took. */
+/** The whole run in a few hundred time buckets, each with its operations' outcomes and latencies. */
 export interface Summary {
-  /** The time that a column stands for, ns. */
+  /** The duration of a bucket, in ns. */
   readonly span: number;
-  /** By outcome. */
+  /** The number of completions per bucket, by outcome. */
   readonly counts: readonly [ok: Uint32Array, fail: Uint32Array, info: Uint32Array];
-  /** The largest number of operations in a column. */
+  /** The largest number of operations in a bucket. */
   readonly most: number;
-  /** Latencies on the scale of `levelOf`: the median, and that of the slowest fiftieth; NaN where nothing was answered. */
+  /** The median and 98th-percentile latency per bucket, on the scale of `levelOf`. NaN for an empty bucket. */
   readonly median: Float32Array;
   readonly slow: Float32Array;
 }
@@ -36,9 +36,9 @@ export function summarize(run: Run): Summary {
     const total = counts[0][bucket]! + counts[1][bucket]! + counts[2][bucket]!;
     most = Math.max(most, total);
     if (total === 0) continue;
-    const those = levels.subarray(bucket * LEVELS, (bucket + 1) * LEVELS);
-    median[bucket] = quantile(those, total * 0.5);
-    slow[bucket] = quantile(those, total * 0.98);
+    const histogram = levels.subarray(bucket * LEVELS, (bucket + 1) * LEVELS);
+    median[bucket] = quantile(histogram, total * 0.5);
+    slow[bucket] = quantile(histogram, total * 0.98);
   }
   return { span, counts, most, median, slow };
 }

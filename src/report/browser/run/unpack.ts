@@ -8,20 +8,20 @@ export type Tables = { readonly [T in TableName]: Table<T> };
 export interface Unpacked {
   readonly header: Header;
   readonly tables: Tables;
-  /** Texts are decoded only when they are asked for. */
+  /** Looks up a text by index. Texts are decoded on demand. */
   readonly text: (number: number) => string;
 }
 
-/** The page holds data that only newer releases know. */
+/** The page's format is newer than this code supports. */
 export class NewerPageError extends Error {}
 
-/** Unpacks a run: gzip by the browser itself, then the columns. */
+/** Unpacks a run: decompresses it with the browser's gzip support, then decodes the columns. */
 export async function unpack(base64: string): Promise<Unpacked> {
   const stream = new Blob([bytesOf(base64)]).stream().pipeThrough(new DecompressionStream('gzip'));
   return read(new Uint8Array(await new Response(stream).arrayBuffer()));
 }
 
-/** Reads what `pack` has written, unzipped. */
+/** Decodes the output of `pack`, after decompression. */
 export function read(bytes: Uint8Array): Unpacked {
   const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
   const header: Header = JSON.parse(new TextDecoder().decode(bytes.subarray(4, 4 + size)));

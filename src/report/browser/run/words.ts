@@ -2,15 +2,15 @@ import type { Run } from './run.ts';
 
 type Part = readonly [f: string, key: unknown, value?: unknown];
 
-/** A name that is longer need not be repeated where all speak of one object. */
+/** A key longer than this is omitted from labels if all operations use the same key. */
 const LONGEST_KEY = 16;
 
-/** The long name of the one object that something is about; undefined where it is short, or there are several. */
+/** The only key in the list, if it is long. Undefined if it is short or there are several. */
 export function longKey([key, ...more]: readonly string[]): string | undefined {
   return key !== undefined && more.length === 0 && key.length > LONGEST_KEY ? key : undefined;
 }
 
-/** The invocation in words: `write x0 7`, `append x 1, r y`. Of a transaction only what touches `about`, if it touches any of it. */
+/** Describes an invocation: `write x0 7`, `append x 1, r y`. For a transaction, only the parts on the keys `about`, if any. */
 export function asked(run: Run, op: number, about: readonly string[] = []): string {
   const f = run.header.functions[run.op.f[op]!]!;
   const value = parsed(run.value(op, 'asked'));
@@ -34,7 +34,7 @@ function transaction(run: Run, op: number, value: readonly Part[], about: readon
   return `${[...new Set(touched)].join(', ')}${more}`;
 }
 
-/** The completion in words: `ok` where there is no more to say. */
+/** Describes a completion. It is `ok` if the result adds no information. */
 export function answered(run: Run, op: number): string {
   const error = run.value(op, 'error');
   if (run.op.took[op] === 0) return 'never answered';
@@ -46,7 +46,7 @@ export function answered(run: Run, op: number): string {
   return short(parsed(answer));
 }
 
-/** A value in few letters. */
+/** Formats a value compactly. */
 export function short(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value) && value.length > 6)

@@ -4,7 +4,7 @@ import type { View } from './view.ts';
 
 const THINGS = ['op', 'message', 'fault', 'log', 'node'] as const satisfies readonly Thing['kind'][];
 
-/** The part of a link behind `#` that shows this very view. */
+/** The URL fragment that restores this view. */
 export function linkTo({ side, from, to, finding, lanes, scroll, selected, cursor, filter }: View): string {
   const parts = new URLSearchParams({
     t: `${from}~${to}`,
@@ -19,25 +19,25 @@ export function linkTo({ side, from, to, finding, lanes, scroll, selected, curso
   return `#${parts}`;
 }
 
-/** The view that a link describes; parts that can't be understood are left out. */
+/** Parses a URL fragment into a view. Invalid parts are ignored. */
 export function viewOf(hash: string): Partial<View> {
-  const said = new URLSearchParams(hash.slice(1));
-  const [from, to] = numbers(said.get('t'));
+  const params = new URLSearchParams(hash.slice(1));
+  const [from, to] = numbers(params.get('t'));
   if (from === undefined || to === undefined || to <= from) return {};
-  const [time = to, source = 9, index = 0] = numbers(said.get('at'));
-  const kind = THINGS.find((name) => said.has(name));
+  const [time = to, source = 9, index = 0] = numbers(params.get('at'));
+  const kind = THINGS.find((name) => params.has(name));
   const filter = Object.fromEntries(
-    Object.keys(NO_FILTER).map((name) => [name, said.get(`only-${name}`) ?? '']),
+    Object.keys(NO_FILTER).map((name) => [name, params.get(`only-${name}`) ?? '']),
   ) as unknown as Filter;
   return {
-    side: number(said.get('run')),
+    side: number(params.get('run')),
     from,
     to,
-    finding: number(said.get('finding')),
-    lanes: said.get('lanes') === 'all' ? 'all' : 'proof',
-    scroll: number(said.get('scroll')),
+    finding: number(params.get('finding')),
+    lanes: params.get('lanes') === 'all' ? 'all' : 'proof',
+    scroll: number(params.get('scroll')),
     cursor: { time, source, index },
-    selected: kind === undefined ? null : { kind, id: number(said.get(kind)) },
+    selected: kind === undefined ? null : { kind, id: number(params.get(kind)) },
     filter,
   };
 }

@@ -1,10 +1,10 @@
 import { atTime } from '../run/cursor.ts';
 import type { Store } from './store.ts';
 
-/** Real seconds in which playback passes the time that the lanes show, so that it is slower when zoomed in. */
-const LASTS = 15;
+/** Seconds that playback takes to cross the visible time range, so it is slower when zoomed in. */
+const PLAYBACK_SECONDS = 15;
 
-/** Moves the cursor on as long as the view says that it plays. Returns a function that ends this. */
+/** Advances the cursor while the view is playing. Returns a function that stops the player. */
 export function player(store: Store): () => void {
   let frame = 0;
   let before = 0;
@@ -13,7 +13,8 @@ export function player(store: Store): () => void {
     const { view } = store;
     if (!view.playing) return;
     const span = view.to - view.from;
-    const time = view.cursor.time + (span * Math.min(100, Math.max(0, now - before))) / (LASTS * 1e3);
+    const time =
+      view.cursor.time + (span * Math.min(100, Math.max(0, now - before))) / (PLAYBACK_SECONDS * 1e3);
     before = now;
     const isOver = time >= store.end;
     // The lanes follow once the cursor nears their end.
@@ -32,7 +33,7 @@ export function player(store: Store): () => void {
   };
 }
 
-/** Begins at the left edge of the picture where the cursor has nothing before it. */
+/** Toggles playback. It starts from the left edge if the cursor is out of view or near the right edge. */
 export function togglePlay(store: Store): void {
   const { playing, cursor, from, to } = store.view;
   const span = to - from;

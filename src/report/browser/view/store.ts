@@ -7,7 +7,7 @@ import { opening, type View } from './view.ts';
 
 /** The view, and its listeners. */
 export class Store {
-  /** One run, or two that are shown beside each other. */
+  /** One run, or two that are compared. */
   readonly runs: readonly Run[];
   view: View;
   private readonly listeners = new Set<() => void>();
@@ -18,12 +18,12 @@ export class Store {
     addEventListener('hashchange', () => this.set(this.linked(this.view)));
   }
 
-  /** The run that the words are about. */
+  /** The run that the text panel describes. */
   get run(): Run {
     return this.runs[this.view.side]!;
   }
 
-  /** The violation that is explained, and its run: where two are shown, the one that the words are about may be valid. */
+  /** The violation being explained, and its run. In a comparison this is the other run if the current one is valid. */
   get proof(): { readonly run: Run; readonly finding: Finding } | undefined {
     const others = this.runs.filter((run) => run !== this.run);
     for (const run of [this.run, ...others]) {
@@ -49,7 +49,7 @@ export class Store {
     return () => this.listeners.delete(listener);
   }
 
-  /** Listens for changes that may be shown a moment late: it waits until the view stands still. */
+  /** Like `listen`, but debounced: it waits until the view stops changing. */
   listenSettled(listener: () => void): () => void {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const unlisten = this.listen(() => {
@@ -62,18 +62,18 @@ export class Store {
     };
   }
 
-  /** Explains a violation from its beginning. */
+  /** Opens the initial view of a violation. */
   open(finding: number, side = this.view.side): void {
     this.set(opening(this.runs[side]!, finding, side));
   }
 
-  /** Shows all about something, and the states at its moment. */
+  /** Selects an item: shows its details, and moves the cursor to its time. */
   select(selected: Thing, side = this.view.side): void {
     const cursor = momentOf(this.runs[side]!, selected);
     this.set({ side, selected, playing: false, ...(cursor === null ? {} : { cursor }) });
   }
 
-  /** Shows more (above 1) or less time, around a moment that stays where it is: by default the cursor's. */
+  /** Zooms out (factor above 1) or in, around a fixed time, which defaults to the cursor's. */
   zoom(factor: number, around?: number): void {
     const { from, to, cursor } = this.view;
     const isSeen = cursor.time > from && cursor.time < to;
@@ -81,7 +81,7 @@ export class Store {
     this.window(fixed - (fixed - from) * factor, fixed + (to - fixed) * factor);
   }
 
-  /** Shows a moment, with the cursor at it. */
+  /** Moves the cursor to a time and centres the view on it. */
   goTo(time: number): void {
     const half = (this.view.to - this.view.from) / 2;
     this.set({ cursor: atTime(time), playing: false });
@@ -93,17 +93,17 @@ export class Store {
     this.window(from + (to - from) * part, to + (to - from) * part);
   }
 
-  /** Shows this time, as far as there is any. */
+  /** Sets the visible time range, clamped to the run. */
   window(from: number, to: number): void {
     const { end } = this;
     const edge = end * 0.01;
     const span = Math.min(Math.max(to - from, Math.min(2e3, end / 10)), end + 2 * edge);
     const begin = Math.min(Math.max(from, -edge), end + edge - span);
-    // Whole nanoseconds, so that a link shows the very same.
+    // Round to whole nanoseconds, so that a link restores the exact view.
     this.set({ from: Math.round(begin), to: Math.round(begin + span) });
   }
 
-  /** Takes the cursor one event back or on. */
+  /** Moves the cursor one event forward or back. */
   step(direction: 1 | -1): void {
     const cursor = stepTo(this.run, this.view.cursor, direction);
     if (cursor === null) return;
@@ -117,46 +117,46 @@ export class Store {
     });
   }
 
-  /** The part of a link that shows this very view. */
+  /** The URL fragment that restores the current view. */
   get link(): string {
     return linkTo(this.view);
   }
 
-  /** A view with what the address says of it, as far as there are such things. */
+  /** Applies the URL fragment to a view, ignoring references to items that do not exist. */
   private linked(view: View): View {
-    const said = viewOf(location.hash);
-    const run = this.runs[said.side ?? 0];
-    if (said.from === undefined || run === undefined) return view;
+    const fromLink = viewOf(location.hash);
+    const run = this.runs[fromLink.side ?? 0];
+    if (fromLink.from === undefined || run === undefined) return view;
     const { header, op, message, log } = run;
-    const most = {
+    const counts = {
       op: op.start.length,
       message: message.sent.length,
       log: log.time.length,
       fault: header.faults.length,
       node: header.nodes.length,
     };
-    const { selected = null, finding = 0 } = said;
+    const { selected = null, finding = 0 } = fromLink;
     return {
       ...view,
-      ...said,
+      ...fromLink,
       finding: finding < header.findings.length ? finding : 0,
-      selected: selected !== null && selected.id < most[selected.kind] ? selected : null,
+      selected: selected !== null && selected.id < counts[selected.kind] ? selected : null,
     };
   }
 }
 
-/** Draws a component again when what it picks of the view changes, and only then. */
+/** A hook that re-renders a component only when the part of the view that it picks changes. */
 export function useView<T>(store: Store, pick: (view: View) => T): T {
   const [value, setValue] = useState(() => pick(store.view));
   useEffect(() => {
-    const look = () => setValue(() => pick(store.view));
-    look();
-    return store.listen(look);
+    const update = () => setValue(() => pick(store.view));
+    update();
+    return store.listen(update);
   }, [store]);
   return value;
 }
 
-/** A hook for what is expensive to draw: it waits until the view stands still. */
+/** Like `useView`, but debounced, for components that are expensive to render. */
 export function useSettled<T>(store: Store, pick: (view: View) => T): T {
   const [value, setValue] = useState(() => pick(store.view));
   useEffect(() => store.listenSettled(() => setValue(() => pick(store.view))), [store]);

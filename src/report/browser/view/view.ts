@@ -3,24 +3,24 @@ import { type Filter, NO_FILTER } from '../run/filter.ts';
 import { type Run, spanOf } from '../run/run.ts';
 import { first } from '../run/search.ts';
 
-/** All that decides what is on the screen. Most of it stands in the link. */
+/** The state that determines what is on the screen. Most of it is encoded in the link. */
 export interface View {
-  /** Which run the words, the states and the cursor belong to, where two are shown. */
+  /** In a comparison, the run that the text, the node states and the cursor refer to. */
   readonly side: number;
-  /** The time that the lanes show, ns. */
+  /** The visible time range, in ns. */
   readonly from: number;
   readonly to: number;
   /** Which violation is explained. */
   readonly finding: number;
-  /** Whether only the clients of the proof have lanes. */
+  /** Whether to show lanes only for the counterexample's clients, or for all. */
   readonly lanes: 'proof' | 'all';
-  /** Lanes that have been scrolled by, where there are more than fit. */
+  /** The number of lanes scrolled out of view at the top. */
   readonly scroll: number;
   readonly filter: Filter;
-  /** The thing that the text on the left describes; null: the violation. */
+  /** The item that the text panel describes, or null for the violation. */
   readonly selected: Thing | null;
   readonly cursor: Cursor;
-  /** The thing under the pointer, and the pointer's place. */
+  /** The item under the pointer, and the pointer's position. */
   readonly hover: Thing | null;
   readonly pointer: Pointer | null;
   readonly playing: boolean;
@@ -35,8 +35,9 @@ export interface Pointer {
 }
 
 /**
- * The view that explains a violation: its proof fills the picture, and the cursor stands at the last answer. Where it is known when the first one
- * became inevitable, the picture begins there, with the cursor. Without a violation, the whole run.
+ * The initial view of a violation: its counterexample fills the picture, with the cursor at the last response. If the
+ * moment at which the first violation became inevitable is known, the view includes it and the cursor starts there.
+ * Without a violation, the view shows the whole run.
  */
 export function opening(run: Run, finding: number, side: number): View {
   const proof = windowOf(run, finding);
@@ -59,14 +60,14 @@ export function opening(run: Run, finding: number, side: number): View {
   };
 }
 
-/** A window that also has the moment at which a failure became inevitable. */
+/** Widens a time range to include the moment at which the failure became inevitable. */
 function windowFrom(turn: number, { from, to }: Pick<View, 'from' | 'to'>) {
   const [first, last] = [Math.min(from, turn), Math.max(to, turn)];
   const margin = (last - first) * 0.05;
   return { from: first - margin, to: last + margin, at: turn };
 }
 
-/** So many steps before a failure that no operation proves are likely to say why, and so many messages before what a node wrote down. */
+/** Context to show: steps before a failure without operations, and messages before an entry of a node's log. */
 const STEPS_BEFORE = 12;
 const MESSAGES_BEFORE = 16;
 
@@ -84,15 +85,15 @@ function windowOf(run: Run, number: number): Pick<View, 'from' | 'to' | 'lanes'>
     const from = Math.min(narrow.from, leadTo(run, begin));
     return { ...narrow, from, to: Math.max(narrow.to, end + (end - from) * 0.25) };
   }
-  // What led there is to the left of it.
+  // Show the steps that led up to the event.
   const { time } = run.step;
   const before = time[first(time.length, (i) => time[i]! >= end) - STEPS_BEFORE] ?? 0;
-  const lasts = Math.min(over, Math.max(end - before, 15e8));
-  const from = Math.max(wholeRun(run).from, end - lasts * 1.05);
-  return { from, to: end + lasts * 0.5, at: end, lanes: 'all' };
+  const duration = Math.min(over, Math.max(end - before, 15e8));
+  const from = Math.max(wholeRun(run).from, end - duration * 1.05);
+  return { from, to: end + duration * 0.5, at: end, lanes: 'all' };
 }
 
-/** When the last messages before a moment were sent. */
+/** The send time of the earliest of the last few messages before `time`. */
 function leadTo({ message: { sent } }: Run, time: number): number {
   return sent[Math.max(0, first(sent.length, (i) => sent[i]! >= time) - MESSAGES_BEFORE)] ?? time;
 }
