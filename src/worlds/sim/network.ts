@@ -6,17 +6,17 @@ import { LinkTable } from '../../core/faults/link-table.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { Chance } from './chance.ts';
 
-/** TCP connections of unmodified programs, which carry their segments over the links themselves. */
+/** The TCP connections of unmodified programs, which schedule their own segments on the links. */
 export interface Connections {
-  /** Breaks all between two machines; both ends notice. */
+  /** Resets all connections between two machines, at both ends. */
   reset(one: NodeId, other: NodeId): void;
-  /** Makes segments under way between two machines arrive at `by` at the latest. */
+  /** Makes the segments in flight between two machines arrive no later than `by`. */
   hasten(from: NodeId, to: NodeId, by: Nanos): void;
 }
 
 /**
- * Links between simulated machines, which partitions cut. They carry the messages of node programs, and the packets of unmodified programs (`sockets`).
- * Decides when a packet arrives; the caller queues its arrival.
+ * The links between simulated machines, which partitions cut. They carry the messages of actors and the packets of unmodified programs (`sockets`).
+ * This class only computes arrival times. The caller schedules the delivery.
  */
 export class Network extends LinkTable {
   sent = 0;
@@ -30,7 +30,7 @@ export class Network extends LinkTable {
     this.chance = chance;
   }
 
-  /** Arrival of a packet that is sent now, or `LOST`. */
+  /** The arrival time of a packet that is sent now, or `LOST`. */
   arrival(from: number, to: number, now: number, packet: unknown): number {
     const link = from * this.size + to;
     const policy = this.policies[link]!;
@@ -48,13 +48,13 @@ export class Network extends LinkTable {
     return at;
   }
 
-  /** Arrival of a second copy of the packet, or `LOST` when there is none. */
+  /** The arrival time of a duplicate of the packet, or `LOST` if it is not duplicated. */
   secondArrival(from: number, to: number, now: number): number {
     const link = from * this.size + to;
     return secondArrival(this.policies[link]!, now, this.chance.at(link, now));
   }
 
-  /** The packet as it arrives: the link may corrupt its bytes. */
+  /** The packet as it arrives, possibly corrupted by the link. */
   carried(from: number, to: number, packet: unknown, now: number): unknown {
     const link = from * this.size + to;
     const policy = this.policies[link]!;
@@ -63,19 +63,19 @@ export class Network extends LinkTable {
       : packet;
   }
 
-  /** Makes segments under way on links that became healthy arrive by the time that is given for each. */
+  /** Speeds up the segments in flight on links that became healthy. `lifted` maps each link to the latest arrival time. */
   hasten(lifted: ReadonlyMap<number, Nanos>): void {
     if (this.connections !== null)
       for (const [link, by] of lifted) this.connections.hasten(...this.ends(link), by);
   }
 
-  /** Whether a cut resets the connections of a link, so that messages under way are lost, too. */
+  /** Whether a link is cut in 'reset' mode, in which messages in flight are lost too. */
   resets(from: number, to: number): boolean {
     return this.policies[from * this.size + to]!.cut === 'reset';
   }
 }
 
-/** Bytes of a packet on the wire. */
+/** The size of a packet on the wire, in bytes. */
 function sizeOf(packet: unknown): number {
   return packet instanceof Uint8Array ? packet.length : jsonOf(packet).length;
 }

@@ -22,25 +22,25 @@ import type { Answer, Request } from './requests.ts';
 import type { Tracer } from './trace/tracer.ts';
 import { Traffic } from './traffic.ts';
 
-/** A node of a program that is written for the simulator. Its clock and disk outlive its processes, which run one after another. */
+/** A node that runs an actor. Its clock and disk survive restarts of its process. */
 export class SimNode {
   readonly id: NodeId;
   readonly index: number;
   readonly disk: SimDisk;
   readonly traffic = new Traffic();
   clock: ClockState;
-  /** Null while none runs. */
+  /** Null while the node is down. */
   process: NodeProcess | null = null;
   paused = false;
-  /** Its lies, while it is Byzantine. */
+  /** Non-null while the node is Byzantine. */
   liar: { readonly policy: LiePolicy; readonly state: LiarState } | null = null;
-  /** Crash-stop: never started again. */
+  /** Whether the node has crashed permanently (crash-stop). */
   gone = false;
-  /** Processes started so far. */
+  /** The number of processes started so far. */
   starts = 0;
-  /** The supervisor's next start, after a process crashed by itself. A fault that ends the process cancels it. */
+  /** The pending restart after the process crashed by itself. A kill fault cancels it. */
   restart: Alarm | null = null;
-  /** Events that came while the process was paused, to be performed as soon as it resumes. */
+  /** Events that arrived during a pause, to be handled when the process resumes. */
   backlog: { kind: number; b: number; payload: unknown; order: number }[] = [];
 
   constructor(id: NodeId, index: number, clock: ClockState, disk: SimDisk) {
@@ -59,20 +59,20 @@ function keyOf({ client, id }: RequestId): string {
   return `${client}/${id}`;
 }
 
-/** A named timer. Setting it to a later time costs nothing: the queued event finds the new deadline and is queued again. */
+/** A named timer. Postponing it needs no queue operation: the queued event sees the new deadline and requeues itself. */
 export interface Timer {
   readonly name: string;
   readonly process: NodeProcess;
   armed: boolean;
-  /** True time. */
+  /** In true time. */
   deadline: number;
-  /** Time of its queued event; -1 when none is queued. */
+  /** The time of the queued event, or -1 if none is queued. */
   queuedAt: number;
   /** Events of older versions are stale. */
   version: number;
 }
 
-/** End of a sync. The data are safe at once; a paused process is notified when it resumes. */
+/** The completion of a sync. The data becomes durable on time, but a paused process is notified only when it resumes. */
 export interface SyncEnd {
   readonly sync: Sync;
   readonly process: NodeProcess;
@@ -91,13 +91,13 @@ export interface ProcessSurroundings {
   readonly liars: RandomStream;
   readonly tracer: Tracer | null;
   clientById(id: NodeId): { answer(answer: Answer, from: NodeId): void };
-  /** Ends the process by an exception. */
+  /** Terminates the process because of an exception. */
   crash(process: NodeProcess, error: unknown): void;
 }
 
 /**
- * One process of a node program, from its start to its end, and the context through which the program acts. Calls of a
- * process that has ended, in a late microtask for example, have no effect.
+ * One incarnation of an actor, and the context through which the actor acts. Calls after the process has ended, as from a late microtask, have
+ * no effect.
  */
 export class NodeProcess implements NodeContext<unknown> {
   readonly id: NodeId;
@@ -145,8 +145,8 @@ export class NodeProcess implements NodeContext<unknown> {
       this.transmit(receiver, message);
       return;
     }
-    for (const said of lie(liar.policy, liar.state, message, sim.liars)) {
-      const sealed = said === message ? said : signedAnew(this.id, said);
+    for (const forged of lie(liar.policy, liar.state, message, sim.liars)) {
+      const sealed = forged === message ? forged : signedAnew(this.id, forged);
       freezeMessage(sealed);
       this.transmit(receiver, sealed);
     }
@@ -207,7 +207,7 @@ export class NodeProcess implements NodeContext<unknown> {
     throw stopped;
   };
 
-  /** Whether a timer goes off with this event. An event before the deadline is queued again. */
+  /** Whether this event fires the timer. If the deadline has been postponed, the event is requeued. */
   expires(timer: Timer, version: number): boolean {
     if (timer.version !== version) return false;
     const { now, queue } = this.sim;
@@ -217,12 +217,12 @@ export class NodeProcess implements NodeContext<unknown> {
       this.enqueue(timer);
       return false;
     }
-    // Programs may use a new name for each operation, so names must not pile up.
+    // Programs may use a new timer name for each operation, so finished timers must be removed.
     this.timers.delete(timer.name);
     return timer.armed && this.alive;
   }
 
-  /** Moves the deadlines of timers after a change of the clock's rate, which was `before` ppm too fast. */
+  /** Adjusts the deadlines of timers after the clock's rate has changed. `before` is the previous drift in ppm. */
   retime(before: number): void {
     const { now, queue } = this.sim;
     for (const timer of this.timers.values()) {

@@ -1,19 +1,19 @@
 import type { RequestId } from '../../core/world/node-program.ts';
 
-/** A request on its way to a node. */
+/** A request in flight to a node. */
 export interface Request {
   readonly id: RequestId;
   readonly query: unknown;
 }
 
-/** Answer to a request on its way back, or the notice that the connection broke. */
+/** A response in flight to a client, or a connection error. */
 export interface Answer {
   readonly id: number;
   readonly answer: unknown;
   readonly broken?: 'refused' | 'reset';
 }
 
-/** Content of an answer as traces show it. */
+/** The content of a response as traces show it. */
 export function contentOf({ answer, broken }: Answer): unknown {
   return broken === undefined ? answer : `connection ${broken}`;
 }

@@ -3,18 +3,18 @@ import { DELIVER, REQUEST } from './event-queue.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * Breaks all connections over these links. Messages under way between programs that are written for the simulator are
- * lost. Requests of clients fail with an unknown outcome, since nodes may have carried them out.
+ * Resets all connections over these links. Messages in flight between actors are lost. Client requests fail with an unknown outcome, since the
+ * node may have executed them.
  */
 export function resetConnections(sim: Simulation, links: readonly Link[]): void {
   const { network, queue, nodes } = sim;
   const broken = new Set<number>();
-  const left = new Set<number>();
+  const clientNodes = new Set<number>();
   for (const [one, other] of links) {
     if (one === CLIENTS || other === CLIENTS) {
       const node = network.index(one === CLIENTS ? other : one);
-      // Machines that joined the nodes have no clients of this kind.
-      if (node < nodes.length) left.add(node);
+      // Only actors have `SimClient` connections. Machines that joined later have higher indexes.
+      if (node < nodes.length) clientNodes.add(node);
     } else {
       const [a, b] = [network.index(one), network.index(other)];
       broken.add(a * network.size + b).add(b * network.size + a);
@@ -22,11 +22,11 @@ export function resetConnections(sim: Simulation, links: readonly Link[]): void 
     network.connections?.reset(one, other);
   }
   queue.annul((kind, to, from) =>
-    kind === DELIVER ? broken.has(from * network.size + to) : kind === REQUEST && left.has(to),
+    kind === DELIVER ? broken.has(from * network.size + to) : kind === REQUEST && clientNodes.has(to),
   );
-  // New connections need not keep the order of messages on the old ones.
+  // Messages on new connections need not wait for those on the old connections.
   for (const link of broken) network.states[link]!.lastArrival = 0;
-  for (const node of left) {
+  for (const node of clientNodes) {
     sim.clientCuts.forget(node);
     for (const client of sim.clients) client.reset(node);
   }

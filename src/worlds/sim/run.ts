@@ -16,15 +16,14 @@ import { DELIVER, REQUEST, SYNCED, TIMER } from './event-queue.ts';
 import { guardThread } from './guard/guard-thread.ts';
 import type { Simulation } from './simulation.ts';
 
-/** Events after which the process that hosts the simulation gets its turn (signals, progress bars). */
-const EVENTS_A_TURN = 100_000;
+/** The simulation yields to Node.js's event loop after this many events, for signals and progress bars. */
+const EVENTS_PER_YIELD = 100_000;
 
-// Taken now: a program may replace the globals.
+// Captured now, because a program may replace the globals.
 const nextTick = process.nextTick.bind(process);
 
 /**
- * Runs `body` in virtual time: performs one event of the simulation after another until its promise has settled, or a
- * program made a call that can't be repeated, such as `Date.now()`.
+ * Runs `body` in virtual time. Handles events until its promise settles, or until a program makes a nondeterministic call such as `Date.now()`.
  */
 export async function runSimulation<T>(sim: Simulation, body: () => Promise<T>): Promise<T> {
   guardThread();
@@ -34,7 +33,7 @@ export async function runSimulation<T>(sim: Simulation, body: () => Promise<T>):
 }
 
 async function simulate<T>(sim: Simulation, body: () => Promise<T>): Promise<T> {
-  // The caller's own microtasks end first.
+  // Let the caller's pending microtasks finish first.
   await hostEvents();
   const watch = new Watch({
     random: () => sim.random.fork('crypto'),
@@ -50,13 +49,13 @@ async function simulate<T>(sim: Simulation, body: () => Promise<T>): Promise<T> 
     await haltAtBeginning(sim);
     endConsole = sim.tracer?.captureConsole();
     enter(watch);
-    THREAD.host = () => nodeAtWork(sim);
+    THREAD.host = () => currentNode(sim);
     const result = body().finally(() => {
       settled = true;
     });
     // The caller awaits the result below; until then a rejection must not be reported as unhandled.
     result.catch(() => {});
-    await letTimePass(sim, watch);
+    await runMainLoop(sim, watch);
     leave();
     await yieldToHost(watch);
     watch.check();
@@ -71,26 +70,26 @@ async function simulate<T>(sim: Simulation, body: () => Promise<T>): Promise<T> 
   }
 }
 
-/** Makes the halts that are wanted before anything has happened, even the start of programs. */
+/** Handles the branches and halts at time 0, before any program starts. */
 async function haltAtBeginning(sim: Simulation): Promise<void> {
   for (const stops of [sim.branches, sim.halts]) while (stops.next <= 0) stops.reach(sim);
-  await workOfHost(sim);
+  await runHostWork(sim);
   sim.needsHost = false;
 }
 
-/** Does what takes real time, and what that asks for in turn. */
-async function workOfHost({ hostWork }: Simulation): Promise<void> {
+/** Runs the queued real-time work, including any work that it queues in turn. */
+async function runHostWork({ hostWork }: Simulation): Promise<void> {
   while (hostWork.length > 0) await hostWork.shift()!();
 }
 
 /**
- * Performs one event after another until the run is over, each once no microtask is left of the one before. Never does so within
- * a microtask: there V8 would not empty the queues of processes that have queues of their own.
+ * The main loop: handles events until the run is over, and drains the microtask queue between them. It never runs inside a microtask, because
+ * V8 would then not drain the separate microtask queues of simulated processes.
  */
-function letTimePass(sim: Simulation, watch: Watch): Promise<void> {
+function runMainLoop(sim: Simulation, watch: Watch): Promise<void> {
   return new Promise((resolve, reject) => {
     let events = 0;
-    let lastTurn = -1;
+    let lastYieldAt = -1;
     const go = () => {
       try {
         // An uncaught exception of a program has interrupted the simulation.
@@ -102,20 +101,20 @@ function letTimePass(sim: Simulation, watch: Watch): Promise<void> {
               'the simulation has stalled: nothing is left to happen, yet the test is not done',
             );
           THREAD.signs[EVENTS]!++;
-          const isHostsTurn = ++events === EVENTS_A_TURN;
-          if (isHostsTurn) {
+          const mustYield = ++events === EVENTS_PER_YIELD;
+          if (mustYield) {
             events = 0;
-            if (sim.now === lastTurn) throw new UsageError(standsStill(sim.now));
-            lastTurn = sim.now;
+            if (sim.now === lastYieldAt) throw new UsageError(timeStandsStill(sim.now));
+            lastYieldAt = sim.now;
           }
           sim.unsettled ||= sim.needsMainLoop;
           sim.needsMainLoop = false;
-          if (isHostsTurn || sim.needsHost) {
+          if (mustYield || sim.needsHost) {
             sim.needsHost = false;
             sim.unsettled = false;
             leave();
             yieldToHost(watch)
-              .then(() => workOfHost(sim))
+              .then(() => runHostWork(sim))
               .then(resume, reject);
             return;
           }
@@ -135,24 +134,24 @@ function letTimePass(sim: Simulation, watch: Watch): Promise<void> {
   });
 }
 
-/** Node whose event is being performed; null for an event outside the nodes. */
-function nodeAtWork({ queue: { kind, a }, nodeIds }: Simulation): NodeId | null {
+/** The node whose event is being handled, or null for an event outside the nodes. */
+function currentNode({ queue: { kind, a }, nodeIds }: Simulation): NodeId | null {
   const isOfNode = kind === DELIVER || kind === TIMER || kind === SYNCED || kind === REQUEST;
   return isOfNode ? (nodeIds[a] ?? null) : null;
 }
 
-/** Message for a program that is called again and again without any time between. */
-function standsStill(now: Nanos): string {
-  const since = `time has stood still at ${now / SECOND} s for ${EVENTS_A_TURN} events`;
+/** The error message for a program that keeps producing events without virtual time advancing. */
+function timeStandsStill(now: Nanos): string {
+  const since = `time has stood still at ${now / SECOND} s for ${EVENTS_PER_YIELD} events`;
   return `${since}: does a program set a timer again and again that goes off at once?`;
 }
 
 /**
- * Returns a function that calls back once no microtask is left: Node runs a tick only when that queue is empty, and lets no timer or I/O of the
- * host come between. Much cheaper than `setImmediate`.
+ * Returns a function that schedules `callback` for when the microtask queue is empty. It uses `process.nextTick`, which lets no real timer or I/O
+ * run in between, and is much cheaper than `setImmediate`.
  */
 function afterMicrotasks(callback: () => void): () => void {
-  // A tick that is asked for in a tick comes before the microtasks, one that a microtask asks for after all of them.
+  // A tick scheduled from a tick runs before the microtasks. A tick scheduled from a microtask runs after all of them.
   const settled = Promise.resolve();
   const tick = () => nextTick(callback);
   return () => void settled.then(tick);

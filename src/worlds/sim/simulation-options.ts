@@ -8,22 +8,22 @@ import type { Semantics } from '../../core/world/semantics.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 
 export interface SimulationOptions {
-  /** Makes the programs of `nodes`. Without both, the simulation has only machines that join it. */
+  /** Creates the actors of `nodes`. Without these two options, the simulation has only the machines that join it. */
   readonly deployment?: SimDeployment;
   readonly nodes?: readonly NodeId[];
   readonly random: RandomStream;
-  /** How every wall clock is corrected, as by an NTP client. */
+  /** Periodic correction of all wall clocks, as by NTP. */
   readonly ntp?: ClockCorrection;
-  /** Whether delay and loss of a message depend on its link and time alone, and not on earlier messages (`SteadyChance`). */
+  /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages (`SteadyChance`). */
   readonly steady?: boolean;
   /** Default: the newest. */
   readonly semantics?: Semantics | undefined;
   /** The file system of all disks. Default: ext4 for actors, while other machines draw their own. */
   readonly fileSystem?: FileSystemKind | undefined;
-  /** Receives the features of `nodes` and of system calls, by which a search finds new behaviour. */
+  /** Receives coverage features of actors and of system calls, which guide a search. */
   readonly coverage?: Coverage | undefined;
-  /** Called with everything that happens, at that moment. */
+  /** Called synchronously with every trace event. */
   readonly onHappening?: HappeningListener;
-  /** Whether it also gets the state of each node after each of its events: the run then takes several times as long. */
+  /** Whether the trace includes each node's state after each of its events. This makes the run several times slower. */
   readonly states?: boolean;
 }

@@ -35,36 +35,36 @@ import type { Answer, Request } from './requests.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 import { Tracer } from './trace/tracer.ts';
 
-/** Time after which a process that crashed by itself is started again, as by a supervisor. */
+/** A process that crashes by itself is restarted after this delay, as by a supervisor. */
 const SUPERVISOR_DELAY: Nanos = SECOND;
 
 /** Discrete-event simulation of machines, their network and their clients. All state changes in events, one after another. */
 export class Simulation {
   now: Nanos = 0;
-  /** Events performed so far. */
+  /** The number of events handled so far. */
   events = 0;
   crashes = 0;
-  /** Called when a program ends by itself. */
+  /** Called when a program crashes or stops by itself. */
   observer: (observation: Observation) => void = () => {};
   /** Whether an event may have settled a promise: microtasks must run before the next event. */
   unsettled = false;
-  /** Nodes that an operator has taken out of the cluster. */
+  /** Nodes that an operator has removed from the cluster. */
   readonly left = new Set<NodeId>();
-  /** Whether native code has left work to the event loop of the real Node process, which must turn before the next event. */
+  /** Whether Node.js's real event loop must run before the next event, because native code has left work for it. */
   needsHost = false;
   /** Whether the next event must come from the main loop, and not from within a program's file call. */
   needsMainLoop = false;
-  /** Work of the host that takes real time, such as to fetch an image. Once `needsHost` is set, no event happens until it is done. */
+  /** Work that takes real time, such as fetching an image. Once `needsHost` is set, no event is handled until it is done. */
   readonly hostWork: (() => Promise<void>)[] = [];
-  /** Whether nothing waits any more for what is still to happen. */
+  /** Whether the run is finished, regardless of the remaining events. */
   isOver: () => boolean = () => false;
-  /** Whether only repairs are still made: the run is no longer repeated, but looked at (`HaltedRun`). */
+  /** Whether new faults are suppressed and only repairs are applied, because the user is inspecting the run (`HaltedRun`). */
   isSpared = false;
   readonly epoch: Nanos = EPOCH;
   readonly queue = new EventQueue();
   readonly nodeIds: readonly NodeId[];
   readonly nodes: readonly SimNode[];
-  /** Everything that faults can hit, by name: the nodes, and the machines that joined them. */
+  /** All targets of faults, by name: the nodes, and the machines that joined later. */
   readonly machines: Machines = new Machines(this);
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
@@ -80,7 +80,7 @@ export class Simulation {
   readonly clientCuts: ClientCuts;
   readonly clients: SimClient[] = [];
   private readonly options: SimulationOptions;
-  /** Moments at which the run branches off, and those at which it halts: never within a call in which a program is blocked. */
+  /** The times at which the run branches, and at which it halts. A halt never happens inside a program's blocking call. */
   readonly branches = new Stops();
   readonly halts = new Stops();
 
@@ -111,7 +111,7 @@ export class Simulation {
     if (options.ntp !== undefined) for (const node of this.nodes) this.keepCorrect(node, options.ntp);
   }
 
-  /** Performs the next event; false when there is none. */
+  /** Handles the next event. Returns false if there is none. */
   step(): boolean {
     const { queue, branches } = this;
     if (queue.firstTime >= branches.next) return branches.reach(this);
@@ -145,23 +145,23 @@ export class Simulation {
     return true;
   }
 
-  /** Time of the next event that may be performed within the present one; infinite if the host's microtasks must run first. */
+  /** The time of the next event that may be handled inside the current event. Infinite if control must first return to the main loop. */
   get upcoming(): Nanos {
     return this.unsettled || this.needsHost || this.needsMainLoop ? Infinity : this.queue.firstTime;
   }
 
-  /** Adds a machine to the network, with links to all others. Returns its number there. */
+  /** Adds a machine to the network, with links to all others. Returns its index. */
   join(id: NodeId): number {
     if (this.machines.has(id)) throw new Error(`there is a machine "${id}" already`);
     return this.network.join(id);
   }
 
-  /** Calls `wake` at that time, as an event outside the machines. It may settle promises, for which microtasks run. */
+  /** Schedules `wake` as an event outside the machines. It may settle promises, so microtasks run after it. */
   wakeAt(time: Nanos, wake: () => void): Alarm {
     return this.queued(time, WAKE, wake);
   }
 
-  /** Calls `act` at that time, or now if it has passed while a program blocked, as an event within a machine. It settles no promise of the host, so no microtasks run for it. */
+  /** Schedules `act` as an event within a machine, no earlier than now. It must not settle the simulator's promises, because no microtasks run after it. */
   at(time: Nanos, act: () => void): Alarm {
     return this.queued(this.semantics.pastEvents ? time : Math.max(time, this.now), CALL, act);
   }
@@ -183,12 +183,12 @@ export class Simulation {
     return client;
   }
 
-  /** Process (in the history) of a client, by the client's number. */
+  /** The process number that a client has in the history. */
   processOf(client: number): number {
     return this.clients[client]!.process;
   }
 
-  /** Starts a process on the node; false if one runs there, or the node has crashed for good. */
+  /** Starts a process on the node. Returns false if one is already running or the node is gone. */
   start(node: SimNode): boolean {
     if (node.process !== null || node.gone) return false;
     if (node.restart !== null) node.restart.wake = null;
@@ -207,7 +207,7 @@ export class Simulation {
     return true;
   }
 
-  /** Ends the node's process until `start` is called. `resets`: its machine lives on and resets its connections. */
+  /** Kills the node's process, which stays down until `start`. With `resets`, the machine stays up and resets its connections. */
   kill(node: SimNode, resets: boolean): boolean {
     if (node.restart !== null) node.restart.wake = null;
     node.restart = null;
@@ -235,7 +235,7 @@ export class Simulation {
     return true;
   }
 
-  /** Makes links healthy again (default: all). Messages under way then arrive as on a healthy link, in their order. */
+  /** Makes links healthy again (default: all). Messages in flight then arrive in order, with the latency of a healthy link. */
   unshape(links?: readonly Link[]): void {
     const { network, queue, now } = this;
     const lifted = new Map(
@@ -248,7 +248,7 @@ export class Simulation {
     network.hasten(lifted);
   }
 
-  /** Changes the rate of the node's oscillator, and with it the time that its timers still have to run. */
+  /** Changes the rate of the node's clock, and rescales its pending timers. */
   drift(node: SimNode, ppm: number): void {
     const before = node.clock.ppm;
     node.clock = driftClock(node.clock, this.now, ppm);
@@ -343,14 +343,14 @@ export class Simulation {
     wake();
   }
 
-  /** Watches the promise of an async handler: if it rejects, the process crashes as by an exception. */
+  /** Crashes the process if its async handler rejects. */
   private settle(process: NodeProcess, effect: Effect): void {
     if (!(effect instanceof Promise)) return;
     this.unsettled = true;
     effect.catch((error) => this.crash(process, error));
   }
 
-  /** Ends a process by an exception of its program; a supervisor starts another one later. */
+  /** Terminates a process because its program threw, and schedules a restart. */
   crash(process: NodeProcess, error: unknown): void {
     if (!process.alive) return;
     const { node } = process;
@@ -363,7 +363,7 @@ export class Simulation {
     node.restart = this.wakeAt(this.now + SUPERVISOR_DELAY, () => this.start(node));
   }
 
-  /** Whether the node believes itself leader. A program that throws here crashes. */
+  /** Whether the node believes that it is the leader. A program that throws here crashes. */
   leads({ process }: SimNode): boolean {
     try {
       return process?.program.leads?.() ?? false;

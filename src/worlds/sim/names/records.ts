@@ -4,15 +4,15 @@ import { isVersion6, plainAddress } from '../sockets/address.ts';
 import type { HostNames } from './host-names.ts';
 import { SERVICES } from './services.ts';
 
-/** Seconds for which clients may keep a record. */
+/** The TTL of all records, in seconds. */
 export const LIFETIME = 60;
 
-/** A record of the name server. */
+/** A DNS record. */
 export type NameRecord =
   | { readonly type: 'A' | 'AAAA' | 'PTR'; readonly data: string }
   | { readonly type: 'SRV'; readonly data: ServiceRecord };
 
-/** Where a service is. */
+/** The data of an SRV record. */
 export interface ServiceRecord {
   readonly priority: number;
   readonly weight: number;
@@ -20,7 +20,7 @@ export interface ServiceRecord {
   readonly target: string;
 }
 
-/** All records of a name, for the machine that asks; null: it knows no such name. */
+/** All records of a name, as the machine `asker` sees them. Returns null if the name does not exist. */
 export function recordsOf(names: HostNames, name: string, asker: NodeId): readonly NameRecord[] | null {
   const address = reversed(name);
   if (address !== null) {
@@ -33,7 +33,7 @@ export function recordsOf(names: HostNames, name: string, asker: NodeId): readon
   return records.length > 0 ? records : null;
 }
 
-/** Records of `_service._proto.name`: each machine of that name is expected to have the service at its assigned port. */
+/** The SRV records of `_service._proto.name`. Each host of `name` is assumed to offer the service on its well-known port. */
 function servicesOf(names: HostNames, name: string, asker: NodeId): readonly NameRecord[] {
   const [, service = '', machine = ''] = /^_([^.]+)\._(?:tcp|udp)\.(.+)$/i.exec(name) ?? [];
   const port = own(SERVICES, service.toLowerCase());
@@ -43,7 +43,7 @@ function servicesOf(names: HostNames, name: string, asker: NodeId): readonly Nam
     .map((target) => ({ type: 'SRV', data: { priority: 0, weight: 0, port, target } }));
 }
 
-/** The address that a name such as `2.0.0.10.in-addr.arpa` stands for; null for other names. */
+/** Parses a reverse-lookup name such as `2.0.0.10.in-addr.arpa` to its address. Returns null for any other name. */
 function reversed(name: string): string | null {
   const [, labels = '', family] = /^(.*)\.(in-addr|ip6)\.arpa\.?$/i.exec(name) ?? [];
   if (family === undefined) return null;
@@ -52,7 +52,7 @@ function reversed(name: string): string | null {
   return plainAddress(text) ?? '';
 }
 
-/** The name under which the name of an address is found. */
+/** The reverse-lookup name of an address. */
 export function reverseName(address: string): string {
   if (!isVersion6(address)) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
   const [before = [], after = []] = address

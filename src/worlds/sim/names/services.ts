@@ -1,4 +1,4 @@
-/** Assigned ports of services, as `/etc/services` has them, and those that clients of databases and queues look up by SRV records. */
+/** Well-known ports: entries of `/etc/services`, and the services that database and queue clients look up through SRV records. */
 export const SERVICES: Readonly<Record<string, number>> = {
   ssh: 22,
   smtp: 25,
@@ -24,7 +24,7 @@ export const SERVICES: Readonly<Record<string, number>> = {
   mongodb: 27017,
 };
 
-/** The service whose port this is. */
+/** The name of the service on a well-known port. */
 export function serviceAt(port: number): string | undefined {
   return Object.keys(SERVICES).find((name) => SERVICES[name] === port);
 }

@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6, SocketAddress } from 'node:net';
 
-/** One end of a connection or datagram. Of a Unix socket, `address` is its path and `port` 0. */
+/** One end of a connection or datagram. For a Unix socket, `address` is the path and `port` is 0. */
 export interface Endpoint {
   readonly address: string;
   readonly port: number;
@@ -11,7 +11,7 @@ export const LOOPBACK6 = '::1';
 export const ANY = '0.0.0.0';
 export const ANY6 = '::';
 
-/** Canonical form of an address; one of IPv4 that is mapped into IPv6 becomes plain IPv4. Undefined if it is none. */
+/** The canonical form of an IP address, or undefined if it is invalid. An IPv4-mapped address becomes plain IPv4. */
 export function plainAddress(text: string): string | undefined {
   if (isIPv4(text)) return text;
   const unscoped = text.split('%', 1)[0]!;
@@ -28,7 +28,7 @@ export function isLoopback(address: string): boolean {
   return address.startsWith('127.') || address === LOOPBACK6;
 }
 
-/** Address in the form of IPv6 sockets: one of IPv4 is mapped. */
+/** An address as an IPv6 socket reports it: IPv4 becomes IPv4-mapped. */
 export function mapped(address: string): string {
   return isVersion6(address) ? address : `::ffff:${address}`;
 }
@@ -39,13 +39,13 @@ export function isMulticast(address: string): boolean {
   return first >= 224 && first < 240;
 }
 
-/** Address of a machine, by its number: 10.0.0.1, 10.0.0.2 ... */
+/** The address of the machine with this index: 10.0.0.1, 10.0.0.2 and so on. */
 export function addressOf(number: number): string {
   const host = number + 1;
   return `10.0.${host >> 8}.${host & 255}`;
 }
 
-/** Whether the address stands for all machines of the simulated network. */
+/** Whether this is a broadcast address of the simulated network. */
 export function isBroadcast(address: string): boolean {
   return address === '255.255.255.255' || address === '10.0.255.255';
 }

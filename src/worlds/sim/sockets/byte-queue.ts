@@ -1,10 +1,10 @@
 import { invariant } from '../../../core/faults/invariant.ts';
 
-/** Queue of bytes in the pieces in which they came. They are copied only when more than one piece is taken at once. */
+/** A byte queue that keeps the chunks as they were pushed. Bytes are copied only when one `take` spans several chunks. */
 export class ByteQueue {
   size = 0;
   private pieces: Uint8Array[] = [];
-  /** Index of the first piece that is not taken. */
+  /** The index of the first unconsumed chunk. */
   private first = 0;
 
   push(bytes: Uint8Array): void {
@@ -13,7 +13,7 @@ export class ByteQueue {
     this.size += bytes.length;
   }
 
-  /** Puts back the bytes that were taken last. */
+  /** Returns bytes to the front of the queue. */
   putBack(bytes: Uint8Array): void {
     if (bytes.length === 0) return;
     if (this.first > 0) this.pieces[--this.first] = bytes;
@@ -44,7 +44,7 @@ export class ByteQueue {
     return taken;
   }
 
-  /** Copies all bytes, which stay in the queue. */
+  /** Copies all bytes without consuming them. */
   copy(into: Uint8Array): void {
     let at = 0;
     for (let i = this.first; i < this.pieces.length; i++) {

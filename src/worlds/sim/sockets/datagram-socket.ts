@@ -7,33 +7,33 @@ import type { Claim } from './ports.ts';
 export interface Datagram {
   readonly from: Endpoint;
   readonly bytes: Uint8Array;
-  /** The address to which it was sent. */
+  /** The destination address. */
   readonly to: string;
-  /** When it arrived. */
+  /** The arrival time. */
   readonly at: Nanos;
   readonly marks: Readonly<Marks>;
 }
 
-/** Fields of IP's header that a sender chooses (IP_TOS and IP_TTL in ip(7)). */
+/** The IP header fields that a sender can set (IP_TOS and IP_TTL in ip(7)). */
 export interface Marks {
   /** Type of service, or traffic class. */
   service: number;
-  /** How many routers it may pass. */
+  /** TTL, or hop limit. */
   hops: number;
 }
 
-/** Marks of a sender that chooses nothing. */
+/** The default header fields. */
 export const UNMARKED: Readonly<Marks> = { service: 0, hops: 64 };
 
-/** Longest datagram: 65,535 bytes less the headers of IP and UDP. */
-const LONGEST = 65_507;
+/** The maximum payload: 65,535 bytes minus the IP and UDP headers. */
+const MAX_PAYLOAD = 65_507;
 
-/** Bytes that the kernel keeps until the process reads (`net.core.rmem_default`); later datagrams are lost. */
+/** The size of the receive buffer (`net.core.rmem_default`). Datagrams that do not fit are dropped. */
 const RECEIVE_BUFFER = 212_992;
 
 /** The part of a network stack that UDP sockets use. */
 export interface DatagramSender {
-  /** Sends a datagram to an address or a group, without any promise that it arrives. */
+  /** Sends a datagram to an address or a group, with no guarantee of delivery. */
   send(from: DatagramSocket, to: Endpoint, bytes: Uint8Array): NetworkError | null;
   /** Frees the port of a socket. */
   release(socket: DatagramSocket): void;
@@ -43,13 +43,13 @@ export interface DatagramSender {
 export class DatagramSocket {
   readonly claim: Claim<DatagramSocket>;
   readonly shared: boolean;
-  /** Called when a datagram or an error is there to be received, after there was none. */
+  /** Called when the socket becomes readable or gets an error. */
   onReady: () => void = () => {};
-  /** Whether that is called for each datagram, even if others still wait. */
+  /** Whether `onReady` is called for every datagram, even if the queue was not empty. */
   notifiesAlways = false;
   /** Whether it may send broadcasts (SO_BROADCAST). */
   broadcasts = false;
-  /** Whether its multicasts reach its own machine, too (IP_MULTICAST_LOOP). */
+  /** Whether its multicasts also reach its own machine (IP_MULTICAST_LOOP). */
   loopsMulticast = true;
   marks: Readonly<Marks> = UNMARKED;
   peer: Endpoint | null = null;
@@ -59,7 +59,7 @@ export class DatagramSocket {
   private waitingBytes = 0;
   private error: NetworkError | null = null;
 
-  /** `shared`: other sockets may have the port, too. */
+  /** With `shared`, other sockets may bind the same port. */
   constructor(network: DatagramSender, claim: Claim<DatagramSocket>, shared: boolean) {
     this.network = network;
     this.shared = shared;
@@ -67,13 +67,13 @@ export class DatagramSocket {
     claim.owner = this;
   }
 
-  /** Sends a datagram, by default to the connected peer. The bytes must not change from now on. */
+  /** Sends a datagram, by default to the connected peer. The bytes must not change afterwards. */
   send(bytes: Uint8Array, to: Endpoint | null = this.peer): NetworkError | null {
     const { error } = this;
     this.error = null;
     if (error !== null) return error;
     if (to === null) return 'EDESTADDRREQ';
-    if (bytes.length > LONGEST) return 'EMSGSIZE';
+    if (bytes.length > MAX_PAYLOAD) return 'EMSGSIZE';
     if (isBroadcast(to.address) && !this.broadcasts) return 'EACCES';
     return this.network.send(this, to, bytes);
   }
@@ -94,7 +94,7 @@ export class DatagramSocket {
     return error;
   }
 
-  /** The next datagram, without receiving it. */
+  /** The next datagram, without consuming it. */
   get next(): Datagram | null {
     return this.waiting[0] ?? null;
   }
@@ -104,12 +104,12 @@ export class DatagramSocket {
     this.peer = null;
   }
 
-  /** Length of the next datagram; 0 if there is none. */
+  /** The length of the next datagram, or 0 if there is none. */
   get nextLength(): number {
     return this.waiting[0]?.bytes.length ?? 0;
   }
 
-  /** Takes the next datagram; null if there is none. */
+  /** Returns the pending error or the next datagram, or null if there is neither. */
   receive(): Datagram | NetworkError | null {
     const { error } = this;
     this.error = null;
@@ -124,7 +124,7 @@ export class DatagramSocket {
     return next;
   }
 
-  /** Sets the peer: it receives from there only, and sends there by default. */
+  /** Sets the peer, which becomes the only accepted source and the default destination. */
   connect(peer: Endpoint): NetworkError | null {
     if (this.peer !== null) return 'EISCONN';
     this.peer = peer;
@@ -135,7 +135,7 @@ export class DatagramSocket {
     this.network.release(this);
   }
 
-  /** Whether it receives datagrams from this address: with a peer, from that only. */
+  /** Whether the socket accepts datagrams from this source. */
   accepts(from: Endpoint): boolean {
     const { peer } = this;
     return peer === null || (peer.port === from.port && peer.address === from.address);
@@ -148,7 +148,7 @@ export class DatagramSocket {
     if (this.notifiesAlways || this.waiting.length === 1) this.onReady();
   }
 
-  /** Takes an ICMP "port unreachable", which only sockets with a peer report. */
+  /** Handles an ICMP "port unreachable", which only connected sockets report. */
   unreachable(): void {
     if (this.peer === null) return;
     this.error = 'ECONNREFUSED';
@@ -166,7 +166,7 @@ export class DatagramSocket {
     return this.groups.delete(group) ? null : 'EADDRNOTAVAIL';
   }
 
-  /** Whether it receives broadcasts, or multicasts of this group. */
+  /** Whether the socket receives datagrams for this multicast group or broadcast address. */
   isAmong(group: string): boolean {
     return isMulticast(group) ? this.groups.has(group) : this.claim.address === ANY;
   }

@@ -29,7 +29,7 @@ export function sendDatagram(
     wires.at(at, () => {
       if (!receiver.powered) return;
       wires.listener?.received(message, host.name, receiver.name, content, arrived);
-      if (take(receiver, to, { from: source, bytes: arrived, to: to.address, at, marks })) return;
+      if (deliver(receiver, to, { from: source, bytes: arrived, to: to.address, at, marks })) return;
       const back = wires.carry(receiver, host, BARE);
       if (back !== LOST) wires.at(back, () => socket.unreachable());
     });
@@ -39,8 +39,8 @@ export function sendDatagram(
   if (again !== LOST) carry(again);
 }
 
-/** Hands a datagram to the sockets that receive it; false if none has the port. */
-function take(receiver: Receiver, to: Endpoint, datagram: Datagram): boolean {
+/** Delivers a datagram to the matching sockets. Returns false if a unicast datagram has no receiver. */
+function deliver(receiver: Receiver, to: Endpoint, datagram: Datagram): boolean {
   const sockets = receiver.datagramPorts.at(to.address, to.port).map(({ owner }) => owner!);
   const listening = sockets.filter((socket) => socket.accepts(datagram.from));
   if (!isMulticast(to.address) && !isBroadcast(to.address)) {

@@ -3,26 +3,26 @@ import type { NetworkError } from './errors.ts';
 import type { SegmentKind } from './segment.ts';
 import type { Peer } from './wires.ts';
 
-/** One end of a connection, as its two directions (`Flow`) use it. */
+/** One end of a TCP connection, as the connection's two `Flow`s see it. */
 export interface End {
   readonly host: Peer;
   readonly port: number;
-  /** False once its kernel has forgotten the connection and answers packets by a reset. */
+  /** False once the kernel has dropped the connection, and responds to its packets with a reset. */
   readonly known: boolean;
-  /** Whether its process has closed it, while the kernel still sends what was written. */
+  /** Whether the process has closed the socket while the kernel is still sending its data. */
   readonly orphan: boolean;
-  /** Receive window: bytes that it has room for. */
+  /** The receive window, in bytes. */
   readonly window: number;
-  /** Longest time without an acknowledgement (TCP_USER_TIMEOUT in tcp(7)); 0: the usual number of retransmissions. */
+  /** TCP_USER_TIMEOUT (tcp(7)): the maximum time without an acknowledgement. If 0, the default retransmission limit applies. */
   readonly patience: Nanos;
-  /** Takes a segment that has arrived; false if it must be sent again. */
+  /** Accepts an arrived segment. Returns false if it must be retransmitted. */
   accept(kind: SegmentKind, bytes: Uint8Array): boolean;
-  /** Notifies its process of new data, after all segments that arrived together were accepted. */
+  /** Notifies the process of new data, once for all segments that arrived together. */
   look(): void;
-  /** Ends the connection by an error. */
+  /** Terminates the connection with an error. */
   broken(error: NetworkError): void;
-  /** Notifies its process that it can write again. */
+  /** Notifies the process that the socket is writable again. */
   roomy(): void;
-  /** Called when all that it sent has arrived, up to the FIN. */
+  /** Called when everything that this end sent, including its FIN, has been acknowledged. */
   delivered(): void;
 }

@@ -4,9 +4,9 @@ import type { Alarm } from '../event-queue.ts';
 import { DATA, type Segment } from './segment.ts';
 import type { Wires } from './wires.ts';
 
-/** Segments under way in one direction of a connection. They arrive in order, and those that arrive together need one event. */
+/** The segments in flight in one direction of a connection. They arrive in order, and simultaneous arrivals share one event. */
 export class Flight {
-  /** Bytes of data under way. */
+  /** The number of payload bytes in flight. */
   bytes = 0;
   private readonly wires: Wires;
   private readonly arrive: () => void;
@@ -14,13 +14,13 @@ export class Flight {
   private lastArrival: Nanos = 0;
   private alarm: Alarm | null = null;
 
-  /** `arrive` is called when a segment has arrived. It takes segments by `next` and then calls `wait`. */
+  /** `arrive` is called when a segment has arrived. It must consume segments with `next`, and then call `wait`. */
   constructor(wires: Wires, arrive: () => void) {
     this.wires = wires;
     this.arrive = arrive;
   }
 
-  /** Arrival of a segment that alone would arrive at `at`: not before earlier ones. */
+  /** Delays an arrival time so that the segment does not overtake earlier segments. */
   inOrder(at: Nanos): Nanos {
     return Math.max(at, this.lastArrival);
   }
@@ -33,7 +33,7 @@ export class Flight {
     this.wait();
   }
 
-  /** Takes the next segment that has arrived; null if there is none. */
+  /** Removes and returns the next segment that has arrived, or null. */
   next(): Segment | null {
     const [first] = this.segments;
     if (first === undefined || first.at > this.wires.now) return null;
@@ -52,7 +52,7 @@ export class Flight {
     if (first !== undefined) this.alarm ??= this.wires.at(first.at, this.land);
   }
 
-  /** Makes all segments arrive at `by` at the latest. */
+  /** Makes all segments arrive no later than `by`. */
   hasten(by: Nanos): void {
     for (const segment of this.segments) segment.at = Math.min(segment.at, by);
     this.lastArrival = Math.min(this.lastArrival, by);

@@ -10,18 +10,18 @@ import { RetryTimer } from './retry-timer.ts';
 import { contentOf, DATA, FIN, OPEN, RESET, type Segment, type SegmentKind } from './segment.ts';
 import { BARE, type Wires } from './wires.ts';
 
-/** Send buffer (bytes): written, and not yet acknowledged. */
+/** The size of the send buffer, which holds bytes that are written and not yet acknowledged. */
 const SEND_BUFFER = 256 * 1024;
-/** Receive buffer (bytes): arrived, and not yet read. */
+/** The size of the receive buffer, which holds bytes that have arrived and are not yet read. */
 export const RECEIVE_BUFFER = 256 * 1024;
 
-/** Retransmissions: for some 15 minutes (`tcp_retries2`), or for some 100 s once the process has closed the connection. */
+/** Retransmission limits: about 15 minutes (`tcp_retries2`), or about 100 s once the process has closed the socket. */
 const RETRIES = 15;
 const ORPHAN_RETRIES = 8;
 
 /**
- * One direction of a TCP connection: bytes arrive in order, or the connection breaks. Both ends are in one memory, so
- * acknowledgements are packets only where they could be lost, and timers run only while something is missing.
+ * One direction of a TCP connection: bytes arrive in order, or the connection breaks. Both ends live in one process, so acknowledgements are
+ * simulated as packets only if they could be lost or a writer waits for them, and timers run only while something is outstanding.
  */
 export class Flow {
   private readonly wires: Wires;
@@ -29,18 +29,18 @@ export class Flow {
   private readonly to: End;
   private readonly flight: Flight;
   private readonly retry: RetryTimer;
-  /** Whether the last packet of the handshake is still to be sent. */
+  /** Whether the final ACK of the handshake has yet to be sent. */
   private opening = false;
   private readonly unsent = new ByteQueue();
   /** Whether a FIN is to be sent after the data. */
   private finishing = false;
   /** Bytes that have arrived, but whose acknowledgement was lost. */
   private unacknowledged = 0;
-  /** Whether everything has arrived, up to the FIN. */
+  /** Whether everything has arrived, including the FIN. */
   private over = false;
-  /** Whether a segment was lost: nothing new is sent before it has arrived. */
+  /** Whether a segment was lost. Nothing new is sent until its retransmission. */
   private stalled = false;
-  /** Whether the receiver's window is closed, and how often it was probed since. */
+  /** Whether the receiver's window is closed, and the number of zero-window probes since it closed. */
   private full = false;
   private asked = 0;
   /** Whether the writer waits for room in the send buffer. */
@@ -59,13 +59,13 @@ export class Flow {
     this.retry = new RetryTimer(wires, () => this.tryAgain());
   }
 
-  /** Sends the last packet of the handshake, with which the listener may accept the connection. */
+  /** Sends the final ACK of the handshake, after which the listener can accept the connection. */
   open(): void {
     this.opening = true;
     this.push();
   }
 
-  /** Takes as many bytes as there is room for, and returns their number. The writer is notified when there is more room. */
+  /** Buffers as many bytes as fit, and returns their number. After a short write, the writer is notified when there is room again. */
   write(bytes: Uint8Array): number {
     const taken = Math.max(0, Math.min(this.room, bytes.length));
     if (taken < bytes.length) this.writerWaits = true;
@@ -85,19 +85,19 @@ export class Flow {
     };
   }
 
-  /** Sends a FIN after all that was written. */
+  /** Sends a FIN after the written data. */
   finish(): void {
     this.finishing = true;
     this.push();
   }
 
-  /** Sends a reset, and drops all that was not sent. */
+  /** Sends a reset, and discards the unsent data. */
   abort(): void {
     this.stop();
     this.launch(RESET, BARE);
   }
 
-  /** Sends nothing more. Segments under way still arrive. */
+  /** Stops sending. Segments in flight still arrive. */
   stop(): void {
     this.opening = false;
     this.finishing = false;
@@ -105,14 +105,14 @@ export class Flow {
     this.retry.stop();
   }
 
-  /** To be called when the receiver has read: opens the window again if the sender waits for that. */
+  /** Called after the receiver has read. Sends a window update if the sender is waiting for one. */
   drained(): void {
     if (!this.full || this.to.window < RECEIVE_BUFFER / 2) return;
     const at = this.wires.carry(this.to.host, this.from.host, BARE);
     if (at !== LOST) this.wires.at(at, () => this.reopen());
   }
 
-  /** Makes segments under way arrive at `by` at the latest. */
+  /** Makes the segments in flight arrive no later than `by`. */
   hasten(by: Nanos): void {
     this.flight.hasten(by);
   }
@@ -125,7 +125,7 @@ export class Flow {
     return 'alive';
   }
 
-  /** Bytes that the send buffer has room for. */
+  /** The free space in the send buffer, in bytes. */
   get room(): number {
     return SEND_BUFFER - this.kept;
   }
@@ -158,8 +158,8 @@ export class Flow {
           this.retry.start(this.asked++, this.from.patience);
           return;
         }
-        const longest = this.wires.longest(this.from.host, this.to.host);
-        this.launch(DATA, this.unsent.take(Math.min(window, longest)));
+        const maxSegment = this.wires.longest(this.from.host, this.to.host);
+        this.launch(DATA, this.unsent.take(Math.min(window, maxSegment)));
       } else if (this.finishing) {
         this.finishing = false;
         this.launch(FIN, BARE);
@@ -189,7 +189,7 @@ export class Flow {
     flight.add({ kind, bytes: rest, at: later, message: this.numberOf(kind, rest, later) });
   }
 
-  /** Records a segment in the trace, if there is one. Returns its number there. */
+  /** Records a segment in the trace, if there is one, and returns its message number. */
   private numberOf(kind: SegmentKind, bytes: Uint8Array, at: Nanos): number {
     const { wires, from, to } = this;
     if (wires.listener === null) return 0;
@@ -229,7 +229,7 @@ export class Flow {
       wires.listener.received(message, from.host.name, to.host.name, content, bytes);
     }
     if (kind === RESET) {
-      breakOff(to);
+      resetEnd(to);
       return true;
     }
     if (kind === DATA) {
@@ -287,7 +287,7 @@ export class Flow {
     this.push();
   }
 
-  /** Queues this segment and all after it again, since the receiver took none of them. */
+  /** Requeues this segment and all later segments, because the receiver did not accept it. */
   private takeBack(segment: Segment): void {
     for (const { kind, bytes } of [segment, ...this.flight.drop()].reverse()) this.putBack(kind, bytes);
     this.stall();
@@ -308,7 +308,7 @@ export class Flow {
     this.retry.start(this.retry.tries, this.from.patience);
   }
 
-  /** Lets the receiver answer with a reset, since it doesn't know the connection. */
+  /** Responds with a reset, because the receiver has dropped the connection. */
   private refused(segment: Segment): void {
     const { wires, from, to } = this;
     const at = wires.carry(to.host, from.host, BARE);
@@ -318,32 +318,32 @@ export class Flow {
     }
     this.hasDiscarded = true;
     this.flight.drop();
-    wires.at(at, () => breakOff(from));
+    wires.at(at, () => resetEnd(from));
   }
 
-  /** Resets both ends, by a fault of the link. */
+  /** Resets both ends because of a link fault. */
   private cutOff(): void {
     const { wires, from, to } = this;
     this.flight.drop();
     this.stop();
     wires.soon(() => {
-      breakOff(from);
-      breakOff(to);
+      resetEnd(from);
+      resetEnd(to);
     });
   }
 
   private tryAgain(): void {
     const { from, retry } = this;
     if (!from.known) return;
-    const isTooLong = from.patience > 0 && this.wires.now >= retry.since + from.patience;
-    if (isTooLong || retry.tries >= (from.orphan ? ORPHAN_RETRIES : RETRIES)) {
+    const hasTimedOut = from.patience > 0 && this.wires.now >= retry.since + from.patience;
+    if (hasTimedOut || retry.tries >= (from.orphan ? ORPHAN_RETRIES : RETRIES)) {
       from.broken('ETIMEDOUT');
       return;
     }
     retry.tries++;
     if (this.unacknowledged > 0 || this.full) {
       const sign = this.probe();
-      if (sign === 'unknown') breakOff(from);
+      if (sign === 'unknown') resetEnd(from);
       if (sign === 'silent') this.stall();
       if (sign !== 'alive') return;
       this.acknowledged();
@@ -355,6 +355,6 @@ export class Flow {
   }
 }
 
-function breakOff(end: End): void {
+function resetEnd(end: End): void {
   if (end.known) end.broken('ECONNRESET');
 }

@@ -4,9 +4,9 @@ import type { NetworkError } from './errors.ts';
 import type { Sign } from './probe.ts';
 import type { Wires } from './wires.ts';
 
-/** Times of TCP keep-alive (tcp(7)). */
+/** The settings of TCP keep-alive (tcp(7)). */
 export interface KeepAliveOptions {
-  /** Silence before the first probe (ns). */
+  /** The idle time before the first probe. */
   readonly idle: Nanos;
   /** Time between unanswered probes (ns). */
   readonly interval: Nanos;
@@ -15,13 +15,13 @@ export interface KeepAliveOptions {
 }
 
 interface Watched {
-  /** Time at which the last segment came from the other end. */
+  /** The arrival time of the peer's last segment. */
   readonly lastReceived: Nanos;
   probe(): Sign;
   broken(error: NetworkError): void;
 }
 
-/** Keep-alive of a connection: finds out that the other end is gone, though nothing is sent. */
+/** TCP keep-alive, which detects that the peer of an idle connection is gone. */
 export class KeepAlive {
   private readonly wires: Wires;
   private readonly socket: Watched;
@@ -45,9 +45,9 @@ export class KeepAlive {
   private readonly look = (): void => {
     const { wires, socket, options } = this;
     const { now } = wires;
-    const lastSign = Math.max(this.lastAnswer, socket.lastReceived);
-    if (this.unanswered === 0 && now < lastSign + options.idle) {
-      this.alarm = wires.at(lastSign + options.idle, this.look);
+    const lastActivity = Math.max(this.lastAnswer, socket.lastReceived);
+    if (this.unanswered === 0 && now < lastActivity + options.idle) {
+      this.alarm = wires.at(lastActivity + options.idle, this.look);
       return;
     }
     if (this.unanswered >= options.count) {

@@ -8,7 +8,7 @@ import type { StreamSocket } from './stream-socket.ts';
 import type { PacketListener, RefusalListener, Surroundings } from './surroundings.ts';
 import { Wires } from './wires.ts';
 
-/** Network of all simulated machines, with their names and addresses. */
+/** The network of all simulated machines, with their names and addresses. */
 export class Lan implements Neighbours {
   readonly names: HostNames;
   private readonly wires: Wires;
@@ -20,17 +20,17 @@ export class Lan implements Neighbours {
     this.names = new HostNames(surroundings.random.fork('names'));
   }
 
-  /** Called with every packet from now on. */
+  /** Sets the listener for all packets. */
   set listener(listener: PacketListener | null) {
     this.wires.listener = listener;
   }
 
-  /** Called with every refused connection from now on. */
+  /** Sets the listener for refused connections. */
   set onRefused(listener: RefusalListener) {
     this.wires.onRefused = listener;
   }
 
-  /** Adds a machine, by its name and its number in the table of links. */
+  /** Adds a machine. `number` is its index in the link table. */
   join(name: NodeId, number: number): NetworkStack {
     const stack = new NetworkStack(this.wires, this, { name, number }, addressOf(number));
     this.stacks.set(stack.address, stack);
@@ -52,11 +52,11 @@ export class Lan implements Neighbours {
   reset(a: NodeId, b: NodeId): void {
     const [one, other] = [this.byName.get(a.toLowerCase()), this.byName.get(b.toLowerCase())];
     if (one === undefined || other === undefined || one === other) return;
-    for (const socket of one.connectionsWith(other)) breakOff(socket);
-    for (const socket of other.connectionsWith(one)) breakOff(socket);
+    for (const socket of one.connectionsWith(other)) resetIfConnected(socket);
+    for (const socket of other.connectionsWith(one)) resetIfConnected(socket);
   }
 
-  /** Makes segments under way between two machines arrive at `by` at the latest, after their link became healthy. */
+  /** Makes the segments in flight between two machines arrive no later than `by`, after their link has become healthy. */
   hasten(from: NodeId, to: NodeId, by: Nanos): void {
     const [sender, receiver] = [this.byName.get(from.toLowerCase()), this.byName.get(to.toLowerCase())];
     if (sender === undefined || receiver === undefined) return;
@@ -64,7 +64,7 @@ export class Lan implements Neighbours {
   }
 }
 
-/** Resets an established connection. One that is still being opened goes on. */
-function breakOff(socket: StreamSocket): void {
+/** Resets an established connection. A handshake in progress is not affected. */
+function resetIfConnected(socket: StreamSocket): void {
   if (socket.isConnected) socket.broken('ECONNRESET');
 }

@@ -1,13 +1,13 @@
 import type { StreamSocket } from './stream-socket.ts';
 
-/** A listening socket, with the connections that its process has not accepted yet. */
+/** A listening socket and its accept queue. */
 export class Listener {
-  /** Called when there is a connection to accept, after there was none. */
+  /** Called when the accept queue becomes non-empty. */
   onReady: () => void = () => {};
-  /** Whether that is called for each connection, even if others still wait. */
+  /** Whether `onReady` is called for every connection, even if the queue was not empty. */
   notifiesAlways = false;
   isOpen = true;
-  /** Whether other sockets may listen at the same port, so that connections are spread over them (SO_REUSEPORT). */
+  /** Whether other sockets may listen on the same port and share its connections (SO_REUSEPORT). */
   readonly shares: boolean;
   private readonly backlog: number;
   private readonly waiting: StreamSocket[] = [];
@@ -26,18 +26,18 @@ export class Listener {
     return this.waiting.length > 0;
   }
 
-  /** Takes the next connection; null if there is none. */
+  /** Returns the next connection, or null if there is none. */
   accept(): StreamSocket | null {
     return this.waiting.shift() ?? null;
   }
 
-  /** Closes it, and resets the connections that were not accepted. */
+  /** Closes the listener, and resets the connections that were not accepted. */
   close(): void {
     this.isOpen = false;
     for (const socket of this.waiting.splice(0)) socket.reset();
   }
 
-  /** Queues a new connection; false if the queue is full. */
+  /** Queues a new connection. Returns false if the queue is full. */
   readonly take = (socket: StreamSocket): boolean => {
     if (!this.isOpen) {
       socket.reset();
