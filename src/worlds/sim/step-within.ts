@@ -1,21 +1,20 @@
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
 
-// Taken now: a program may replace the globals.
+// Captured now, because a program may replace the globals.
 const nextTick = process.nextTick.bind(process);
 
-/** The part of a simulation that performs its events. */
+/** The part of a simulation that handles its events. */
 export interface Steps {
-  /** Whether nothing waits any more for what is still to happen. */
+  /** Whether the run is finished, regardless of the remaining events. */
   isOver(): boolean;
   /** Whether microtasks of the host must run before the next event. */
   unsettled: boolean;
-  /** Performs the next event; false when there is none. */
+  /** Handles the next event. Returns false if there is none. */
   step(): boolean;
 }
 
 /**
- * Performs the next event within the present one, in which a program is blocked. False if none may follow: the run is over, or nothing is left
- * to happen.
+ * Handles the next event from inside the current event, in which a program is blocked. Returns false if the run is over or no event is left.
  */
 export function stepWithin(sim: Steps): boolean {
   if (sim.isOver() || !sim.step()) return false;
@@ -27,7 +26,7 @@ export function stepWithin(sim: Steps): boolean {
   return !sim.isOver();
 }
 
-/** Runs all ticks and microtasks of the host, though one of its ticks is under way. */
+/** Drains the host's ticks and microtasks, even from inside a tick. */
 function settleHost(): void {
   const { _tickCallback: settle } = process as unknown as { _tickCallback(): void };
   nextTick(() => {});

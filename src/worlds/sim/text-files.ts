@@ -34,7 +34,7 @@ export function perform(files: Files, change: Change): void {
 }
 
 /**
- * Whether a full disk has room for a change, which then takes it. As on real files (`momus node`), a change that fails has no effect,
+ * Whether a change fits on a full disk. If so, its space is allocated. As on real files (`momus node`), a change that fails has no effect,
  * and `write` needs room for a new copy.
  */
 export function fits(change: Change, files: Files, space: DiskSpace<string>): boolean {

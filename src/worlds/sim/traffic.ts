@@ -4,7 +4,7 @@
  */
 export type TrafficEvent =
   | { readonly call: 'request'; readonly id: unknown; readonly content: unknown }
-  /** `isFirst`: false for the later parts of a response. */
+  /** `isFirst` is false for the later parts of a response. */
   | {
       readonly call: 'response';
       readonly id: unknown;
@@ -19,7 +19,7 @@ export type Release = (sends: boolean) => void;
 export class Traffic {
   /** Called in the middle of a system call. */
   readonly observers = new Set<(event: TrafficEvent) => void>();
-  /** Whether a fault is about to strike that must precede all further responses. Their senders then call `hold`. */
+  /** Whether a pending fault must precede all further responses. Senders must then call `hold` instead of sending. */
   isHolding = false;
   private readonly held: Release[] = [];
 

@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import type { MessageClientContext, MessageDeployment } from '../../core/world/message-deployment.ts';
 import type { NodeSite } from '../../core/world/process-deployment.ts';
 
-/** Sends `init` and `topology` to nodes that have started, and knows what they have not answered yet. */
+/** Sends `init` and `topology` to nodes that have started, and tracks which of these messages are unanswered. */
 export class Greeter {
   private readonly client: MessageClientContext;
   private readonly deployment: Pick<MessageDeployment, 'greetings'>;
@@ -19,14 +19,14 @@ export class Greeter {
     this.sites = sites;
   }
 
-  /** The first message that the node has not answered; undefined once it serves clients. */
+  /** The type of the greeting that the node has yet to answer, or undefined once it is ready. */
   waitsFor(node: NodeId): string | undefined {
     return this.unanswered.get(node);
   }
 
   /** Greets a node that has just started. */
   greet(site: NodeSite): void {
-    // A node that breaks a rule ends the run, and the end of a process is noticed elsewhere.
+    // Errors are handled elsewhere: a protocol violation ends the run, and process exits are reported separately.
     this.sayAll(site).catch(() => {});
   }
 

@@ -1,4 +1,4 @@
-/** Calls `onLine` for each line of a text, however it is cut into pieces. */
+/** Returns a function that accepts arbitrary chunks of text, and calls `onLine` for each complete line. */
 export function lineReader(onLine: (line: string) => void): (text: string) => void {
   let pieces: string[] = [];
   return (text) => {

@@ -23,7 +23,7 @@ import { StreamSocket } from './stream-socket.ts';
 import { UnixSockets } from './unix-sockets.ts';
 import type { Peer, Wires } from './wires.ts';
 
-/** Time after which a connection to an address that no machine has fails (no answer to ARP). */
+/** A connection to an unassigned address fails after this time, as when ARP gets no reply. */
 const ARP_TIMEOUT = 3 * SECOND;
 
 /** Addresses and names of the machines in the network. */
@@ -36,14 +36,14 @@ export interface Neighbours {
 export interface BindOptions {
   /** Whether a socket at `::` refuses IPv4 (IPV6_V6ONLY). */
   readonly only6?: boolean;
-  /** Whether several sockets may have the port, if all ask for it (SO_REUSEPORT). */
+  /** Whether the port may be shared with other sockets that also set this option (SO_REUSEPORT). */
   readonly shared?: boolean;
-  /** Whether the port is taken even while no socket listens there, as without SO_REUSEADDR. Node always sets that. */
+  /** Whether the port is reserved even while the socket is not listening, as without SO_REUSEADDR. Node.js always sets SO_REUSEADDR. */
   readonly exclusive?: boolean;
 }
 
 /**
- * Network stack of one machine's kernel: TCP, UDP and Unix sockets. It outlives processes, and loses everything with the power.
+ * The network stack of one machine: TCP, UDP and Unix sockets. It outlives processes, and a power loss resets it.
  */
 export class NetworkStack implements Callee, Receiver {
   readonly name: string;
@@ -54,13 +54,13 @@ export class NetworkStack implements Callee, Receiver {
   readonly datagramPorts = new Ports<DatagramSocket>();
   readonly unix: UnixSockets;
   readonly traffic = new Traffic();
-  /** Addresses of machines with which it shares no network, in either direction. */
+  /** The addresses of machines that share no network with this one, and are therefore unreachable. */
   apart: ReadonlySet<string> = new Set();
-  /** TCP ports that lead to those of other machines, as an engine publishes ports of its containers. */
+  /** TCP ports that forward to other machines, like Docker's published ports. */
   published: ReadonlyMap<number, Endpoint> = new Map();
   private readonly wires: Wires;
   readonly neighbours: Neighbours;
-  /** Its connections, with the ports that outgoing ones have. */
+  /** The open connections. Outgoing connections map to the claim on their local port. */
   private readonly connections = new Map<StreamSocket, Claim<Listener> | null>();
 
   constructor(
@@ -77,7 +77,7 @@ export class NetworkStack implements Callee, Receiver {
     this.unix = new UnixSockets();
   }
 
-  /** This network for another container that shares it, and whose Unix sockets lie among files of its own. */
+  /** A view of this stack for another container in the same network namespace. It has its own Unix socket files. */
   shared(): NetworkStack {
     const unix = new UnixSockets(this.unix);
     return Object.create(this, { unix: { value: unix } });
@@ -87,12 +87,12 @@ export class NetworkStack implements Callee, Receiver {
     return this.power.isOn;
   }
 
-  /** The names of its network. */
+  /** The host names of the network. */
   get names(): HostNames {
     return this.neighbours.names;
   }
 
-  /** Takes a TCP port, 0 for any, until `unbind` or the end of the connection that uses it. */
+  /** Reserves a TCP port, or any free port for 0, until `unbind` or the end of the connection that uses it. */
   bind(address: string, port: number, options: BindOptions = {}): Claim<Listener> | NetworkError {
     if (!this.has(address)) return 'EADDRNOTAVAIL';
     const { only6 = false, shared = false, exclusive = false } = options;
@@ -100,7 +100,7 @@ export class NetworkStack implements Callee, Receiver {
       address,
       port,
       only6,
-      (other) => hinders(other, shared) || (!shared && (exclusive || other.exclusive === true)),
+      (other) => conflicts(other, shared) || (!shared && (exclusive || other.exclusive === true)),
     );
     if (claim !== null && exclusive) claim.exclusive = true;
     return claim ?? 'EADDRINUSE';
@@ -113,19 +113,20 @@ export class NetworkStack implements Callee, Receiver {
     this.ports.release(claim);
   }
 
-  /** Listens at a port. `shares`: other sockets may do so as well, if all ask for it. */
+  /** Starts listening on a port. `shares` sets SO_REUSEPORT. */
   listen(claim: Claim<Listener>, backlog: number, shares = false): Listener | NetworkError {
-    if (this.ports.overlapping(claim).some((other) => hinders(other, shares))) return 'EADDRINUSE';
+    if (this.ports.overlapping(claim).some((other) => conflicts(other, shares))) return 'EADDRINUSE';
     claim.owner ??= new Listener(backlog, shares);
     return claim.owner;
   }
 
-  /** Begins a connection; its `onReady` is called with `connected` or `broken`. `claim`: the port from which it comes. */
+  /** Starts connecting, from the bound port `claim` if there is one. The socket's `onReady` is then called with `connected` or `broken`. */
   connect(to: Endpoint, claim: Claim<Listener> | null = null): StreamSocket | NetworkError {
-    const asked = { address: destinationOf(to.address), port: to.port };
-    const led = this.reach(asked.address)?.published.get(asked.port);
-    const remote = led ?? asked;
-    const callee = led === undefined ? this.reach(asked.address) : this.neighbours.at(led.address);
+    const requested = { address: destinationOf(to.address), port: to.port };
+    const forwarded = this.reach(requested.address)?.published.get(requested.port);
+    const remote = forwarded ?? requested;
+    const callee =
+      forwarded === undefined ? this.reach(requested.address) : this.neighbours.at(forwarded.address);
     if (callee === undefined && !isNearby(remote.address)) return 'ENETUNREACH';
     const source = claim !== null && !isAny(claim.address) ? claim.address : this.sourceFor(remote.address);
     if (isLoopback(source) && callee !== this) return 'EINVAL';
@@ -138,7 +139,7 @@ export class NetworkStack implements Callee, Receiver {
     return socket;
   }
 
-  /** Begins a connection to the Unix socket at a path. */
+  /** Starts connecting to the Unix socket at a path. */
   connectUnix(path: string): StreamSocket | NetworkError {
     const listener = this.unix.listenerAt(path);
     if (!(listener instanceof Listener)) return listener;
@@ -148,7 +149,7 @@ export class NetworkStack implements Callee, Receiver {
     return socket;
   }
 
-  /** Opens a UDP socket; port 0 stands for any free one. */
+  /** Opens a UDP socket. Port 0 selects any free port. */
   openDatagrams(address: string, port: number, options: BindOptions = {}): DatagramSocket | NetworkError {
     if (!this.has(address) && !isMulticast(address)) return 'EADDRNOTAVAIL';
     const { only6 = false, shared = false } = options;
@@ -161,8 +162,8 @@ export class NetworkStack implements Callee, Receiver {
     if (port !== 0) {
       const all = this.ports.at(address, port);
       // Connections are spread over sockets that share the port, by the caller's port.
-      const alike = all.filter((claim) => claim.address === all[0]!.address);
-      return alike[caller % alike.length]?.owner ?? undefined;
+      const sharing = all.filter((claim) => claim.address === all[0]!.address);
+      return sharing[caller % sharing.length]?.owner ?? undefined;
     }
     const listener = this.unix.listenerAt(address);
     return listener instanceof Listener ? listener : undefined;
@@ -201,7 +202,7 @@ export class NetworkStack implements Callee, Receiver {
     this.datagramPorts.release(claim);
   }
 
-  /** Forgets all sockets without a packet to their other ends. */
+  /** Drops all sockets without notifying their peers. */
   losePower(): void {
     this.power.isOn = false;
     for (const socket of [...this.connections.keys()]) socket.forget();
@@ -214,13 +215,13 @@ export class NetworkStack implements Callee, Receiver {
     this.power.isOn = true;
   }
 
-  /** Its connections with another machine. */
+  /** The connections to another machine. */
   *connectionsWith(other: Peer): Iterable<StreamSocket> {
     for (const socket of [...this.connections.keys()])
       if (this.reach(socket.remote.address) === other) yield socket;
   }
 
-  /** Whether the address is one of this machine, or stands for all of them. */
+  /** Whether an address is local or a wildcard. */
   has(address: string): boolean {
     return isAny(address) || isLoopback(address) || address === this.address;
   }
@@ -230,7 +231,7 @@ export class NetworkStack implements Callee, Receiver {
     return this.apart.has(address) ? undefined : this.neighbours.at(address);
   }
 
-  /** Own address from which it sends to `remote`. */
+  /** The source address for packets to `remote`. */
   sourceFor(remote: string): string {
     if (!isLoopback(remote)) return this.address;
     return isVersion6(remote) ? LOOPBACK6 : LOOPBACK;
@@ -241,13 +242,13 @@ function isAny(address: string): boolean {
   return address === ANY || address === ANY6;
 }
 
-/** Destination of a connection: on Linux the address for all interfaces leads to the machine itself. */
+/** The actual destination for an address. As on Linux, a wildcard address means loopback. */
 export function destinationOf(address: string): string {
   if (address === ANY) return LOOPBACK;
   return address === ANY6 ? LOOPBACK6 : address;
 }
 
-/** Whether a port with this claim has a listener that keeps another from listening there. */
-function hinders({ owner }: Claim<Listener>, shares: boolean): boolean {
+/** Whether this claim has a listener that prevents another socket from listening on the port. */
+function conflicts({ owner }: Claim<Listener>, shares: boolean): boolean {
   return owner !== null && !(shares && owner.shares);
 }

@@ -1,38 +1,38 @@
 import { ANY, ANY6, isVersion6 } from './address.ts';
 
-/** A port that a socket has taken, at one address of the machine or at all of them. */
+/** A socket's reservation of a port, on one local address or on a wildcard address. */
 export interface Claim<Owner> {
   readonly address: string;
   readonly port: number;
-  /** Whether a socket of IPv6 refuses IPv4. */
+  /** Whether an IPv6 socket rejects IPv4 (IPV6_V6ONLY). */
   readonly only6: boolean;
-  /** Whether the port is taken even while no socket listens there, as without SO_REUSEADDR. */
+  /** Whether the port is reserved even while the socket is not listening, as without SO_REUSEADDR. */
   exclusive?: boolean;
   owner: Owner | null;
 }
 
-/** Range of the ports that Linux chooses itself (`ip_local_port_range`). */
+/** The range of ephemeral ports (`ip_local_port_range`). */
 const EPHEMERAL = 32_768;
 const EPHEMERAL_END = 61_000;
 
-/** Ports of a machine that are taken, for one protocol. */
+/** The bound ports of a machine, for one protocol. */
 export class Ports<Owner> {
   private readonly claims = new Map<number, Claim<Owner>[]>();
   private next = EPHEMERAL;
-  /** Port at one address that leads elsewhere, as by a rule of the kernel's packet filter: sockets may have it all the same, and get none of its packets. */
+  /** An address and port that is intercepted, as by a packet filter rule. Other sockets may still bind it, but receive none of its packets. */
   private redirected: Claim<Owner> | null = null;
 
-  /** Takes a port, 0 for any free one. Null if a claim that overlaps with it forbids that, as `hinders` decides. */
+  /** Reserves a port, or any free port for 0. Returns null if `conflicts` is true for an overlapping claim. */
   claim(
     address: string,
     port: number,
     only6: boolean,
-    hinders: (other: Claim<Owner>) => boolean,
+    conflicts: (other: Claim<Owner>) => boolean,
   ): Claim<Owner> | null {
     const free = port === 0 ? this.freePort() : port;
     if (free === null) return null;
     const claim: Claim<Owner> = { address, port: free, only6, owner: null };
-    if (this.overlapping(claim).some(hinders)) return null;
+    if (this.overlapping(claim).some(conflicts)) return null;
     const others = this.claims.get(free);
     if (others === undefined) this.claims.set(free, [claim]);
     else others.push(claim);
@@ -53,19 +53,19 @@ export class Ports<Owner> {
     );
   }
 
-  /** Leads packets for the port and address of a claim to its owner from now on, even after a loss of power. */
+  /** Redirects the packets for a claim's address and port to its owner. This survives a power loss. */
   redirect(claim: Claim<Owner>): void {
     this.redirected = claim;
   }
 
-  /** Claims with an owner that receive packets for this address; claims to exactly this address come first. */
+  /** The owned claims that match this address and port. Exact matches precede wildcards. */
   at(address: string, port: number): Claim<Owner>[] {
     const { redirected } = this;
     if (redirected?.port === port && redirected.address === address) return [redirected];
     const all = this.claims.get(port);
     if (all === undefined) return [];
-    const there = all.filter((claim) => claim.owner !== null && covers(claim, address));
-    return there.sort((a, b) => Number(b.address === address) - Number(a.address === address));
+    const matching = all.filter((claim) => claim.owner !== null && covers(claim, address));
+    return matching.sort((a, b) => Number(b.address === address) - Number(a.address === address));
   }
 
   /** All claims that have an owner. */

@@ -2,13 +2,13 @@ import { LOST } from '../../../core/faults/link.ts';
 import type { End } from './end.ts';
 import { BARE, type Wires } from './wires.ts';
 
-/** Answer to a probe: an acknowledgement, a reset (`unknown`: the other end has no such connection), or none. */
+/** The result of a probe: an acknowledgement (`alive`), a reset because the peer has no such connection (`unknown`), or nothing (`silent`). */
 export type Sign = 'alive' | 'unknown' | 'silent';
 
-/** Sends a packet without data and returns the answer at once, since both ends are in one memory. */
+/** Sends an empty packet. The result is available immediately, since both ends live in one process. */
 export function probe(wires: Wires, from: End, to: End): Sign {
-  const passes = (one: End, other: End) =>
-    wires.faultless(one.host, other.host) || wires.carry(one.host, other.host, BARE) !== LOST;
+  const passes = (sender: End, receiver: End) =>
+    wires.faultless(sender.host, receiver.host) || wires.carry(sender.host, receiver.host, BARE) !== LOST;
   if (!passes(from, to) || !to.host.powered || !passes(to, from)) return 'silent';
   return to.known ? 'alive' : 'unknown';
 }

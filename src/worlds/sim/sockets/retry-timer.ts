@@ -2,15 +2,15 @@ import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
 import type { Wires } from './wires.ts';
 
-/** Time until the first retransmission; it doubles with each one, up to the longest (Linux). */
-const FIRST: Nanos = 200 * MILLISECOND;
-const LONGEST: Nanos = 120 * SECOND;
+/** The initial and the maximum retransmission timeout, as in Linux. The timeout doubles with each retransmission. */
+const MIN_TIMEOUT: Nanos = 200 * MILLISECOND;
+const MAX_TIMEOUT: Nanos = 120 * SECOND;
 
 /** Retransmission timer of a connection. */
 export class RetryTimer {
   /** Retransmissions since the last acknowledgement. */
   tries = 0;
-  /** Time of the first segment that is not acknowledged. */
+  /** The time of the first unacknowledged segment. */
   since: Nanos = 0;
   private readonly wires: Wires;
   private readonly act: () => void;
@@ -21,14 +21,14 @@ export class RetryTimer {
     this.act = act;
   }
 
-  /** Starts it with the delay for so many tries, unless it runs. If `patience` isn't 0, it goes off at the latest that long after `since`. */
-  start(tries = this.tries, patience: Nanos = 0): void {
+  /** Arms the timer with the backoff for `tries`, unless it is already armed. A nonzero `userTimeout` makes it fire no later than that long after `since`. */
+  start(tries = this.tries, userTimeout: Nanos = 0): void {
     const { now } = this.wires;
     if (this.alarm === null && tries === 0) this.since = now;
     const delay = Math.min(
-      FIRST * 2 ** tries,
-      LONGEST,
-      patience === 0 ? LONGEST : this.since + patience - now,
+      MIN_TIMEOUT * 2 ** tries,
+      MAX_TIMEOUT,
+      userTimeout === 0 ? MAX_TIMEOUT : this.since + userTimeout - now,
     );
     this.alarm ??= this.wires.at(now + Math.max(1, delay), () => {
       this.alarm = null;

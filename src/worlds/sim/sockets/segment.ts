@@ -1,7 +1,7 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { PacketContent } from './surroundings.ts';
 
-/** Kinds of TCP segments. `OPEN` is the last one of the handshake. */
+/** Kinds of TCP segments. `OPEN` is the final ACK of the handshake. */
 export const OPEN = 0;
 export const DATA = 1;
 export const FIN = 2;
@@ -12,15 +12,15 @@ export type SegmentKind = typeof OPEN | typeof DATA | typeof FIN | typeof RESET;
 export interface Segment {
   readonly kind: SegmentKind;
   readonly bytes: Uint8Array;
-  /** Time of its arrival. */
+  /** The arrival time. */
   at: Nanos;
-  /** Its number in the trace of the run. */
+  /** The message number in the trace. */
   readonly message: number;
 }
 
 const FLAGS = ['ACK', undefined, 'FIN', 'RST'] as const;
 
-/** Bytes of data that a trace shows. */
+/** The number of payload bytes that a trace shows. */
 const SHOWN = 200;
 
 export function contentOf(from: number, to: number, kind: SegmentKind, bytes: Uint8Array): PacketContent {

@@ -10,29 +10,29 @@ export interface Surroundings {
   readonly now: Nanos;
   readonly random: RandomStream;
   readonly network: Links;
-  /** Calls `act` at that time, unless the alarm's `wake` is null by then. */
+  /** Schedules `act`. The returned alarm can cancel it. */
   at(time: Nanos, act: () => void): Alarm;
 }
 
-/** Links between machines, by the machines' numbers. */
+/** The links between machines, by machine index. */
 export interface Links {
   policy(from: number, to: number): LinkPolicy;
-  /** Arrival of a packet that is sent now, or `LOST`. */
+  /** The arrival time of a packet that is sent now, or `LOST`. */
   arrival(from: number, to: number, now: Nanos, packet: unknown): Nanos;
-  /** Arrival of a second copy of the packet, or `LOST` if there is none. */
+  /** The arrival time of a duplicate of the packet, or `LOST` if it is not duplicated. */
   secondArrival(from: number, to: number, now: Nanos): Nanos;
   /** The packet as it arrives, perhaps corrupted. */
   carried(from: number, to: number, packet: unknown, now: Nanos): unknown;
 }
 
-/** Trace of the packets that carry data or events of programs. It has no effect on the run. */
+/** Receives the packets that carry data or connection events, for the trace. It has no effect on the run. */
 export interface PacketListener {
-  /** `arrives` is null for a lost packet. `bytes`: all its data. Returns the number of the message. */
+  /** Records a send, and returns its message number. `arrives` is null for a lost packet. `bytes` is the full payload. */
   sent(from: NodeId, to: NodeId, arrives: Nanos | null, content: PacketContent, bytes?: Uint8Array): number;
   received(message: number, from: NodeId, to: NodeId, content: PacketContent, bytes?: Uint8Array): void;
 }
 
-/** Called when a connection is refused. `byFault`: by an injected fault, and not because nothing listens there. */
+/** Called when a connection is refused. `byFault` distinguishes an injected fault from a port without a listener. */
 export type RefusalListener = (
   from: NodeId,
   to: { readonly name: NodeId; readonly address: string; readonly port: number },
@@ -46,7 +46,7 @@ export interface PacketContent {
   readonly ports: string;
   /** `SYN`, `FIN` and the like; absent for data. */
   readonly flag?: string;
-  /** Number of data bytes, and the first of them as text. */
+  /** The payload length, and the start of the payload as text. */
   readonly bytes?: number;
   readonly text?: string;
 }

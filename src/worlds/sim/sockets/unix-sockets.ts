@@ -3,7 +3,7 @@ import { Listener } from './listener.ts';
 
 /** Namespace of Unix sockets. A file is identified by an object, since its name may change. */
 export interface SocketFiles {
-  /** Makes the file of a socket. */
+  /** Creates a socket file. */
   create(path: string): object | NetworkError;
   find(path: string): object | NetworkError;
   remove(path: string): void;
@@ -11,7 +11,7 @@ export interface SocketFiles {
   allow(path: string, permissions: number): void;
 }
 
-/** Abstract names, which are no files: on Linux they begin with a zero byte (unix(7)). */
+/** The abstract namespace, whose names start with a zero byte and have no files (unix(7)). */
 class AbstractNames implements SocketFiles {
   private readonly names = new Map<string, object>();
 
@@ -34,33 +34,33 @@ class AbstractNames implements SocketFiles {
 }
 
 /**
- * Unix sockets of a machine. The file of a killed process stays until it is removed, so that a server that starts again fails
- * with EADDRINUSE, as on a real machine.
+ * The Unix sockets of a machine. As on a real machine, the socket file of a killed process stays until it is removed, so a restarted server
+ * gets EADDRINUSE.
  */
 export class UnixSockets {
-  /** Files of the machine; without them all paths are abstract names. */
+  /** The machine's socket files. If null, all paths are treated as abstract names. */
   files: SocketFiles | null = null;
   private readonly abstract: AbstractNames;
   private readonly listeners: Map<object, Listener>;
 
-  /** `others`: those of another container in the same network, with which it has abstract names in common. */
+  /** `others` belongs to another container in the same network namespace, which shares the abstract names. */
   constructor(others?: UnixSockets) {
     this.abstract = others?.abstract ?? new AbstractNames();
     this.listeners = others?.listeners ?? new Map();
   }
 
-  /** Gives the file that is made. */
+  /** Creates the socket file and returns its identity. */
   bind(path: string): object | NetworkError {
     return this.fresh(this.namesFor(path).create(path));
   }
 
-  /** As `bind`, for a traced program: the real kernel has just made the file. */
+  /** Like `bind`, for a traced program, whose file the real kernel has already created. */
   bindMade(path: string): object | NetworkError {
     const names = this.namesFor(path);
     return this.fresh(names === this.abstract ? names.create(path) : names.find(path));
   }
 
-  /** Listens at a file that was bound before, whatever its name is by now. */
+  /** Listens on a bound file, even if it has been renamed since. */
   listen(file: object, backlog: number): Listener {
     const listener = new Listener(backlog);
     this.listeners.set(file, listener);
@@ -92,7 +92,7 @@ export class UnixSockets {
     this.listeners.clear();
   }
 
-  /** A real disk may give a new file the inode of a removed one, whose listener is not this one's. */
+  /** Drops any stale listener of a new file, which may have reused the inode of a removed file. */
   private fresh(file: object | NetworkError): object | NetworkError {
     if (typeof file === 'object') this.listeners.delete(file);
     return file;

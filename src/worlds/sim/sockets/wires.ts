@@ -5,37 +5,37 @@ import { SteadyChance } from '../chance.ts';
 import type { Alarm } from '../event-queue.ts';
 import type { Links, PacketListener, RefusalListener, Surroundings } from './surroundings.ts';
 
-/** A machine as packets see it. */
+/** The sender or receiver of a packet. */
 export interface Peer {
   readonly name: NodeId;
-  /** Its number in the table of links. */
+  /** The machine's index in the link table. */
   readonly number: number;
-  /** A machine without power neither receives nor answers. */
+  /** A machine without power neither receives nor responds. */
   readonly powered: boolean;
 }
 
 /** A packet without data: the headers of TCP and IP. */
 export const BARE = new Uint8Array(40);
 
-/** Time from one process to another of the same machine (ns): the least, and the most that is added. */
+/** The minimum loopback latency, and the maximum random addition (ns). */
 const LOOPBACK_LATENCY = 15_000;
 const LOOPBACK_JITTER = 10_000;
 
-/** Data in one packet of an Ethernet, and within a machine. */
+/** The maximum segment size on Ethernet, and on loopback. */
 const SEGMENT = 1448;
 const LOOPBACK_SEGMENT = 65_483;
 
-/** Data in one fragment of a datagram (bytes). */
+/** The payload of one IP fragment of a datagram (bytes). */
 const FRAGMENT = 1480;
 
-/** Time after which a link that resets connections answers (ns). */
-const ANSWER_TIME = 500_000;
+/** The delay before a link in 'reset' mode responds with a reset (ns). */
+const RESET_DELAY = 500_000;
 
-/** Most data that the kernel hands to the network card at once (bytes). */
-const LONGEST = 65_160;
+/** The maximum that the kernel hands to the network card at once (bytes). */
+const MAX_BURST = 65_160;
 
-/** Longest time between the arrivals of two pieces of one write (ns). */
-const GAP = 100_000;
+/** The maximum time between the arrivals of the two parts of a split write (ns). */
+const MAX_GAP = 100_000;
 
 /** Transport of packets between machines, over the simulator's links, and within one machine. */
 export class Wires {
@@ -45,7 +45,7 @@ export class Wires {
   private readonly surroundings: Surroundings;
   private readonly links: Links;
   private readonly chance: SteadyChance;
-  /** When the last datagram that a machine sent to itself arrives, by its number. */
+  /** The arrival time of each machine's last loopback datagram, by machine index. */
   private readonly lastWithin = new Map<number, Nanos>();
 
   constructor(surroundings: Surroundings) {
@@ -62,12 +62,12 @@ export class Wires {
     return this.surroundings.at(time, act);
   }
 
-  /** Calls `act` after the time in which a link answers with a reset. */
+  /** Calls `act` after the delay of a reset. */
   soon(act: () => void): void {
-    this.at(this.now + ANSWER_TIME, act);
+    this.at(this.now + RESET_DELAY, act);
   }
 
-  /** Arrival of a TCP packet that is sent now, or `LOST`. A corrupted one is lost, too, by its checksum. */
+  /** The arrival time of a TCP packet that is sent now, or `LOST`. A corrupted packet fails its checksum, so it is lost too. */
   carry(from: Peer, to: Peer, packet: Uint8Array): Nanos {
     const { now } = this.surroundings;
     if (from === to) return this.within(from);
@@ -76,10 +76,10 @@ export class Wires {
     return this.links.carried(from.number, to.number, packet, now) === packet ? at : LOST;
   }
 
-  /** Arrival of a datagram that is sent now, or `LOST`. It is lost with any of its fragments. */
+  /** The arrival time of a datagram that is sent now, or `LOST` if any of its fragments is lost. */
   carryDatagram(from: Peer, to: Peer, bytes: Uint8Array): Nanos {
     if (from === to) {
-      // Nothing overtakes there.
+      // Loopback never reorders.
       const at = Math.max(this.within(from), this.lastWithin.get(from.number) ?? 0);
       this.lastWithin.set(from.number, at);
       return at;
@@ -95,7 +95,7 @@ export class Wires {
     return last;
   }
 
-  /** Arrival of a second copy of a datagram, or `LOST` if there is none. */
+  /** The arrival time of a duplicate of a datagram, or `LOST` if it is not duplicated. */
   again(from: Peer, to: Peer): Nanos {
     return from === to ? LOST : this.links.secondArrival(from.number, to.number, this.surroundings.now);
   }
@@ -106,13 +106,13 @@ export class Wires {
     return this.links.carried(from.number, to.number, bytes, this.surroundings.now) as Uint8Array;
   }
 
-  /** Arrival of a packet that a machine sends to itself now. */
+  /** The arrival time of a loopback packet that is sent now. */
   within(host: Peer): Nanos {
     const { now } = this.surroundings;
     return now + LOOPBACK_LATENCY + this.chance.at(host.number, now).int(LOOPBACK_JITTER);
   }
 
-  /** Whether every packet arrives at present, so that acknowledgements need not be simulated. */
+  /** Whether the link currently delivers every packet, so that acknowledgements need not be simulated. */
   faultless(from: Peer, to: Peer): boolean {
     if (from === to) return true;
     const { cut, loss, corrupt } = this.links.policy(from.number, to.number);
@@ -124,16 +124,16 @@ export class Wires {
     return from !== to && this.links.policy(from.number, to.number).cut === 'reset';
   }
 
-  /** Most data that are sent at once (bytes): on a slow link as much as passes in some 10 ms. */
+  /** The maximum number of bytes to send at once. On a slow link, it is about 10 ms of bandwidth. */
   longest(from: Peer, to: Peer): number {
-    if (from === to) return LONGEST;
+    if (from === to) return MAX_BURST;
     const { bandwidth } = this.links.policy(from.number, to.number);
-    return bandwidth === 0 ? LONGEST : Math.min(LONGEST, Math.max(SEGMENT, Math.floor(bandwidth / 100)));
+    return bandwidth === 0 ? MAX_BURST : Math.min(MAX_BURST, Math.max(SEGMENT, Math.floor(bandwidth / 100)));
   }
 
   /**
-   * Length of the first piece of data that arrive at `at`. In up to half of the cases there is a second piece, which comes later.
-   * Programs that take the bytes of one read for a whole message fail here, as they do on real networks.
+   * Draws where to split data that arrives at `at`, and returns the length of the first part. Up to half of the multi-packet writes are split, and
+   * the second part arrives later. This exposes programs that assume that one read returns a whole message, as real networks do.
    */
   border(from: Peer, to: Peer, length: number, at: Nanos): number {
     const segment = from === to ? LOOPBACK_SEGMENT : SEGMENT;
@@ -142,8 +142,8 @@ export class Wires {
     return Math.min(length, segment * (1 + this.chance.at(to.number, at).int(2 * packets)));
   }
 
-  /** Time between the arrivals of both pieces. */
+  /** Draws the time between the arrivals of the two parts. */
   gap(to: Peer, at: Nanos): Nanos {
-    return 1 + this.chance.at(to.number, at).int(GAP);
+    return 1 + this.chance.at(to.number, at).int(MAX_GAP);
   }
 }

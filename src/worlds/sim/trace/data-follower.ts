@@ -10,13 +10,13 @@ import type { Simulation } from '../simulation.ts';
 import { FileCopies } from './file-copies.ts';
 import { ValuePattern } from './value-pattern.ts';
 
-/** How long after its operation a short value is still looked for everywhere. Later it would mostly be found by coincidence. */
+/** A short value is searched for everywhere until this long after its operation. Later matches would mostly be coincidences. */
 const SPREADS_WITHIN: Nanos = 2 * SECOND;
 
-/** Bytes before a short value that identify later copies of the same record. */
+/** The number of bytes before a short value that identify later copies of the same record. */
 const CONTEXT = 6;
 
-/** Copies that are tracked; a program may rewrite a whole file for every request. */
+/** The maximum number of tracked copies. A program may rewrite a whole file for every request. */
 const MAX_COPIES = 20_000;
 
 /** Follows a value from the beginning of a run. It only observes, so the run stays the same. */
@@ -62,7 +62,7 @@ class DataFollower {
     if (this.pattern.find(latin1(bytes ?? Buffer.from(jsonOf(content)))) === undefined) return;
     this.reported.add(link);
     if (isDelivered) {
-      // Matches before the value came were coincidences.
+      // Discard matches from before the value was first delivered, which were coincidences.
       if (this.holders.size === 0) this.contexts.clear();
       this.contexts.delete(to);
       this.holders.add(from).add(to);
@@ -74,7 +74,7 @@ class DataFollower {
     });
   }
 
-  /** Observes the disk of a machine, and returns the function that stops it. */
+  /** Observes the disk of a machine. Returns a function that stops observing. */
   watch(machine: Machine): () => void {
     const { sim } = this;
     const { id: node, disk } = machine;

@@ -20,10 +20,10 @@ export class FileCopies {
     this.report = report;
   }
 
-  /** Begins to track a range. Ranges that only may hold the value count as one copy per file. */
+  /** Starts tracking a range. Unconfirmed ranges, which might hold the value, are merged into one copy per file. */
   add(copy: FileCopy, range: Range): void {
     const same = this.live.find(
-      (one) => !one.copy.isMatch && nameOf(one.copy) === copy.file && isUnsynced(one),
+      (tracked) => !tracked.copy.isMatch && nameOf(tracked.copy) === copy.file && isUnsynced(tracked),
     );
     if (!copy.isMatch && same !== undefined) {
       same.ranges.push(range);
@@ -37,8 +37,8 @@ export class FileCopies {
     if (this.live.length === 0) return;
     const inFile = (file: string) => this.live.filter(({ copy }) => nameOf(copy) === file);
     const end = (gone: readonly Tracked[], how: NonNullable<FileCopy['gone']>['how']) => {
-      for (const one of gone) this.change(one, { gone: { time, how } });
-      this.live = this.live.filter((one) => !gone.includes(one));
+      for (const tracked of gone) this.change(tracked, { gone: { time, how } });
+      this.live = this.live.filter((tracked) => !gone.includes(tracked));
     };
     switch (event.call) {
       case 'write': {
@@ -62,14 +62,16 @@ export class FileCopies {
       case 'rename':
         if (event.to === event.file) break;
         end(inFile(event.to), 'replaced');
-        for (const one of inFile(event.file)) this.change(one, { renamed: { time, to: event.to } });
+        for (const tracked of inFile(event.file)) this.change(tracked, { renamed: { time, to: event.to } });
         break;
       case 'synced':
         if (!event.failed) this.noteSynced(disk, time);
-        else for (const one of inFile(event.file).filter(isUnsynced)) this.change(one, { syncFailed: time });
+        else
+          for (const tracked of inFile(event.file).filter(isUnsynced))
+            this.change(tracked, { syncFailed: time });
         break;
       case 'lost': {
-        // A fault that undoes a rename may name the file either way. Without ranges it took the name, and so all of the file.
+        // A fault that undoes a rename may report either name. An event without ranges means that the whole file is lost.
         const named = this.live.filter(({ copy }) => copy.file === event.file || nameOf(copy) === event.file);
         end(
           named.filter(({ ranges }) => event.ranges.length === 0 || overlap(ranges, event.ranges)),
@@ -80,19 +82,19 @@ export class FileCopies {
     }
   }
 
-  /** A sync may cover other files than its own, so the disk is asked. */
+  /** Asks the disk which copies are now durable, since a sync may also cover other files. */
   private noteSynced(disk: MachineDisk, time: Nanos): void {
     const waiting = this.live.filter(isUnsynced);
     if (waiting.length === 0) return;
     const unsynced = disk.unsyncedData();
     const isSafe = ({ copy, ranges }: Tracked) =>
       !unsynced.some((data) => data.file === nameOf(copy) && overlap(ranges, data.ranges));
-    for (const one of waiting.filter(isSafe)) this.change(one, { synced: time });
+    for (const tracked of waiting.filter(isSafe)) this.change(tracked, { synced: time });
   }
 
-  private change(one: Tracked, change: Partial<FileCopy>): void {
-    one.copy = { ...one.copy, ...change };
-    this.report(one.copy);
+  private change(tracked: Tracked, change: Partial<FileCopy>): void {
+    tracked.copy = { ...tracked.copy, ...change };
+    this.report(tracked.copy);
   }
 }
 

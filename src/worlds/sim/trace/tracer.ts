@@ -26,7 +26,7 @@ interface Traced {
   readonly now: Nanos;
   readonly queue: EventQueue;
   readonly nodeIds: readonly NodeId[];
-  /** The process of a client, by its number among the clients. */
+  /** The process number that a client has in the history. */
   processOf(client: number): number;
 }
 
@@ -41,7 +41,7 @@ type PayloadListener = (
 /** Fields of a program, by name. */
 type ProgramState = Readonly<Record<string, unknown>>;
 
-/** State of a program that was reported last: the object, and its values as texts. */
+/** The last reported state of a program, as an object and as serialized values. */
 interface ReportedState {
   readonly state: ProgramState | undefined;
   readonly texts: Map<string, string>;
@@ -61,9 +61,9 @@ export class Tracer {
   private readonly listener: HappeningListener;
   private readonly watchesStates: boolean;
   private messages = 0;
-  /** Numbers of the messages under way, by their places in the event queue. */
+  /** The numbers of the messages in flight, by the sequence numbers of their events. */
   private readonly underWay = new Map<number, number>();
-  /** Node whose handler runs, also after it has awaited something. */
+  /** The node whose handler is running, even across an `await`. */
   private readonly atWork = new AsyncLocalStorage<NodeId>();
   private readonly reported = new Map<NodeId, ReportedState>();
 
@@ -77,7 +77,7 @@ export class Tracer {
     this.listener({ time: this.sim.now, ...event } as Happening);
   }
 
-  /** Records a message; to be called at once when it has been queued, or lost. */
+  /** Records a send. Call it immediately after the message is queued or lost. */
   sent(from: Endpoint, to: Endpoint, arrives: number | null, content: unknown): void {
     const message = ++this.messages;
     if (arrives !== null) this.underWay.set(this.sim.queue.newest, message);
@@ -85,7 +85,7 @@ export class Tracer {
     if (arrives === null) this.onPayload?.(from, to, content, undefined, false);
   }
 
-  /** Follows a message that was queued anew because its receiver was paused; `order` was its place in the queue before. */
+  /** Tracks a message that was requeued because its receiver was paused. `order` is its previous sequence number. */
   postponed(order: number): void {
     const message = this.underWay.get(order);
     if (message === undefined) return;
@@ -111,7 +111,7 @@ export class Tracer {
     this.record({ what: 'fault', fault, answer: answer ?? null });
   }
 
-  /** Records the end of a program that ended by itself. */
+  /** Records that a program has crashed or stopped by itself. */
   ended({ f, node, value, error }: Observation): void {
     if (f === 'process/stop') this.record({ what: 'stopped', node, reason: String(value) });
     else {
@@ -120,18 +120,18 @@ export class Tracer {
     }
   }
 
-  /** Makes a node's program, with its handlers watched. */
+  /** Creates a node's program, and wraps its handlers for tracing. */
   watched(node: NodeId, make: () => Program): Program {
     const program = this.atWork.run(node, make);
-    const look = () => this.look(node, program);
+    const report = () => this.look(node, program);
     this.reported.delete(node);
     const handlers = HANDLERS.flatMap((name) => {
       const handler = program[name] as ((...args: unknown[]) => Effect) | undefined;
       if (handler === undefined) return [];
       const watched = (...args: unknown[]): Effect => {
         const effect = this.atWork.run(node, () => handler.apply(program, args));
-        if (effect instanceof Promise) effect.then(look, look);
-        look();
+        if (effect instanceof Promise) effect.then(report, report);
+        report();
         return effect;
       };
       return [[name, watched] as const];
@@ -197,7 +197,7 @@ export class Tracer {
     const changed: Record<string, unknown> = {};
     const sizes: Record<string, number> = {};
     for (const [name, value] of Object.entries(before === state ? leads : { ...state, ...leads })) {
-      // To write a word as JSON would take longer than all the rest.
+      // JSON encoding of primitives would dominate the cost, so it is used only for objects.
       const text = typeof value === 'object' ? jsonOf(value) : String(value);
       if (texts.get(name) === text) continue;
       texts.set(name, text);
@@ -209,7 +209,7 @@ export class Tracer {
   }
 }
 
-/** Calls a program for its state. An exception there must not change the run, so it is shown in place of the state. */
+/** Reads a program's state. An exception must not change the run, so it is shown in place of the state. */
 function stateOrError(call: string, ask: () => ProgramState): ProgramState {
   try {
     return ask();

@@ -24,8 +24,8 @@ export class ValuePattern {
   }
 
   /**
-   * The range of the first occurrence; undefined if there is none. `isBinary`: the value may touch letters, as in a record without separators.
-   * `prefix` must precede it.
+   * The range of the first occurrence, which must follow `prefix`, or undefined if there is none. With `isBinary`, the value may be adjacent to
+   * letters, as in a record without separators.
    */
   find(text: string, isBinary = false, prefix = ''): readonly [from: number, to: number] | undefined {
     for (const form of this.plain)
@@ -51,7 +51,7 @@ export class ValuePattern {
   }
 }
 
-/** The characters that bytes have within a longer base64 text, for each of the three alignments. */
+/** The substring that encodes `bytes` within a longer base64 text, for each of the three alignments. */
 function base64Parts(bytes: Buffer): string[] {
   return [0, 1, 2].map((offset) =>
     Buffer.concat([Buffer.alloc(offset), bytes])

@@ -10,7 +10,7 @@ import { errorOf } from './errors.ts';
 import { BrokenRule, type Exchange } from './exchange.ts';
 import { committed } from './logs.ts';
 
-/** A client of one node, which asks it in the messages of a workload. */
+/** A client of one node. It translates operations to the messages of a Maelstrom workload. */
 export class MaelstromClient implements Client {
   private readonly context: MessageClientContext;
   private readonly functions: Readonly<Record<string, Exchange>>;
@@ -48,7 +48,7 @@ export class MaelstromClient implements Client {
     }
   }
 
-  /** Commits the offsets of a poll; whatever becomes of that changes nothing of what was read. */
+  /** Commits the offsets of a poll. The outcome is ignored, because it does not affect what was read. */
   private async commit(polled: unknown): Promise<void> {
     const request = committed(polled);
     if (request !== null) await this.ask(request);

@@ -1,4 +1,4 @@
-/** The errors that Maelstrom knows (doc/protocol.md): whether the request surely had no effect. All others may have had one. */
+/** Maelstrom's error codes (doc/protocol.md). A definite error means that the request had no effect. Unknown codes are indefinite. */
 const ERRORS: Readonly<Record<number, readonly [name: string, definite: boolean]>> = {
   0: ['timeout', false],
   1: ['node-not-found', true],
@@ -16,7 +16,7 @@ const ERRORS: Readonly<Record<number, readonly [name: string, definite: boolean]
 export const KEY_DOES_NOT_EXIST = 20;
 export const PRECONDITION_FAILED = 22;
 
-/** The name of an error code, and whether the request surely had no effect. */
+/** The name of an error code, and whether the error is definite. */
 export function errorOf(code: number): { readonly name: string; readonly definite: boolean } {
   const [name, definite] = ERRORS[code] ?? [`error ${code}`, false];
   return { name, definite };

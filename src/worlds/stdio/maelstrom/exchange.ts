@@ -1,25 +1,24 @@
 import type { Invocation } from '../../../core/world/client.ts';
 import type { MessageBody } from '../../../core/world/message-deployment.ts';
 
-/** The rule that an answer breaks: continues `n1 answered "read" with ...`. */
+/** A protocol violation in a response. The message continues the sentence `n1 answered "read" with ...`. */
 export class BrokenRule extends Error {
   override readonly name = 'BrokenRule';
 }
 
-/** How an operation of a client is asked for, and what its answer means. */
+/** How an operation is encoded as a request, and how its response is decoded. */
 export interface Exchange {
   request(operation: Invocation): MessageBody;
-  /** The operation's value. Throws a `BrokenRule` for an answer that can't mean any. */
+  /** Decodes the operation's value. Throws a `BrokenRule` for an invalid response. */
   result(answer: MessageBody, operation: Invocation): unknown;
-  /** The value that an error stands for, by its code: a key that does not exist holds nothing. */
+  /** Error codes that count as success, with their values. For example, a read of a missing key returns null. */
   readonly means?: Readonly<Record<number, unknown>>;
-  /** Whether it changes nothing, so that it surely had no effect if it failed. */
+  /** Whether the operation is read-only, so that any failure is definite. */
   readonly reads?: boolean;
 }
 
 /**
- * A field of an answer. Throws a `BrokenRule` if it is missing or `is` refuses it; `what` describes the value that it
- * must have.
+ * Reads a field of a response. Throws a `BrokenRule` if it is missing or fails the check `is`. `what` describes the expected value.
  */
 export function field<T>(
   answer: MessageBody,

@@ -1,11 +1,11 @@
 import type { Key } from '../../../../histories/op.ts';
 
-/** Momus calls its objects `x7`; Maelstrom numbers them, and programs rely on that. */
+/** Converts a Momus key such as `x7` to a number, because Maelstrom programs expect numeric keys. */
 export function numberOf(key: Key): number {
   return Number(String(key).replace(/^\D+/, ''));
 }
 
-/** An object of Momus's by its number. */
+/** Converts a Maelstrom key to a Momus key. */
 export function keyOf(number: unknown): Key {
   return `x${number}`;
 }

@@ -1,6 +1,6 @@
 import { BrokenRule, type Exchange, field, isInteger, isList, isObject } from './exchange.ts';
 
-/** Momus calls its logs `log0`; Maelstrom has their numbers alone, as texts. */
+/** Momus names its logs like `log0`, whereas Maelstrom uses only the number, as a string. */
 const toNumber = (log: string) => log.replace(/^log/, '');
 const toLog = (number: string) => `log${number}`;
 
@@ -19,7 +19,7 @@ export const send: Exchange = {
   },
 };
 
-/** Reads the messages of logs from given offsets on. */
+/** Reads the messages of logs, starting at the given offsets. */
 export const poll: Exchange = {
   reads: true,
   request({ value }) {
@@ -29,8 +29,8 @@ export const poll: Exchange = {
   result(answer, { value }) {
     const [[, offsets]] = value as readonly [Poll];
     const found = field(answer, 'msgs', isObject, 'an object with the messages of each key');
-    for (const [key, messages] of Object.entries(found)) refuseOdd(key, messages, offsets);
-    // A log in which there is nothing new may be left out.
+    for (const [key, messages] of Object.entries(found)) validateMessages(key, messages, offsets);
+    // The response may omit a log that has no new messages.
     return [
       [
         'poll',
@@ -47,7 +47,7 @@ export const poll: Exchange = {
   },
 };
 
-function refuseOdd(key: string, messages: unknown, offsets: Readonly<Record<string, number>>): void {
+function validateMessages(key: string, messages: unknown, offsets: Readonly<Record<string, number>>): void {
   if (!Object.hasOwn(offsets, toLog(key)))
     throw new BrokenRule(`its "msgs" have key "${key}", which was not asked for`);
   if (!isList(messages) || !messages.every((pair) => isList(pair) && pair.length === 2 && isInteger(pair[0])))
@@ -55,7 +55,8 @@ function refuseOdd(key: string, messages: unknown, offsets: Readonly<Record<stri
 }
 
 /**
- * Asks for the committed offsets, as Maelstrom's clients do; ours begin anew all the same, to see whatever there is.
+ * Requests the committed offsets, as Maelstrom's clients do. The result is only validated: Momus's clients restart from the beginning, so that
+ * they see every message.
  */
 export const assign: Exchange = {
   reads: true,
@@ -69,7 +70,7 @@ export const assign: Exchange = {
   },
 };
 
-/** The request that commits the offsets of polled messages; null where there were none. */
+/** The request that commits the offsets of polled messages, or null if the poll was empty. */
 export function committed(
   polled: unknown,
 ): { readonly type: 'commit_offsets'; readonly offsets: object } | null {
@@ -90,5 +91,5 @@ function renamed<T, U = T>(
   name: (key: string) => string,
   value: (value: T) => U = (same) => same as unknown as U,
 ): Record<string, U> {
-  return Object.fromEntries(Object.entries(record).map(([key, one]) => [name(key), value(one)]));
+  return Object.fromEntries(Object.entries(record).map(([key, item]) => [name(key), value(item)]));
 }

@@ -4,8 +4,8 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { shownFile } from '../../../core/text/place.ts';
 
-/** First lines for files that are no programs by themselves, by their ending. */
-const FIRST_LINES: Readonly<Record<string, string>> = {
+/** The shebang line that a script needs, by file extension. */
+const SHEBANGS: Readonly<Record<string, string>> = {
   '.js': '#!/usr/bin/env node',
   '.mjs': '#!/usr/bin/env node',
   '.cjs': '#!/usr/bin/env node',
@@ -14,7 +14,7 @@ const FIRST_LINES: Readonly<Record<string, string>> = {
   '.sh': '#!/bin/sh',
 };
 
-/** The absolute path of the program in a file. Throws a `UsageError` for what can't be run, with what would help. */
+/** The absolute path of a node's executable. Throws a `UsageError` with advice if it cannot be run. */
 export function programAt(path: string): string {
   if (path === '') throw new UsageError('maelstrom: name the program of a node: --param bin=./my-node');
   const file = resolve(path);
@@ -22,7 +22,7 @@ export function programAt(path: string): string {
   const found = statsAt(file);
   if (found === undefined) throw new UsageError(`maelstrom: bin: there is no file ${shown}`);
   if (!found.isFile()) throw new UsageError(`maelstrom: bin: ${shown} is a folder; name the program in it`);
-  const firstLine = FIRST_LINES[extname(file)];
+  const firstLine = SHEBANGS[extname(file)];
   if (firstLine !== undefined && !hasInterpreter(file))
     throw new UsageError(
       `maelstrom: bin: ${shown} does not say what runs it; let it begin with ${firstLine}`,
