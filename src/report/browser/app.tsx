@@ -23,7 +23,7 @@ export function App({ store }: { readonly store: Store }) {
   const diverged = useMemo(() => (other === undefined ? undefined : divergenceOf(run!, other)), [store]);
   useEffect(() => keyboard(store), [store]);
   useEffect(() => player(store), [store]);
-  // The address follows the view, but not at every frame.
+  // Keep the URL in sync with the view, but only once the view has settled.
   useEffect(() => store.listenSettled(() => history.replaceState(null, '', store.link)), [store]);
   return (
     <>

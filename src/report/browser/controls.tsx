@@ -3,12 +3,12 @@ import { type Filter, NO_FILTER } from './run/filter.ts';
 import { type Store, useView } from './view/store.ts';
 import { wholeRun } from './view/view.ts';
 
-/** The most keys in the list, since nobody finds one among thousands. */
+/** The most keys that the filter offers; a list of thousands would be useless. */
 const MAX_KEYS = 200;
 
 const SPOKEN = { ok: 'ok', fail: 'failed', info: 'unknown' } as const;
 
-/** Controls for the lanes: which ones, how much of them, and the zoom. */
+/** Controls for the lanes: which clients are shown, the filters, and the zoom. */
 export function Controls({ store }: { readonly store: Store }) {
   const { run } = store;
   const { nodes, keys } = run.header;

@@ -8,7 +8,7 @@ const MOUSE: readonly (readonly [string, string])[] = [
   ['click', 'show details'],
 ];
 
-/** The keys, and what the mouse does. */
+/** The help dialog: keyboard shortcuts and mouse gestures. */
 export function Help({ store }: { readonly store: Store }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const close = () => store.set({ help: false });

@@ -4,7 +4,7 @@ import type { Run } from './run/run.ts';
 import { togglePlay } from './view/play.ts';
 import { type Store, useView } from './view/store.ts';
 
-/** The moment under the cursor: the event, a step back or on, and what each node then held. */
+/** The panel for the time at the cursor: the event, buttons to step and play, and each node's state. */
 export function States({ store }: { readonly store: Store }) {
   const { run } = store;
   const cursor = useView(store, (view) => view.cursor);
@@ -62,7 +62,7 @@ export function States({ store }: { readonly store: Store }) {
   );
 }
 
-/** Fields with which most programs say what they are about; the keys of the run come besides. */
+/** Common names of important state fields, in the order in which they are preferred. */
 const COMMON = [
   ...['role', 'term', 'view', 'ballot', 'epoch', 'leader', 'primary', 'votedFor'],
   ...['commitIndex', 'commit', 'applied', 'lastIndex', 'state', 'value', 'clock', 'time'],
@@ -70,8 +70,8 @@ const COMMON = [
 const MOST = 9;
 
 /**
- * Fields in which built-in systems count what their disk has written. They say little of the algorithm, so they are
- * shown only where there is nothing else.
+ * Fields in which built-in systems track their disk writes. They say little about the algorithm, so they are shown
+ * only if there are no other fields.
  */
 const DISK = new Set(['written', 'safe', 'syncing', 'held']);
 
@@ -81,8 +81,9 @@ interface Field {
 }
 
 /**
- * The few fields that fit, of those that any node has by then: those of the proof first, then what most programs have a word for, then others,
- * what never changes only where there is nothing else. Who leads is in the picture.
+ * Chooses the fields to show from those that any node has at this step. In order of preference: fields that the
+ * violation is about, common fields, keys of the run, and the rest. Disk fields and constant fields are shown only if
+ * there are no others. `leads` is left out, because the timeline shows the leader.
  */
 function fieldsOf({ header, memory }: Run, about: readonly string[], step: number): readonly Field[] {
   const rank = ({ name, field }: Field) => {
@@ -101,7 +102,7 @@ function fieldsOf({ header, memory }: Run, about: readonly string[], step: numbe
     .sort((a, b) => rank(a) - rank(b) || a.field - b.field);
   const lively = ranked.filter((one) => rank(one) < 150);
   const chosen = (lively.length === 0 ? ranked : lively).slice(0, MOST);
-  // Objects stand on the right, in the order of their names.
+  // Keys go on the right, sorted by name.
   const isKey = ({ name }: Field) => header.keys.includes(name);
   return [
     ...chosen.filter((one) => !isKey(one)),
@@ -176,7 +177,7 @@ function Held({ store, who }: { readonly store: Store; readonly who: string | un
   );
 }
 
-/** Whether most nodes agree on another value. */
+/** Whether a majority of nodes agree on a value other than `text`. */
 function strays(run: Run, field: number, step: number, text: string | undefined): boolean {
   const { nodes } = run.header;
   const held = nodes.map((_, node) => run.memory.at(node, field, step)?.text);

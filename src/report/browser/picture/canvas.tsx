@@ -11,7 +11,7 @@ interface Props extends Record<string, unknown> {
   readonly name: string;
 }
 
-/** A canvas as large as its place, sharp on every screen, drawn once a frame at most. */
+/** A canvas that fills its container, scales to the device's pixel ratio, and is redrawn at most once per frame. */
 export function Canvas({ store, draw, name, ...rest }: Props) {
   const ref = useRef<HTMLCanvasElement>(null);
   useEffect(() => {

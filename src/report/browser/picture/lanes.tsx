@@ -21,11 +21,11 @@ import { Tip } from './tip.tsx';
 interface Props {
   readonly store: Store;
   readonly side: number;
-  /** The time at which the two runs diverge, where there are two. */
+  /** The time at which the two runs diverge, if two are compared. */
   readonly diverged: number | undefined;
 }
 
-/** The picture of a run: clients above, nodes below, messages between, faults behind. */
+/** The timeline of a run: client lanes on top, node lanes below, messages between them, and faults in the background. */
 export function Lanes({ store, side, diverged }: Props) {
   const drawn = useRef<Drawn | null>(null);
   const [rows, setRows] = useState({ all: 0, shown: 0 });
@@ -73,17 +73,17 @@ export function Lanes({ store, side, diverged }: Props) {
   );
 }
 
-/** The violation, if it is one of this run. */
+/** The current violation, if it belongs to this run. */
 function proofOf({ proof }: Store, run: Run): Finding | undefined {
   return proof?.run === run ? proof.finding : undefined;
 }
 
-/** The view without selection, pointer and filter, which belong to the other run. */
+/** The view for the inactive run: without the selection, hover and cursor event, which belong to the active run. */
 function elsewhere(view: View): View {
   return { ...view, selected: null, hover: null, cursor: atTime(view.cursor.time) };
 }
 
-/** The names of the lanes that the proof needs; null where all are to be seen. */
+/** The names of the lanes that the counterexample involves, or null to show all lanes. */
 function wantedLanes({ view, proof }: Store): ReadonlySet<string> | null {
   if (view.lanes === 'all' || proof === undefined || proof.finding.ops.length === 0) return null;
   return new Set(coreOf(proof.finding).map((op) => proof.run.laneNames[proof.run.laneOf(op)]!));
@@ -95,7 +95,7 @@ function hintOf({ run, scene }: Frame, { arrows, hidden }: DrawnMessages): strin
   return scene.all > scene.shown ? 'scroll over the names to see more lanes' : '';
 }
 
-/** Lanes for which there is no room scroll by; the bar stands over the picture's right edge. */
+/** A scroll bar at the right edge of the timeline, for when not all lanes fit. */
 function ScrollBar({
   store,
   all,
@@ -133,7 +133,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
       } else if (Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey) {
         store.pan((event.deltaX || event.deltaY) / 900);
       } else {
-        // Pinching a touchpad is a wheel with ctrl, and much finer.
+        // A touchpad pinch arrives as a wheel event with ctrl, in much smaller steps.
         const factor = 1.0018 ** (event.deltaY * (event.ctrlKey ? 6 : 1));
         store.zoom(factor, scene.time(Math.max(GUTTER, event.offsetX)));
       }
@@ -157,7 +157,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
       if (isDragged) return;
       const thing = hit(drawn(), event.offsetX, event.offsetY);
       if (thing !== null) return store.select(thing, side);
-      // A click on the ground sets the time at which the states are shown.
+      // A click on the background moves the cursor, which sets the time at which states are shown.
       const time = Math.max(0, Math.round(drawn().scene.time(event.offsetX)));
       store.set({ side, selected: null, ...(event.offsetX > GUTTER ? { cursor: atTime(time) } : {}) });
     },

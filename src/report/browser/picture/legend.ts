@@ -5,7 +5,7 @@ import { GUTTER, LEGEND, RIGHT } from './scene.ts';
 
 type Mark = readonly [name: string, draw: (x: number) => void];
 
-/** Draws the legend below the lanes, and a hint where not all is shown. */
+/** Draws the legend below the lanes, followed by the hint if there is room for it. */
 export function drawLegend({ pen, run, scene, ink }: Frame, hint: string): void {
   const y = scene.height - LEGEND / 2 + 1;
   pen.fillStyle = ink.paper;

@@ -19,14 +19,14 @@ const LATENCIES = [
   ['10 s', 1e10],
 ] as const;
 
-/** Where things stand on the overview. */
+/** The layout of the overview, in pixels, and the context to draw it with. */
 interface Plan {
   readonly pen: CanvasRenderingContext2D;
   readonly ink: Ink;
   readonly x: (time: number) => number;
   readonly right: number;
   readonly top: number;
-  /** Between latencies, above, and rates, below. */
+  /** The boundary between the latency chart (above) and the throughput chart (below). */
   readonly middle: number;
   readonly bottom: number;
   readonly height: number;
@@ -71,7 +71,7 @@ function drawFaults({ pen, ink, x, top, bottom }: Plan, run: Run): void {
   }
 }
 
-/** The median as a line, up to the slowest fiftieth as a shade. */
+/** Draws the median latency as a line, and the range up to the 98th percentile as a shaded area. */
 function drawLatencies({ pen, ink, right, top, middle, x }: Plan, { median, slow, span }: Summary): void {
   const y = (level: number) => middle - 5 - level * (middle - top - 10);
   for (const [label, nanos] of LATENCIES) {
@@ -91,7 +91,7 @@ function drawLatencies({ pen, ink, right, top, middle, x }: Plan, { median, slow
   });
 }
 
-/** Answers, and on top of them what failed. */
+/** Draws throughput as stacked bars: ok at the bottom, then failed, then unknown. */
 function drawRates({ pen, ink, middle, bottom, x }: Plan, { counts, most, span }: Summary): void {
   const room = bottom - middle - 4;
   const step = x(span) - x(0);
@@ -106,7 +106,7 @@ function drawRates({ pen, ink, middle, bottom, x }: Plan, { counts, most, span }
       base -= tall;
     });
   }
-  // Of very short runs a rate would say nothing.
+  // A rate is meaningless for a very short run.
   if (!isTimed() || span * counts[0].length <= 1e9) return;
   const rate = Math.round(most / (span / 1e9)).toLocaleString('en');
   write(pen, `${rate} ops/s`, GUTTER - 14, middle + 6, ink.soft, 10, 'right');
@@ -148,7 +148,7 @@ function drawFindings({ pen, ink, x }: Plan, run: Run, chosen: number): void {
   });
 }
 
-/** The lanes' window follows the pointer as long as that is held down. */
+/** Mouse gestures: the window follows the pointer while the button is down, and the wheel zooms. */
 function gestures(store: Store) {
   let isHeld = false;
   const move = (event: PointerEvent) => {

@@ -5,10 +5,10 @@ import { Canvas, type Draw } from './canvas.tsx';
 import { line, write } from './pen.ts';
 import { GUTTER, RIGHT } from './scene.ts';
 
-/** Branches from one moment whose share the curve shows; fewer are faint dots. */
+/** How many branches a moment needs to be a point of the curve. Moments with fewer are drawn as faint dots. */
 const ENOUGH = 3;
 
-/** When the failure became inevitable, and the share of branches that fail, by the moment at which they start. */
+/** Shows when the failure became inevitable, and plots the share of failing branches against their start time. */
 export function Shares({ store, turn }: { readonly store: Store; readonly turn: Turn }) {
   const draw = useMemo<Draw>(
     () => (pen, width, height, ink) => {
@@ -23,7 +23,7 @@ export function Shares({ store, turn }: { readonly store: Store; readonly turn: 
       pen.fillStyle = ink.proof;
       pen.lineWidth = 1.5;
       pen.beginPath();
-      // One branch alone says little of the share.
+      // Too few branches give an unreliable share.
       const known = turn.shares.filter(({ runs }) => runs >= ENOUGH);
       known.forEach(({ at, failed, runs }, i) => {
         if (i === 0) pen.moveTo(GUTTER, y(failed / runs));

@@ -12,8 +12,8 @@ interface Written {
 }
 
 /**
- * The values written to a register, from the first operation of the proof to the last. The order of the answers need not be that of the values,
- * where writes overlapped, so it claims no more than that.
+ * The values written to a register between the first and the last operation of the counterexample. Overlapping writes
+ * may have taken effect in another order, so the text claims only the order of completion.
  */
 export function Chain({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
   const { run } = store;
@@ -61,7 +61,7 @@ export function Chain({ store, finding }: { readonly store: Store; readonly find
   );
 }
 
-/** Writes that were over before the last operation began, in the order of their answers. */
+/** The writes that succeeded before the last operation began, in order of completion. */
 function chainOf(run: Run, { ops }: Finding): Written[] {
   const [first, last] = [Math.min(...ops), Math.max(...ops)];
   const written: Written[] = [];

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { toClipboard } from '../clipboard.ts';
 
-/** A line for the terminal, and the button that puts it on the clipboard. */
+/** A shell command, with a button that copies it to the clipboard. */
 export function Command({ does, command }: { readonly does: string; readonly command: string }) {
   const [copied, copy] = useCopied();
   return (
@@ -15,7 +15,7 @@ export function Command({ does, command }: { readonly does: string; readonly com
   );
 }
 
-/** Puts a text on the clipboard, and says for a moment that it is there. */
+/** A hook that copies text to the clipboard; `copied` is true for a moment afterwards. */
 export function useCopied(): readonly [copied: boolean, copy: (text: string) => void] {
   const [copied, setCopied] = useState(false);
   return [

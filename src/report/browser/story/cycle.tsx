@@ -10,17 +10,17 @@ interface Place {
   readonly y: number;
 }
 
-/** Clockwise from the left. */
+/** Positions for four operations, clockwise from the top left. */
 const SQUARE: readonly Place[] = [
   { x: 52, y: 26 },
   { x: 292, y: 26 },
   { x: 292, y: 142 },
   { x: 52, y: 142 },
 ];
-/** One alone above two others. */
+/** Positions for three operations: one above the other two. */
 const TRIANGLE: readonly Place[] = [{ x: 172, y: 26 }, SQUARE[2]!, SQUARE[3]!];
 
-/** Operations that must each come before the next, round and round; beneath it the reason for each arrow. */
+/** Draws a dependency cycle of operations, and lists the reason for each edge below it. */
 export function Cycle({ run, finding }: { readonly run: Run; readonly finding: Finding }) {
   const { edges, ops, names } = finding;
   const members = [...new Set(edges.flatMap(({ from, to }) => [from, to]))];
@@ -111,7 +111,7 @@ function Arrow({ edge, a, b, isPair }: ArrowProps) {
   );
 }
 
-/** Between two there is an arrow above and one below. */
+/** A curved arrow, for a cycle of two operations: one arrow passes above, the other below. */
 function bow(a: Place, b: Place): { readonly path: string; readonly label: Place } {
   const side = a.x < b.x ? -1 : 1;
   const [from, to] = [a.x - side * 10, b.x + side * 10];

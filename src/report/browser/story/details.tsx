@@ -8,7 +8,7 @@ import { NodeLog } from './node-log.tsx';
 import { OperationDetails } from './operation-details.tsx';
 import { Stack } from './stack.tsx';
 
-/** All that is known of whatever was picked. */
+/** The details of the selected operation, message, fault, log entry or node. */
 export function Details({ store, thing }: { readonly store: Store; readonly thing: Thing }) {
   switch (thing.kind) {
     case 'op':

@@ -36,7 +36,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
   );
 }
 
-/** `12 ok, 3 failed, 0 unknown`: operations. */
+/** Counts the operations that began in this interval by outcome: `12 ok, 3 failed, 0 unknown`. */
 function begunWithin({ op: { start, outcome } }: Run, begin: number, end: number): string {
   const counts = OUTCOMES.map(() => 0);
   const from = first(start.length, (i) => start[i]! >= begin);

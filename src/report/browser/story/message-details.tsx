@@ -43,7 +43,7 @@ export function MessageDetails({ store, id }: { readonly store: Store; readonly 
   );
 }
 
-/** The last fault of the network that was at work when a message was lost. */
+/** The most recent network fault that was active when a message was lost. */
 function Cause({ store, time }: { readonly store: Store; readonly time: number }) {
   const { faults } = store.run.header;
   const id = faults.findLastIndex(
@@ -57,7 +57,7 @@ function Cause({ store, time }: { readonly store: Store; readonly time: number }
   );
 }
 
-/** As JSON with short lists on one line; of what travelled as text the text itself. */
+/** Formats a message as JSON, with short lists on one line. The text of a text message comes first, unescaped. */
 function contentOf(run: Run, id: number): string {
   const content = parsed(run.text(run.message.text[id]!));
   const text = (content as { readonly text?: unknown } | null)?.text;
@@ -74,7 +74,7 @@ interface LineProps {
   readonly since: number;
 }
 
-/** A message among others: when, from whom to whom, what. */
+/** One row in a list of messages: time, sender, receiver and kind. */
 export function MessageLine({ store, id, since }: LineProps) {
   const { message, header } = store.run;
   const fate = FATES[message.fate[id]!];

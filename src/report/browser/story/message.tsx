@@ -31,7 +31,7 @@ function Named({ store, finding, mention: { op, text } }: NamedProps) {
   );
 }
 
-/** An operation that is named in the words is marked in the picture as long as the pointer is on it; a click shows all about it. */
+/** Event handlers for a mention of an operation: hovering highlights it in the timeline, and a click selects it. */
 export function pointsAt(store: Store, op: number) {
   return {
     onMouseEnter: () => store.set({ hover: { kind: 'op', id: op }, pointer: null }),

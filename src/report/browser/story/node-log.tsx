@@ -6,11 +6,11 @@ import { first } from '../run/search.ts';
 import { type Store, useView } from '../view/store.ts';
 import { Marked } from './values.tsx';
 
-/** The most lines before a moment, and as many after it: of one node, and of all nodes together. */
+/** The most lines on each side of a moment: for a single node, and for all nodes together. */
 const EACH_SIDE = 12;
 const OF_ALL = 6;
 
-/** Steps that read alike, one after another. */
+/** Consecutive steps with the same text, collapsed into one line. */
 interface Line {
   readonly first: number;
   readonly last: number;
@@ -20,16 +20,16 @@ interface Line {
 
 interface Props {
   readonly store: Store;
-  /** -1: all. */
+  /** The node's index, or -1 for all nodes. */
   readonly node: number;
   readonly around: number;
-  /** Only what happened from then on, and nothing after `around`. */
+  /** If set, only the steps between this time and `around` are shown. */
   readonly since?: number;
-  /** Values that are marked. */
+  /** Values to highlight. */
   readonly values?: readonly string[];
 }
 
-/** The steps and log of a node around a moment; a click goes there. */
+/** The steps and log entries of a node around a moment. A click moves the cursor to the step. */
 export function NodeLog({ store, node, around, since, values = [] }: Props) {
   const { run } = store;
   const cursor = useView(store, (view) => view.cursor);
@@ -70,7 +70,7 @@ export function NodeLog({ store, node, around, since, values = [] }: Props) {
   );
 }
 
-/** The steps of a node from index `from` on, in this direction; none up to `since`. */
+/** Collects a node's steps from index `from` on, in the given direction, stopping at the time `since`. */
 function linesOf(run: Run, node: number, from: number, direction: 1 | -1, since?: number): Line[] {
   const { step } = run;
   const found: Line[] = [];

@@ -50,7 +50,7 @@ function answererOf(run: Run, op: number, messages: readonly number[]): number {
   return from < run.header.nodes.length ? from : run.op.node[op]! - 1;
 }
 
-/** The messages that its client sent and received meanwhile. */
+/** The messages that the operation's client sent and received while it was in flight. */
 function messagesOf(run: Run, op: number): number[] {
   const { message } = run;
   const client = run.callerOf(op);

@@ -1,4 +1,4 @@
-/** Where a program was when it threw, or what it said last. Frames of others' code are pale. */
+/** A program's stack trace, or its last lines of output. Frames of Node and of dependencies are dimmed. */
 export function Stack({
   lines,
   title = 'Stack',

@@ -17,10 +17,10 @@ import { Stack } from './stack.tsx';
 import { Trail } from './trail.tsx';
 import { Marked, Values } from './values.tsx';
 
-/** Faults that are listed; more would say that any of them matters. */
+/** The most faults to list. A longer list would suggest that all of them matter. */
 const MAX_FAULTS = 4;
 
-/** The violation in words, with the few operations that prove it; then how to see it again. */
+/** The side panel: a description of the violation, its counterexample, and the commands that reproduce it. */
 export function Story({ store }: { readonly store: Store }) {
   const { run } = store;
   const { findings, commands } = run.header;
@@ -92,7 +92,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
   );
 }
 
-/** Whether the message has the only line of the stack already. */
+/** Whether the stack is a single line that the message already contains. */
 function isInMessage({ stack, [MESSAGE]: message }: Finding): boolean {
   const [line = '', ...more] = stack;
   return more.length === 0 && message.join('').includes(line.trim());
@@ -178,7 +178,7 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
   );
 }
 
-/** Answers of more letters than these have a line of their own. */
+/** Results longer than this many characters get a line of their own. */
 const SHORT_ANSWER = 14;
 
 function answerLook(answer: string): string {
@@ -193,7 +193,7 @@ interface AccountProps {
   readonly read: number;
 }
 
-/** Entries of a node's own log; a click goes to their times. */
+/** Entries of a node's own log. A click moves the cursor to the entry's time. */
 function Account({ store, number, account, read }: AccountProps) {
   const { node } = account[0]!;
   return (
@@ -222,7 +222,7 @@ function gapBetween(run: Run, before: number, op: number): string {
   return isTimed() ? `${duration(gap)} later` : 'later';
 }
 
-/** The other violations, named by their objects where these differ. */
+/** Buttons to switch between violations, labelled with their keys if those are distinct, and otherwise numbered. */
 function Others({ store }: { readonly store: Store }) {
   const { findings } = store.run.header;
   const number = useView(store, (view) => view.finding);
@@ -247,7 +247,10 @@ function Others({ store }: { readonly store: Store }) {
   );
 }
 
-/** The faults at work during the proof, the last ones where there were many; before a moment that no operation proves, the last of all. */
+/**
+ * The faults that were active during the counterexample, or the latest of them if there are many. For a violation
+ * that is a single event, the latest faults before that event.
+ */
 function Meanwhile({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
   const { run } = store;
   const { begin, end } = spanOf(run, finding) ?? { begin: 0, end: -1 };

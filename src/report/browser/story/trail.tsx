@@ -2,7 +2,7 @@ import { moment } from '../run/clock.ts';
 import { atTime } from '../run/cursor.ts';
 import type { Store } from '../view/store.ts';
 
-/** The messages, files and faults that a lost value met. A click moves the cursor to a step. */
+/** The messages, files and faults that a lost value passed through. A click moves the cursor to a step. */
 export function Trail({ store }: { readonly store: Store }) {
   const { trail } = store.run.header;
   if (trail === undefined) return null;

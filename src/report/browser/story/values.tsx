@@ -3,7 +3,7 @@ import { momentOf } from '../run/cursor.ts';
 import { mentionsOf, patternOf } from '../run/mentions.ts';
 import { type Store, useView } from '../view/store.ts';
 
-/** The values that a promise speaks of, each with the places where it stands; a click goes to the next one. */
+/** The values that a violated invariant mentions, each with buttons that select the places where it appears. */
 export function Values({ store, values }: { readonly store: Store; readonly values: readonly string[] }) {
   const { run } = store;
   const selected = useView(store, (view) => view.selected);
@@ -35,7 +35,7 @@ export function Values({ store, values }: { readonly store: Store; readonly valu
 
 const NAMES = { op: 'operation', message: 'message', log: 'log', fault: 'fault', node: 'node' } as const;
 
-/** A text in which these values are marked. */
+/** Text with these values highlighted. */
 export function Marked({ text, values }: { readonly text: string; readonly values: readonly string[] }) {
   const pattern = patternOf(values);
   if (pattern === undefined) return <>{text}</>;
