@@ -17,7 +17,7 @@ import type { Cancel } from '../../core/world/world.ts';
 
 export interface MessageNetworkOptions {
   readonly nodes: readonly NodeId[];
-  /** How long messages between nodes take while nothing is wrong. */
+  /** The delay of messages between nodes on a healthy link. */
   readonly delay: MessageDelay;
   readonly random: RandomStream;
   now(): Nanos;
@@ -27,9 +27,9 @@ export interface MessageNetworkOptions {
 type NetworkFault = Extract<FaultIn<'stdio'>, { readonly kind: `network/${string}` }>;
 
 /** A link without a delay of its own: delays come from the deployment and from faults. */
-const AT_ONCE: LinkPolicy = { ...HEALTHY_LINK, latency: { base: 0, tail: 0 } };
+const ZERO_LATENCY: LinkPolicy = { ...HEALTHY_LINK, latency: { base: 0, tail: 0 } };
 
-/** Messages that a cut holds up between clients and a node. */
+/** A message between a client and a node that a partition holds back. */
 interface Held {
   readonly from: number;
   readonly to: number;
@@ -37,16 +37,16 @@ interface Held {
 }
 
 /**
- * Decides when each message arrives, and whether. Between nodes messages can be lost and overtake each other, as
- * datagrams; those of clients only wait, as on a connection.
+ * Decides whether and when each message arrives. Messages between nodes can be lost and reordered, like datagrams. Client messages can only be
+ * delayed, as on a TCP connection.
  */
 export class MessageNetwork {
-  /** Messages between nodes. */
+  /** The numbers of messages between nodes that were sent and lost. */
   sent = 0;
   lost = 0;
-  /** Messages under way. */
+  /** The number of messages in flight. */
   underWay = 0;
-  /** False: what nodes send to each other is lost. */
+  /** If false, all messages between nodes are dropped. */
   delivers = true;
   private readonly options: MessageNetworkOptions;
   private readonly table: LinkTable;
@@ -57,11 +57,11 @@ export class MessageNetwork {
   constructor(options: MessageNetworkOptions) {
     this.options = options;
     this.dice = options.random;
-    this.table = new LinkTable([...options.nodes, CLIENTS], AT_ONCE);
+    this.table = new LinkTable([...options.nodes, CLIENTS], ZERO_LATENCY);
     this.clients = options.nodes.length;
   }
 
-  /** Carries a message from one node to another, by their numbers. */
+  /** Sends a message between two nodes, given by index. */
   carry(from: number, to: number, bytes: number, deliver: () => void): void {
     this.sent++;
     if (!this.delivers) return;
@@ -71,14 +71,14 @@ export class MessageNetwork {
     const leaves = time + this.usualDelay();
     const at = arrival(policy, this.stateOf(from, to), leaves, bytes, this.dice);
     const again = secondArrival(policy, leaves, this.dice);
-    // A flipped bit shows, and such a message is thrown away.
-    const isSpoilt = policy.corrupt > 0 && this.dice.chance(policy.corrupt);
-    if (at === LOST || isSpoilt) this.lost++;
+    // A corrupted message would fail its checksum, so it is dropped.
+    const isCorrupted = policy.corrupt > 0 && this.dice.chance(policy.corrupt);
+    if (at === LOST || isCorrupted) this.lost++;
     else this.deliverAt(at - time, deliver);
     if (again !== LOST) this.deliverAt(again - time, deliver);
   }
 
-  /** Carries what a client says to a node, or a node to a client: at once, or when the connection is healed. */
+  /** Delivers a message between a client and a node: immediately, or when the partition heals. */
   carryForClient(node: number, towards: 'node' | 'client', deliver: () => void): void {
     const [from, to] = towards === 'node' ? [this.clients, node] : [node, this.clients];
     if (this.table.policy(from, to).cut === 'none') deliver();
@@ -111,7 +111,7 @@ export class MessageNetwork {
   private release(): void {
     const isFree = ({ from, to }: Held) => this.table.policy(from, to).cut === 'none';
     const free = this.held.filter(isFree);
-    this.held = this.held.filter((one) => !isFree(one));
+    this.held = this.held.filter((message) => !isFree(message));
     for (const { deliver } of free) deliver();
   }
 
@@ -127,7 +127,7 @@ export class MessageNetwork {
     });
   }
 
-  /** Messages keep their order where all take the same time. */
+  /** The link's state. It preserves message order only with a constant delay. */
   private stateOf(from: number, to: number): LinkState {
     if (this.options.delay.distribution !== 'constant') return { lastArrival: 0, busyUntil: 0 };
     return this.table.states[from * this.table.size + to]!;

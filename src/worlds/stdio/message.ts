@@ -1,13 +1,13 @@
 import type { MessageBody } from '../../core/world/message-deployment.ts';
 
-/** A message in the network: a line of JSON. */
+/** A Maelstrom message, which is one line of JSON. */
 export interface Message {
   readonly src: string;
   readonly dest: string;
   readonly body: MessageBody;
 }
 
-/** Reads a line that a node has written; a text says which rule of the protocol it breaks. */
+/** Parses a line that a node has written. Returns a description of the protocol violation if it is invalid. */
 export function readMessage(line: string): Message | string {
   let message: Partial<Message> | null;
   try {

@@ -11,19 +11,19 @@ import { lineReader } from './line-reader.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface NodeProcessOptions {
-  /** Folder of its log. */
+  /** The directory for the node's log. */
   readonly logs: string;
   readonly watchdog: Watchdog;
   onLine(line: string): void;
   onExit(exit: UnexpectedExit): void;
 }
 
-/** How long a process may take to heed SIGTERM, ms. */
-const GENTLE = 1_000;
+/** The time that a process gets to exit after SIGTERM, ms. */
+const GRACE_PERIOD = 1_000;
 
 const LAST_LINES = 5;
 
-/** The process of a node: it reads messages from stdin and writes them to stdout; stderr is its log. */
+/** The process of a node. It reads messages from stdin, writes messages to stdout, and logs to stderr. */
 export class NodeProcess implements ServerProcesses {
   paused = false;
   private readonly options: NodeProcessOptions;
@@ -42,12 +42,12 @@ export class NodeProcess implements ServerProcesses {
     return this.child !== null;
   }
 
-  /** Bytes that it was sent and has not taken yet. */
+  /** The number of bytes sent to the process that it has not read yet. */
   get backlog(): number {
     return this.child?.stdin.writableLength ?? 0;
   }
 
-  /** Writes a line to its stdin, if it lives; lines of one event are written together. */
+  /** Writes a line to stdin if the process is alive. The lines of one event are batched. */
   write(line: string): void {
     if (this.child === null) return;
     if (this.pending === '') queueMicrotask(() => this.flush());
@@ -66,7 +66,7 @@ export class NodeProcess implements ServerProcesses {
     this.child = child;
     this.pending = '';
     if (child.pid !== undefined) watchdog.began(child.pid);
-    // What a dead process is still sent is lost.
+    // Writes to a dead process are dropped.
     child.stdin.on('error', () => {});
     child.stdout.setEncoding('utf8').on(
       'data',
@@ -77,9 +77,9 @@ export class NodeProcess implements ServerProcesses {
       if (this.child !== child) return;
       this.child = null;
       const end = { process: server!.name, code: exitCode ?? null, signal: signal ?? null };
-      const began = end.code !== null || end.signal !== null;
+      const didStart = end.code !== null || end.signal !== null;
       onExit(
-        began
+        didStart
           ? unexpectedExit(end, this.log.sinceStart())
           : { ...end, error: String(originalMessage), log: [] },
       );
@@ -100,7 +100,7 @@ export class NodeProcess implements ServerProcesses {
     const { child } = this;
     if (child !== null) {
       signal(child, 'SIGTERM');
-      await Promise.race([child, sleep(GENTLE, undefined, { ref: false })]);
+      await Promise.race([child, sleep(GRACE_PERIOD, undefined, { ref: false })]);
     }
     await this.kill();
   }
@@ -129,7 +129,7 @@ export class NodeProcess implements ServerProcesses {
 
 type Child = ReturnType<typeof launch>;
 
-/** Runs it in the folder where Momus runs, as Maelstrom does: scripts name what they start from there. */
+/** Starts a node in the current directory, as Maelstrom does, because scripts use paths relative to it. */
 function launch({ command: [program, ...args], env = {} }: ServerProcess, log: string) {
   return execa('sh', ['-c', 'exec "$@" 2>> "$0"', log, program, ...args], {
     env,
@@ -137,14 +137,14 @@ function launch({ command: [program, ...args], env = {} }: ServerProcess, log: s
     stdout: 'pipe',
     stderr: 'ignore',
     buffer: false,
-    // A group of its own, which signals reach as a whole; Ctrl-C at the terminal is for the controller.
+    // A separate process group can be signalled as a whole, and does not receive the terminal's Ctrl-C.
     detached: true,
     cleanup: false,
     reject: false,
   });
 }
 
-/** Sends a signal to a process and to all that it has started. */
+/** Sends a signal to a node's whole process group. */
 function signal({ pid }: Child, name: NodeJS.Signals): void {
   if (pid === undefined) return;
   try {

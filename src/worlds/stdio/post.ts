@@ -14,9 +14,9 @@ import type { MessageNetwork } from './message-network.ts';
 import { fallSilent } from './silence.ts';
 import { type Backlog, Traffic } from './traffic.ts';
 
-/** The processes of nodes, as the post needs them. */
+/** The router's access to the processes of the nodes. */
 export interface Receivers {
-  /** Gives a node a line, if its process lives. */
+  /** Writes a line to a node if its process is alive. */
   write(node: NodeId, line: string): void;
   alive(node: NodeId): boolean;
   backlog(): Backlog;
@@ -26,13 +26,13 @@ export interface Receivers {
 
 export interface PostOptions {
   readonly nodes: readonly NodeId[];
-  /** Services besides the nodes. Each stands beside one of them: a cut around that node cuts it off too. */
+  /** The built-in services. Each is co-located with one node, so a partition that isolates the node isolates the service too. */
   readonly services: MessageDeployment['services'];
   readonly random: RandomStream;
   readonly network: MessageNetwork;
   readonly receivers: Receivers;
   now(): Nanos;
-  /** Delivers an answer to a client; default: at once. */
+  /** Schedules the delivery of a response to a client. By default it is immediate. */
   readonly deliver?: (act: () => void) => void;
   /** Called with every message as it is sent. */
   readonly journal?: ((line: string) => void) | undefined;
@@ -40,14 +40,14 @@ export interface PostOptions {
   fail(error: Error): void;
 }
 
-/** A request of a client that waits for its answer. */
-interface Waiting {
+/** A client request that awaits its response. */
+interface PendingRequest {
   readonly node: NodeId;
   readonly answer: (body: MessageBody) => void;
   readonly lost: (error: ConnectionError) => void;
 }
 
-/** Characters of a message that are shown. */
+/** The maximum number of characters of a message in an error. */
 const SHOWN = 400;
 
 function stormOf(messages: string): ProtocolError {
@@ -61,7 +61,7 @@ export class Post {
   private readonly deliver: (act: () => void) => void;
   private readonly numbers: ReadonlyMap<string, number>;
   private readonly servants: ReadonlyMap<string, { readonly service: MessageService; readonly home: number }>;
-  private readonly waiting = new Map<string, Waiting>();
+  private readonly waiting = new Map<string, PendingRequest>();
   private clients = 0;
 
   constructor(options: PostOptions) {
@@ -79,7 +79,7 @@ export class Post {
     );
   }
 
-  /** Takes a line that a node has written. */
+  /** Handles a line that a node has written. */
   take(sender: NodeId, line: string): void {
     if (line.trim() === '') return;
     const message = readMessage(line);
@@ -92,13 +92,13 @@ export class Post {
     journal?.(line);
     const from = this.numbers.get(sender)!;
     const to = this.numbers.get(dest);
-    const servant = this.servants.get(dest);
+    const hosted = this.servants.get(dest);
     if (to !== undefined) {
       network.carry(from, to, line.length, () => receivers.write(dest, line));
       const storm = this.traffic.note(body.type, sender, receivers.backlog);
       if (storm !== undefined) fail(stormOf(storm));
-    } else if (servant !== undefined) {
-      this.serve(sender, dest, servant, body);
+    } else if (hosted !== undefined) {
+      this.serve(sender, dest, hosted, body);
     } else if (/^c\d+$/.test(dest)) {
       network.carryForClient(from, 'client', () => this.answer(dest, body));
     } else {
@@ -107,27 +107,27 @@ export class Post {
     }
   }
 
-  /** Rejects when nodes only pass on what they have received, without end. Nothing that nodes send arrives afterwards. */
+  /** Rejects if the nodes forward messages endlessly (`fallSilent`). The check may stop all delivery, so it must run last. */
   async refuseStorm(): Promise<void> {
     const { traffic } = this;
     if (traffic.isSuspicious && (await fallSilent(this.options.network))) throw stormOf(traffic.describe());
   }
 
-  /** The node's process has ended: its clients notice. */
+  /** Fails the pending requests to a node whose process has exited. */
   hangUp(node: NodeId): void {
-    for (const [id, { node: asked, lost }] of this.waiting) {
-      if (asked !== node) continue;
+    for (const [id, { node: target, lost }] of this.waiting) {
+      if (target !== node) continue;
       this.waiting.delete(id);
       this.deliver(() => lost(new ConnectionError('reset', node)));
     }
   }
 
-  /** A new client, with an address of its own. */
+  /** Creates a client with a new address. */
   client(): MessageClientContext {
     const address = `c${this.clients++}`;
-    let asked = 0;
+    let lastId = 0;
     return {
-      request: (node, body) => this.request(address, ++asked, node, body),
+      request: (node, body) => this.request(address, ++lastId, node, body),
       refuse: (node, request, answer, rule) => {
         const error = this.broken(
           `${node} answered ${JSON.stringify(request.type)} with this: ${rule}`,
@@ -154,11 +154,11 @@ export class Post {
 
   private answer(client: string, body: MessageBody): void {
     const id = `${client}/${body.in_reply_to}`;
-    const asked = this.waiting.get(id);
-    // Nobody waits for an answer that comes twice, or too late.
-    if (asked === undefined) return;
+    const pending = this.waiting.get(id);
+    // Ignore a duplicate or late response.
+    if (pending === undefined) return;
     this.waiting.delete(id);
-    this.deliver(() => asked.answer(body));
+    this.deliver(() => pending.answer(body));
   }
 
   private serve(
@@ -183,7 +183,7 @@ export class Post {
 
   private broken(what: string, line: string, node: NodeId): ProtocolError {
     const shown = line.length > SHOWN ? `${line.slice(0, SHOWN)}... (${line.length} characters)` : line;
-    const log = this.options.receivers.lastLines(node).map((one) => `\n  its log: ${one}`);
+    const log = this.options.receivers.lastLines(node).map((logLine) => `\n  its log: ${logLine}`);
     return new ProtocolError(`${what}\n  ${shown}${log.join('')}`);
   }
 }

@@ -20,9 +20,9 @@ export interface StdioOptions {
   readonly deployment: MessageDeployment;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
-  /** Folder for the logs of nodes; null: they are not kept. */
+  /** The directory for the nodes' logs, or null to discard them. */
   readonly folder: string | null;
-  /** Ends the run before its time. */
+  /** Aborts the run. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -33,7 +33,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
   private readonly options: StdioOptions;
   private readonly watchdog: Watchdog;
   private readonly greeter: Greeter;
-  /** The folder of the logs; temporary unless the options name one. */
+  /** The directory of the logs. It is temporary unless the options specify one. */
   private readonly folder: string;
   private journal: WriteStream | null = null;
 
@@ -102,12 +102,12 @@ export class StdioRun extends ClusterRun<NodeProcess> {
     return { counts: { messages: this.network.sent, lost: this.network.lost } };
   }
 
-  /** A file with a line for each message: when it was sent, ns, and the message. */
+  /** Opens `messages.jsonl`, which has one line per message with its send time in ns. */
   private openJournal(): ((line: string) => void) | undefined {
     const { folder, deployment } = this.options;
     if (folder === null || !deployment.journal) return undefined;
     const file = createWriteStream(join(folder, 'messages.jsonl'));
-    // A full disk costs the journal and not the run.
+    // A full disk must not fail the run, so errors only truncate the journal.
     file.on('error', () => {});
     this.journal = file;
     return (line) => file.write(`{"time":${this.now()},"message":${line}}\n`);

@@ -2,40 +2,41 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Deadline } from '../../core/watchdog/deadline.ts';
 import type { MessageNetwork } from './message-network.ts';
 
-/** Time in which messages are counted, ms. It holds several beats of nodes that send by the clock. */
+/** The window in which messages are counted, ms. It spans several periods of timer-driven nodes. */
 const WINDOW = 1_000;
 
-/** Fewer messages in that time are no storm. */
-const FEWEST = 200;
+/** Fewer messages per window are not a storm. */
+const MIN_MESSAGES = 200;
 
-/** In so many windows nodes deal with what they have received before, at most. */
+/** The maximum number of windows that nodes get to process their backlog. */
 const MAX_WINDOWS = 4;
 
-/** Nodes are silent when they send less than one message where they usually send so many. */
-const SILENT = 20;
+/** Nodes count as silent when their message rate drops by this factor. */
+const SILENCE_FACTOR = 20;
 
-/** In a storm nodes still answer at least so many messages that they had not read yet. A token that goes round a ring for ever is one message. */
-const LEAST_UNREAD = 100;
+/** A storm must have at least this many messages sent after delivery stops. A token that circles a ring forever causes only one. */
+const MIN_BACKLOG = 100;
 
 /**
- * Whether nodes fall silent once nothing reaches them any more. Then each of their many messages was only the answer to another, and they would go on for ever: however slow the
- * machine is, on which a storm is no faster than the messages of nodes that send by the clock. No message arrives afterwards, so this belongs at the end of a run.
+ * Detects a message storm by stopping all delivery and checking whether the nodes fall silent. If they do, their many messages were all reactions
+ * to other messages, and would have continued forever. Unlike a rate threshold, this works on a slow machine, where a storm is no faster than
+ * timer-driven gossip. Delivery is not restored, so call this only at the end of a run.
  */
 export async function fallSilent(network: MessageNetwork): Promise<boolean> {
   const start = network.sent;
   await sleep(WINDOW);
   const usual = network.sent - start;
-  if (usual < FEWEST) return false;
+  if (usual < MIN_MESSAGES) return false;
   network.delivers = false;
   const cut = network.sent;
   for (let i = 0; i < MAX_WINDOWS; i++)
-    if (await isSilent(network, usual / SILENT)) return network.sent - cut >= LEAST_UNREAD;
+    if (await isSilent(network, usual / SILENCE_FACTOR)) return network.sent - cut >= MIN_BACKLOG;
   return false;
 }
 
-/** Whether fewer messages than that come in a window, which takes longer on a busy machine as long as they are missing. */
-async function isSilent(network: MessageNetwork, fewer: number): Promise<boolean> {
-  const end = network.sent + fewer;
+/** Whether fewer than `limit` messages are sent in one window. On a busy machine, the window is extended until the limit is reached or its deadline expires. */
+async function isSilent(network: MessageNetwork, limit: number): Promise<boolean> {
+  const end = network.sent + limit;
   const deadline = new Deadline(WINDOW);
   await sleep(WINDOW);
   while (network.sent < end && !deadline.isOver) await sleep(WINDOW / 10);

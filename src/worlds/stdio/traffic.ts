@@ -1,43 +1,43 @@
 import type { NodeId } from '../../core/faults/fault.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 
-/** Beyond this, in bytes, there will soon be no memory left for what nodes have not taken. */
+/** A backlog of this many bytes always counts as a storm, because memory would soon run out. */
 const MAX_WAITING = 1 << 30;
 
-/** How often the traffic is looked at, in messages. */
-const LOOK_EVERY = 1_024;
+/** The thresholds are checked once per this many messages. */
+const CHECK_INTERVAL = 1_024;
 
 /**
- * Thresholds of a message storm; one set must be reached as a whole: messages in all, for each operation of clients,
- * and a second; and bytes that running nodes have not read yet.
+ * The thresholds of a message storm. All four values of one row must be reached: total `messages`, messages for `each` client operation, messages
+ * per second (`aSecond`), and bytes `waiting` to be read by running nodes.
  */
 const STORMS = [
   { messages: 200_000, each: 1_000, aSecond: 20_000, waiting: 0 },
   { messages: 50_000, each: 100, aSecond: 0, waiting: 32 << 20 },
 ] as const;
 
-/** With so many messages, in all and for each operation of clients, there may be a storm that is too slow for these thresholds. */
+/** Above these counts, in total and per client operation, there may be a storm that is too slow for `STORMS`. */
 const SUSPICIOUS = { messages: 2_000, each: 100 };
 
-/** Bytes that nodes were sent and have not read yet: running nodes, and all, paused ones too. */
+/** The bytes that nodes have not read yet: for running nodes only, and for all nodes including paused ones. */
 export interface Backlog {
   readonly running: number;
   readonly all: number;
 }
 
-/** Messages between nodes, counted by type: detects a storm, and says what it is made of. */
+/** Counts the messages between nodes by type, to detect and describe a storm. */
 export class Traffic {
   messages = 0;
   operations = 0;
   private readonly now: () => Nanos;
   private readonly types = new Map<string, { count: number; readonly senders: Set<NodeId> }>();
 
-  /** `now`: time since clients began. */
+  /** `now` returns the time since the clients started. */
   constructor(now: () => Nanos) {
     this.now = now;
   }
 
-  /** Takes note of a message. Says what is wrong once there are too many. */
+  /** Counts a message. Returns a description of the storm if a threshold is reached. */
   note(type: unknown, sender: NodeId, backlog: () => Backlog): string | undefined {
     const name = String(type);
     let seen = this.types.get(name);
@@ -47,7 +47,7 @@ export class Traffic {
     }
     seen.count++;
     seen.senders.add(sender);
-    return ++this.messages % LOOK_EVERY === 0 ? this.tooMany(backlog()) : undefined;
+    return ++this.messages % CHECK_INTERVAL === 0 ? this.tooMany(backlog()) : undefined;
   }
 
   get isSuspicious(): boolean {

@@ -1,8 +1,8 @@
 import { execa } from 'execa';
 
 /**
- * Reads `+ PID` and `- PID`, and ends the groups of processes that are left once nobody writes any more: however the controller
- * ended, no node outlives it.
+ * Tracks process groups from the lines `+ PID` and `- PID`, and kills the remaining groups when its input closes. No node therefore outlives the
+ * controller, however the controller exits.
  */
 const SCRIPT = `
 live=' '
@@ -14,20 +14,20 @@ while read -r change pid; do
 done
 for pid in $live; do kill -9 "-$pid"; done 2>/dev/null`;
 
-/** Ends the processes of a run if the controller ends without having done so. */
+/** Kills the processes of a run if the controller exits without doing so. */
 export class Watchdog {
   private readonly shell = execa('sh', ['-c', SCRIPT], {
     stdin: 'pipe',
     stdout: 'ignore',
     stderr: 'ignore',
-    // A session of its own: Ctrl-C at the terminal is for the controller.
+    // A separate session does not receive the terminal's Ctrl-C.
     detached: true,
     cleanup: false,
     reject: false,
   });
 
   constructor() {
-    // If it is gone nothing can be sent to it.
+    // Ignore write errors if the shell has died.
     this.shell.stdin.on('error', () => {});
   }
 
@@ -39,7 +39,7 @@ export class Watchdog {
     this.shell.stdin.write(`- ${pid}\n`);
   }
 
-  /** Ends what is left. */
+  /** Kills any remaining processes. */
   async close(): Promise<void> {
     this.shell.stdin.end();
     await this.shell;

@@ -3,7 +3,7 @@ import type { World } from '../../core/world/world.ts';
 import { healAll, inject } from './faults/inject.ts';
 import { type StdioOptions, StdioRun } from './run.ts';
 
-/** Processes on this machine that talk over stdin and stdout, in real time: this world is all the network that they have. */
+/** The world of local processes that communicate only over stdin and stdout, in real time. */
 export function stdioWorld(options: StdioOptions): World {
   const run = new StdioRun(options);
   const world = run.asWorld(

@@ -14,25 +14,25 @@ export function services(random: RandomStream): Readonly<Record<string, MessageS
   };
 }
 
-/** The effect of a request on a key-value store: its answer, and the value that it writes, if it writes one. */
+/** The effect of a request on a key-value store: its response, and the value that it writes, if any. */
 interface Effect {
   readonly answer: MessageBody;
   readonly write?: { readonly value: unknown };
 }
 
-/** Performs a `read`, `write` or `cas` where the key has this value; undefined: there is no such key. */
-function effectOn(held: { readonly value: unknown } | undefined, request: MessageBody): Effect {
+/** Evaluates a `read`, `write` or `cas` against a key's current entry, which is undefined if the key does not exist. */
+function effectOn(current: { readonly value: unknown } | undefined, request: MessageBody): Effect {
   const { type, key, value, from, to } = request;
   if (key === undefined) return { answer: error(12, `${type} needs a key`) };
   switch (type) {
     case 'read':
-      return { answer: held === undefined ? MISSING : { type: 'read_ok', value: held.value } };
+      return { answer: current === undefined ? MISSING : { type: 'read_ok', value: current.value } };
     case 'write':
       return { answer: { type: 'write_ok' }, write: { value } };
     case 'cas':
-      if (held === undefined && request.create_if_not_exists !== true) return { answer: MISSING };
-      if (held !== undefined && !isDeepStrictEqual(held.value, from)) {
-        const text = `current value ${JSON.stringify(held.value)} is not ${JSON.stringify(from)}`;
+      if (current === undefined && request.create_if_not_exists !== true) return { answer: MISSING };
+      if (current !== undefined && !isDeepStrictEqual(current.value, from)) {
+        const text = `current value ${JSON.stringify(current.value)} is not ${JSON.stringify(from)}`;
         return { answer: error(PRECONDITION_FAILED, text) };
       }
       return { answer: { type: 'cas_ok' }, write: { value: to } };
@@ -47,12 +47,12 @@ function error(code: number, text: string): MessageBody {
 
 const MISSING = error(KEY_DOES_NOT_EXIST, 'key does not exist');
 
-/** Keys of any JSON as those of a map. */
+/** Serializes a request's key, which may be any JSON value, for use in a `Map`. */
 function nameOf({ key }: MessageBody): string {
   return JSON.stringify(key) ?? '';
 }
 
-/** Each request takes effect at one instant. */
+/** `lin-kv`: each request takes effect atomically. */
 function linearizable(): MessageService {
   const values = new Map<string, { readonly value: unknown }>();
   return (_, request) => {
@@ -63,12 +63,12 @@ function linearizable(): MessageService {
   };
 }
 
-/** How far back a sequentially consistent read may look, in writes. */
-const PAST = 32;
+/** The maximum staleness of a sequentially consistent read, in writes. */
+const MAX_STALENESS = 32;
 
 /**
- * All see the writes in one order, each node never goes back in it, but what it reads may be old. A node that writes has seen
- * all that went before.
+ * `seq-kv`: all nodes see the writes in one order. A read may be stale, but never older than what the same node has already seen. A write
+ * brings its node up to date.
  */
 function sequential(random: RandomStream): MessageService {
   const versions = new Map<string, { readonly at: number; readonly value: unknown }[]>();
@@ -77,7 +77,7 @@ function sequential(random: RandomStream): MessageService {
   return (from, request) => {
     const name = nameOf(request);
     const known = versions.get(name) ?? [];
-    const at = random.between(Math.max(seenBy.get(from) ?? 0, last - PAST), last);
+    const at = random.between(Math.max(seenBy.get(from) ?? 0, last - MAX_STALENESS), last);
     const old = effectOn(
       known.findLast((version) => version.at <= at),
       request,
@@ -89,7 +89,7 @@ function sequential(random: RandomStream): MessageService {
     const { answer, write } = effectOn(known.at(-1), request);
     if (write !== undefined) {
       last++;
-      const older = known.findLastIndex((version) => version.at <= last - PAST);
+      const older = known.findLastIndex((version) => version.at <= last - MAX_STALENESS);
       versions.set(name, [...known.slice(Math.max(older, 0)), { at: last, value: write.value }]);
     }
     seenBy.set(from, last);
@@ -97,7 +97,7 @@ function sequential(random: RandomStream): MessageService {
   };
 }
 
-/** How many replicas an eventually consistent store has. */
+/** The number of replicas of `lww-kv`. */
 const REPLICAS = 2;
 
 interface Replica {
@@ -105,7 +105,7 @@ interface Replica {
   readonly values: Map<string, { readonly time: number; readonly value: unknown }>;
 }
 
-/** Replicas that gossip now and then; of two writes of a key the one with the later Lamport time stays. */
+/** `lww-kv`: replicas that gossip at random. Of two writes to a key, the write with the later Lamport timestamp wins. */
 function lastWriteWins(random: RandomStream): MessageService {
   const replicas = Array.from({ length: REPLICAS }, (): Replica => ({ clock: 0, values: new Map() }));
   return (_, request) => {
@@ -124,7 +124,7 @@ function merge(from: Replica, into: Replica): void {
     if (theirs.time > (into.values.get(name)?.time ?? -1)) into.values.set(name, theirs);
 }
 
-/** Numbers that only grow, from 0 on. */
+/** `lin-tso`: strictly increasing timestamps, starting at 0. */
 function timestamps(): MessageService {
   let next = 0;
   return (_, { type }) =>

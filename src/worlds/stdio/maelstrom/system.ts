@@ -62,7 +62,7 @@ const PARAMETERS = {
 
 type Settings = ParameterValues<typeof PARAMETERS>;
 
-/** The messages in which a workload is asked for. */
+/** The Maelstrom workload whose messages implement a Momus workload. */
 function messagesOf({ messages }: Settings, workload: string): MaelstromName {
   if (messages !== BY_WORKLOAD) return messages as MaelstromName;
   const fitting = Object.entries(MAELSTROM_WORKLOADS).find(([, dialect]) => dialect.workload === workload);
@@ -88,7 +88,8 @@ export const maelstrom: System = {
   promises(parameters, workload) {
     const settings = parameters as Settings;
     return (
-      MAELSTROM_WORKLOADS[messagesOf(settings, workload)].promises ?? [settings.consistency].filter(isPromise)
+      MAELSTROM_WORKLOADS[messagesOf(settings, workload)].promises ??
+      [settings.consistency].filter(isGuarantee)
     );
   },
   promisesInTime: (parameters) =>
@@ -106,8 +107,8 @@ export const maelstrom: System = {
   deploy,
 };
 
-/** Where nothing more is promised, transactions are judged by the weakest model. */
-function isPromise(consistency: string): consistency is Guarantee {
+/** Whether a consistency level is a guarantee to check. `read-uncommitted` is not, because it is the default model for transactions. */
+function isGuarantee(consistency: string): consistency is Guarantee {
   return consistency !== 'read-uncommitted';
 }
 
@@ -144,7 +145,7 @@ function deploy({ workload, parameters }: DeployOptions): MessageDeployment {
   };
 }
 
-/** Workloads that converge get the time that Maelstrom gives them; others need a leader again at the most. */
+/** The settle time. Eventually consistent workloads get as long as in Maelstrom. The others need at most time to elect a leader. */
 function settleOf({ workload, promises }: MaelstromWorkload): Nanos {
   if (promises?.some((promise) => promise === 'eventual')) return 10 * SECOND;
   return workload === 'echo' || workload === 'unique-ids' ? 0 : 5 * SECOND;

@@ -1,12 +1,12 @@
-/** For each node, whom it is to talk to. */
+/** The neighbours of each node. */
 export type Topology = Readonly<Record<string, readonly string[]>>;
 
 type Link = readonly [number, number];
 
-/** The links of each shape, for so many nodes. Each leads both ways. */
+/** The undirected links of each shape, for `count` nodes. */
 const SHAPES = {
   line: (count) => chain(count, (i) => i - 1),
-  /** As square as can be, row by row. */
+  /** As square as possible, filled row by row. */
   grid: (count) => {
     const side = Math.ceil(Math.sqrt(count));
     return [...chain(count, (i) => (i % side === 0 ? -1 : i - 1)), ...chain(count, (i) => i - side)];
@@ -30,7 +30,7 @@ export function topologyOf(shape: keyof typeof SHAPES, nodes: readonly string[])
   return Object.fromEntries(neighbours);
 }
 
-/** Links each node to the one that `before` says, if there is one. */
+/** Links each node `i` to the node `before(i)`, unless that is negative. */
 function chain(count: number, before: (i: number) => number): Link[] {
   return Array.from({ length: count }, (_, i): Link => [before(i), i]).filter(([a]) => a >= 0);
 }

@@ -5,18 +5,20 @@ import { keyOf, numberOf } from './keys.ts';
 
 type MicroOperation = readonly [f: string, key: Key, value: unknown];
 
-/** A whole transaction in a request; its answer has the same parts, with what was read. */
+/** A transaction in one request. The response repeats its micro-operations, with the values read filled in. */
 export const transaction: Exchange = {
   request: ({ value }) => ({
     type: 'txn',
     txn: (value as readonly MicroOperation[]).map(([f, key, argument]) => [f, numberOf(key), argument]),
   }),
   result(answer, { value }) {
-    const asked = value as readonly MicroOperation[];
+    const requested = value as readonly MicroOperation[];
     const parts = field(answer, 'txn', isList, 'the transaction with what it read');
-    if (parts.length !== asked.length)
-      throw new BrokenRule(`its "txn" has ${parts.length} operations, where ${asked.length} were asked for`);
-    return parts.map((part, i) => completed(part, asked[i]!, i));
+    if (parts.length !== requested.length)
+      throw new BrokenRule(
+        `its "txn" has ${parts.length} operations, where ${requested.length} were asked for`,
+      );
+    return parts.map((part, i) => completed(part, requested[i]!, i));
   },
 };
 
@@ -28,6 +30,6 @@ function completed(part: unknown, [f, key, argument]: MicroOperation, i: number)
     throw new BrokenRule(`operation ${i + 1} of its "txn" is another than was asked for`);
   if (f !== 'r' && !isDeepStrictEqual(value, argument))
     throw new BrokenRule(`operation ${i + 1} of its "txn" must give back the value that was to be written`);
-  // Written values begin at 1: in languages whose numbers can't be null, 0 is a register that nobody has written.
+  // Written values start at 1, so a read of 0 means an unwritten register in languages without nullable numbers.
   return [f, key, f === 'r' && value === 0 ? null : value];
 }

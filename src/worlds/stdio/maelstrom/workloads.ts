@@ -6,20 +6,20 @@ import { numberOf } from './keys.ts';
 import { assign, poll, send } from './logs.ts';
 import { transaction } from './transactions.ts';
 
-/** One of Maelstrom's workloads (doc/workloads.md) as one of ours: which it is, and how its functions are asked for. */
+/** Maps one of Maelstrom's workloads (doc/workloads.md) to a Momus workload, with the messages of each function. */
 export interface MaelstromWorkload {
   readonly workload: string;
   readonly functions: Readonly<Record<string, Exchange>>;
-  /** Promises that programs must keep; null: what `consistency` says. */
+  /** The guarantees to check, or null to use the `consistency` parameter. */
   readonly promises: readonly Guarantee[] | null;
 }
 
-/** A request with the operation's value in one field, which is answered by a mere yes. */
+/** A request that carries the operation's value in the field `name`. The response is only an acknowledgement. */
 function update(type: string, name: string): Exchange {
   return { request: ({ value }) => ({ type, [name]: value }), result: (_, { value }) => value };
 }
 
-/** A request for everything, which is answered in one field. */
+/** A read of the whole state, which the response carries in the field `name`. */
 function read(name: string, is: (value: unknown) => value is unknown, what: string): Exchange {
   return {
     reads: true,
@@ -42,7 +42,7 @@ const counter = {
 
 const transactions = { txn: transaction };
 
-/** By the names that Maelstrom gives them. */
+/** The supported workloads, by their Maelstrom names. */
 export const MAELSTROM_WORKLOADS = {
   echo: {
     workload: 'echo',
