@@ -7,7 +7,7 @@ import { cutTable } from './layout.ts';
 import type { Proof, ProofFault } from './proof.ts';
 import type { Style } from './style.ts';
 
-/** The faults at work during a proof, a line each; nothing when there were none. */
+/** The faults that were active during a counterexample, one per line; empty if there were none. */
 export function faultTable(proof: Proof, { paint, width }: Style, indent: string): string {
   const { faults, moreFaults, faultsTitle } = proof;
   if (faults.length === 0) return '';
@@ -24,7 +24,7 @@ export function faultTable(proof: Proof, { paint, width }: Style, indent: string
   return `${indent}${paint.dim(title)}\n${cutTable(rows, width, indent)}`;
 }
 
-/** A file with the first of its byte ranges; the history has more. */
+/** A damaged file with its first two byte ranges. The history has the rest. */
 function describeDamage({ file, ranges }: FileRanges): string {
   const shown = ranges.slice(0, 2).map(([from, to]) => (to - from === 1 ? from : `${from}-${to - 1}`));
   return ranges.length === 0
@@ -34,7 +34,7 @@ function describeDamage({ file, ranges }: FileRanges): string {
 
 /** A fault in a few words. */
 export function describeFault({ kind, value }: Pick<ProofFault, 'kind' | 'value'>): string {
-  // Other tools say it in a word or a list.
+  // Histories from other tools describe a fault with a word or a list.
   if (typeof value !== 'object' || Array.isArray(value)) return value === undefined ? '' : bare(value);
   const { node, grudge, mode, by, ...rest } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === 'network/reset') return describeLinks((rest.links ?? []) as readonly Link[]);
@@ -64,27 +64,27 @@ function describeLinks(links: readonly Link[]): string {
 
 /** `n1 n2 | n3 n4 n5` where no message crosses the cut; otherwise the directions in which messages are dropped. */
 function describeGrudge(grudge: Grudge): string {
-  const deaf = Object.entries(grudge).filter(([, senders]) => senders.length > 0);
+  const drops = Object.entries(grudge).filter(([, senders]) => senders.length > 0);
   const parts = partsOf(grudge);
   if (parts !== undefined) return parts.map((part) => part.join(' ')).join(' | ');
-  return deaf
+  return drops
     .map(([to, senders]) => `${[...senders].sort().join(' ')} → ${to}`)
     .join(', ')
     .concat(' dropped');
 }
 
-/** The parts into which a grudge splits the nodes; undefined when it is no clean split. */
+/** The components into which a grudge partitions the nodes, or undefined if it is not a clean partition. */
 function partsOf(grudge: Grudge): NodeId[][] | undefined {
   const nodes = [...new Set([...Object.keys(grudge), ...Object.values(grudge).flat()])].sort();
-  const deaf = (to: NodeId, from: NodeId) => grudge[to]?.includes(from) ?? false;
+  const drops = (to: NodeId, from: NodeId) => grudge[to]?.includes(from) ?? false;
   const parts: NodeId[][] = [];
   for (const node of nodes) {
-    const part = parts.find(([first]) => !deaf(first!, node));
+    const part = parts.find(([first]) => !drops(first!, node));
     if (part === undefined) parts.push([node]);
     else part.push(node);
   }
   const partOf = (node: NodeId) => parts.findIndex((part) => part.includes(node));
-  const clean = nodes.every((a) => nodes.every((b) => a === b || deaf(a, b) === (partOf(a) !== partOf(b))));
+  const clean = nodes.every((a) => nodes.every((b) => a === b || drops(a, b) === (partOf(a) !== partOf(b))));
   return clean ? parts : undefined;
 }
 

@@ -4,7 +4,7 @@ import { describeFault } from './fault-table.ts';
 import { cut, padded, widthOf } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** A trace event of a simulated run, as a line: time (s), place, event. Clients are `p7` by their process. */
+/** Formats a trace event of a simulated run as a line: time (s), place, event. Client process 7 appears as `p7`. */
 export function happeningLine(happening: Happening, { paint, width }: Style): string {
   const place = padded(placeOf(happening), PLACE_WIDTH);
   const time = (happening.time / 1e9).toFixed(6).padStart(11);
@@ -14,7 +14,7 @@ export function happeningLine(happening: Happening, { paint, width }: Style): st
 
 const PLACE_WIDTH = 4;
 
-/** Whether this happened at an end of the world: at a node, or a client by its process. */
+/** Whether a trace event involves this endpoint: a node, or a client process. */
 export function concerns(happening: Happening, node: Endpoint): boolean {
   switch (happening.what) {
     case 'sent':

@@ -1,28 +1,28 @@
 import { escaped, printable, printableLines } from '../../histories/text/printable.ts';
 
-/** The colours and weights that Momus paints with, and their ends. */
+/** The escape sequences with which Momus turns colours and text styles on and off. */
 const PAINT = String.raw`\u001b\[(?:1|2|4|22|24|31|32|33|36|39)m`;
 const PAINTED = new RegExp(`(${PAINT})`);
 
 /** Where GitHub looks for workflow commands: at the beginning of a line, spaces aside. */
 const COMMAND = new RegExp(String.raw`^((?:[^\S\n]|${PAINT})*):(?=:)`, 'gm');
-/** Where it and others look too, anywhere in a line: `##[error]`, `##vso[`, `##teamcity[`. */
+/** Commands that GitHub and other CI systems recognize anywhere in a line: `##[error]`, `##vso[`, `##teamcity[`. */
 const OTHER_COMMAND = /##(?=\w*\[)/g;
 
 /**
- * Text as a terminal, a log or a file may have it, whatever got into it: no control characters but line breaks, and nothing that a CI
- * system takes for a command. JSON stays JSON and says the same.
+ * Makes untrusted text safe for a terminal, a log or a file: escapes control characters other than line breaks, and
+ * anything that a CI system would interpret as a command. Valid JSON stays valid and keeps its value.
  */
 export function harmless(text: string): string {
   return withoutCommands(printableLines(text));
 }
 
-/** Escapes as above for a terminal that shows colours: Momus's own stay. */
+/** Like `harmless`, but keeps Momus's own colour sequences. */
 export function harmlessPainted(text: string): string {
   return withoutCommands(text.split('\n').map(harmlessLine).join('\n'));
 }
 
-/** A workflow command that is to be obeyed: that one and no other, whatever stands in it. */
+/** Sanitizes an intended workflow command, so that its content cannot inject another one. */
 export function workflowCommand(text: string): string {
   return withoutOthers(printable(text));
 }
@@ -35,7 +35,7 @@ function withoutOthers(text: string): string {
   return text.replace(OTHER_COMMAND, `#${escaped('#')}`);
 }
 
-/** A single line, painted or not. */
+/** Escapes the control characters in a single line, except Momus's own colour sequences. */
 export function harmlessLine(text: string): string {
   return text
     .split(PAINTED)

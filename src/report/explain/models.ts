@@ -17,7 +17,7 @@ import type { Block, Explanation, Section } from './explanation.ts';
 
 const OBJECTS: Readonly<Record<string, ObjectModel>> = OBJECT_MODELS;
 
-/** A consistency model of single operations, with those next to it. */
+/** Explains a consistency model of single operations, with the next stronger and weaker models. */
 export function explainObjectModel(name: string): Explanation {
   const { about, implies, source, checker } = OBJECTS[name]!;
   const stronger = Object.keys(OBJECTS).filter((other) => OBJECTS[other]!.implies.includes(name));
@@ -34,7 +34,7 @@ export function explainObjectModel(name: string): Explanation {
   };
 }
 
-/** A consistency model of transactions, with those next to it and the anomalies that refute it. */
+/** Explains a consistency model of transactions, with the next stronger and weaker models and the anomalies it forbids. */
 export function explainTransactionModel(name: ConsistencyModel): Explanation {
   const stronger = CONSISTENCY_MODELS.filter((other) => directlyImpliedBy(other).includes(name));
   const aliases = Object.keys(MODEL_ALIASES).filter((alias) => MODEL_ALIASES[alias] === name);
@@ -64,7 +64,7 @@ export function explainTransactionModel(name: ConsistencyModel): Explanation {
   };
 }
 
-/** Something that checkers find. */
+/** Explains an anomaly, with the weakest models that it violates. */
 export function explainAnomaly(name: AnomalyName): Explanation {
   const models = weakestRefuted(name) as readonly ConsistencyModel[];
   return {

@@ -33,11 +33,11 @@ export function explainSystem(system: System, argument = system.name): Explanati
         heading: 'What it guarantees',
         blocks: [
           { terms: guarantees.safety.map((safety) => [safety, GUARANTEES[safety]] as const) },
-          ...inTime(guarantees.liveness),
+          ...livenessBlocks(guarantees.liveness),
         ],
       },
-      ...mistakes(bugs),
-      ...settings(parameters),
+      ...bugSections(bugs),
+      ...parameterSections(parameters),
       {
         heading: 'Commands',
         blocks: [
@@ -53,8 +53,12 @@ export function explainSystem(system: System, argument = system.name): Explanati
 
 function commandsFor({ name, serves, bugs, parameters, tries = [] }: System): (readonly [string, string])[] {
   const more = tries.map(([flags, shows]) => [`momus test ${name} ${flags}`, shows] as const);
-  // A text that has no default must be given.
-  if (Object.values(parameters).some(({ type, default: usual }) => type === 'text' && usual === ''))
+  // A text parameter without a default is required, so the generic commands would not run.
+  if (
+    Object.values(parameters).some(
+      ({ type, default: defaultValue }) => type === 'text' && defaultValue === '',
+    )
+  )
     return more;
   const [, ...others] = Object.keys(serves);
   const [bug] = Object.keys(bugs);
@@ -70,11 +74,11 @@ function commandsFor({ name, serves, bugs, parameters, tries = [] }: System): (r
   ];
 }
 
-/** The liveness promises, with their bounds. */
-function inTime(liveness: System['guarantees']['liveness']): Block[] {
+/** The liveness guarantees, with their time bounds. */
+function livenessBlocks(liveness: System['guarantees']['liveness']): Block[] {
   const terms = promisesInTime(liveness).map(({ property, within, given, tolerates }) => {
     const bound = within === 0 ? '' : ` (within ${formatDuration(within)})`;
-    const unless = tolerates === undefined ? '' : `, and ${mayBeGone(tolerates)} crashed for good`;
+    const unless = tolerates === undefined ? '' : `, and ${toleratedCrashes(tolerates)} crashed for good`;
     return [property, `${LIVENESS[property].about}${bound}; while ${given}${unless}`] as const;
   });
   const sentences = liveness.filter((promise) => typeof promise === 'string');
@@ -85,12 +89,12 @@ function inTime(liveness: System['guarantees']['liveness']): Block[] {
   ];
 }
 
-function mayBeGone(tolerates: number): string {
+function toleratedCrashes(tolerates: number): string {
   if (tolerates === 0) return 'none has';
   return `no more than ${tolerates} of the nodes ${tolerates === 1 ? 'has' : 'have'}`;
 }
 
-/** A mistake: what it is, and how it comes to light. */
+/** Explains a seeded bug: what it is, and which workload and faults expose it. */
 export function explainBug(system: System, bug: string): Explanation {
   const { about, workload, nemeses } = system.bugs[bug]!;
   return {
@@ -121,12 +125,12 @@ export function explainBug(system: System, bug: string): Explanation {
   };
 }
 
-function mistakes(bugs: Readonly<Record<string, Bug>>): Section[] {
+function bugSections(bugs: Readonly<Record<string, Bug>>): Section[] {
   const terms = Object.entries(bugs).map(([name, { about }]) => [name, about] as const);
   return terms.length === 0 ? [] : [{ heading: 'Seeded bugs', blocks: [{ terms }] }];
 }
 
-function settings(parameters: Parameters): Section[] {
+function parameterSections(parameters: Parameters): Section[] {
   const terms = Object.entries(parameters).map(
     ([name, parameter]) => [`${name}=${formatDefault(parameter)}`, parameter.about] as const,
   );

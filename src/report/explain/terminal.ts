@@ -2,10 +2,10 @@ import { table, widthOf, wrap } from '../layout.ts';
 import type { Style } from '../style.ts';
 import type { Block, Explanation, Section } from './explanation.ts';
 
-/** Columns that the terms of a list may take before what they mean begins. */
+/** The maximum width of the term column in a definition list. */
 const WIDEST_TERM = 30;
 
-/** An explanation as text; `momus` is how this user calls the program. */
+/** Formats an explanation for the terminal. `momus` is the command with which the user invokes the program. */
 export function explanationText(explanation: Explanation, style: Style, momus: string): string {
   const { name, kind, about, sections } = explanation;
   const head = `${style.paint.bold(name)} ${style.paint.dim(`(${kind})`)}\n${wrap(about, style.width)}`;
@@ -33,7 +33,7 @@ function blockText(block: Block, style: Style, momus: string): string {
   return fits ? beside : rows.map(above).join('\n');
 }
 
-/** Terms beside what they mean, or above it where they are long. */
+/** A definition list: each term beside its meaning, or above it if the term is too long. */
 function termList(terms: readonly (readonly [string, string])[], { paint, width }: Style): string {
   const column = Math.min(WIDEST_TERM, Math.max(...terms.map(([term]) => term.length))) + 4;
   const indent = ' '.repeat(column);

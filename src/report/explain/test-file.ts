@@ -2,7 +2,7 @@ import { counted } from '../../core/text/counts.ts';
 import { type DeclaredTest, type FunctionTests, testsToRun } from '../../core/world/function-tests.ts';
 import type { Explanation } from './explanation.ts';
 
-/** Explains a file of function tests. `path`: as commands name it. */
+/** Explains a file of function tests. `path` is the path as it appears in commands. */
 export function explainTestFile(path: string, { tests }: FunctionTests): Explanation {
   const running = new Set(testsToRun(tests));
   const [first] = tests as [DeclaredTest];
@@ -33,7 +33,7 @@ export function explainTestFile(path: string, { tests }: FunctionTests): Explana
   };
 }
 
-/** `20 seeds, deposits=20, skipped` */
+/** Summarizes a test's settings: `20 seeds, deposits=20, skipped`. */
 export function particulars(
   { seeds, parameters = {}, timeZone, world }: DeclaredTest,
   runs: boolean,

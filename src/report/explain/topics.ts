@@ -62,12 +62,13 @@ function explainGuarantee(
   guarantee: Guarantee,
   systems: readonly Registry['systems'][string][],
 ): Explanation {
-  const givers = systems.filter(({ guarantees }) => guarantees.safety.includes(guarantee));
+  const providers = systems.filter(({ guarantees }) => guarantees.safety.includes(guarantee));
   return {
     name: guarantee,
     kind: 'guarantee',
     about: GUARANTEES[guarantee],
-    sections: givers.length === 0 ? [] : [{ heading: 'Given by', blocks: [{ terms: givers.map(termOf) }] }],
+    sections:
+      providers.length === 0 ? [] : [{ heading: 'Given by', blocks: [{ terms: providers.map(termOf) }] }],
   };
 }
 
@@ -75,7 +76,7 @@ function explainLiveness(
   property: LivenessProperty,
   systems: readonly Registry['systems'][string][],
 ): Explanation {
-  const givers = systems.flatMap(({ name, guarantees }) =>
+  const providers = systems.flatMap(({ name, guarantees }) =>
     promisesInTime(guarantees.liveness)
       .filter((promise) => promise.property === property)
       .map(({ within, given }) => [name, `${bound(within)}while ${given}`] as const),
@@ -86,7 +87,7 @@ function explainLiveness(
     about: LIVENESS[property].about,
     sections: [
       { blocks: [{ text: BOUNDS }] },
-      ...(givers.length === 0 ? [] : [{ heading: 'Given by', blocks: [{ terms: givers }] }]),
+      ...(providers.length === 0 ? [] : [{ heading: 'Given by', blocks: [{ terms: providers }] }]),
     ],
   };
 }

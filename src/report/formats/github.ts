@@ -12,26 +12,29 @@ import {
 } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
-/** Limits of GitHub's runner for a step: annotations of each level, and characters of each message and title; it drops the rest. */
+/** GitHub's limits per step: annotations of each level, and characters of a message and of a title. It drops the rest. */
 const MAX_ANNOTATIONS = 10;
 const LONGEST_ANNOTATION = 4_096;
 const LONGEST_TITLE = 255;
 
-/** Bytes of the summary of a step. GitHub drops a larger one whole. */
+/** The maximum size of a step summary, in bytes. GitHub drops a larger one entirely. */
 export const LARGEST_SUMMARY = 1 << 20;
-/** Kept free for the line that says what was left out. */
+/** Bytes reserved for the line that says what was omitted. */
 const ROOM_FOR_REST = 500;
-/** Characters that are shown of why a case failed, so that others have room too. */
+/** The most characters shown of a case's failure reason, so that other cases have room too. */
 const LONGEST_REASON = 20_000;
 const LONGEST_CELL = 300;
 
-/** A workflow command for each thing that went wrong: GitHub shows it beside the file that it names. The last that is shown counts the others. */
+/**
+ * A workflow command for each failing case, which GitHub shows as an annotation on the file. If there are too many,
+ * the last one counts the rest.
+ */
 export function annotations({ cases }: Suite): string[] {
-  const troubles = cases.filter(isTrouble);
-  return troubles.flatMap((one) => {
-    const alike = troubles.filter((other) => levelOf(other) === levelOf(one));
-    const place = alike.indexOf(one) + 1;
-    const more = alike.length - place;
+  const failures = cases.filter(isTrouble);
+  return failures.flatMap((one) => {
+    const sameLevel = failures.filter((other) => levelOf(other) === levelOf(one));
+    const place = sameLevel.indexOf(one) + 1;
+    const more = sameLevel.length - place;
     if (place > MAX_ANNOTATIONS) return [];
     if (place < MAX_ANNOTATIONS || more === 0) return [annotation(one)];
     const rest = `and ${counted(more, 'spec')} more: GitHub shows ${MAX_ANNOTATIONS} per step; the rest are in its log and summary`;
@@ -61,16 +64,17 @@ function property(text: string): string {
 }
 
 /**
- * A suite for the summary page of a workflow: a line for each test, those that failed first, and why each failed. `room`: bytes that it may
- * take; what doesn't fit is left out, and counted. Markdown leaves HTML as it is, so that no name becomes a link, a picture or a mention.
+ * Formats a suite for a workflow's summary page: one row per test, failures first, then the reason for each failure.
+ * `room` is the size limit in bytes; what doesn't fit is omitted and counted. The output is HTML, which Markdown leaves
+ * alone, so that no name turns into a link, an image or a mention.
  */
 export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
   const { noun = 'spec' } = suite;
   const passed = `${countOf(suite, 'passed') + countOf(suite, 'known')} of ${counted(suite.cases.length, noun)}`;
   const title = `<h3>Momus: ${passed} in ${name(suite.name)} as they should be</h3>\n`;
-  const troubles = suite.cases.filter(isTrouble);
-  const cases = [...troubles, ...suite.cases.filter((one) => !isTrouble(one))];
-  const explained = troubles.filter(({ explanation }) => explanation !== '');
+  const failures = suite.cases.filter(isTrouble);
+  const cases = [...failures, ...suite.cases.filter((one) => !isTrouble(one))];
+  const explained = failures.filter(({ explanation }) => explanation !== '');
   const free = room - ROOM_FOR_REST - sizeOf(title);
   if (free < 0) return '';
   const lines = fitting(cases, row, free / 2);
@@ -109,13 +113,13 @@ function row(one: SuiteCase): string {
   return `<tr><td>${MARKS[state] ?? '❌'}</td><td>${name(nameOf(one))}</td><td>${name(found)}${spots}</td></tr>\n`;
 }
 
-/** The empty lines keep Markdown from reading on in the text: it ends a block of HTML at one, but not within `<pre>`. */
+/** The blank lines make `<pre>` start its own HTML block, which Markdown, unlike other blocks, does not end at a blank line. */
 function details(one: SuiteCase): string {
   const why = xmlText(whyOf(one, LONGEST_REASON));
   return `<details><summary>${name(nameOf(one))}</summary>\n\n<pre>\n${why}</pre>\n\n</details>\n\n`;
 }
 
-/** GitHub makes no links of people and issues within code. */
+/** Wraps text in `<code>`, inside which GitHub does not link mentions and issue numbers. */
 function name(text: string): string {
   return `<code>${xmlText(cut(text, LONGEST_CELL))}</code>`;
 }

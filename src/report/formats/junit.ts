@@ -3,7 +3,7 @@ import { nameText } from '../layout.ts';
 import { type CaseState, countOf, nameOf, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
-/** How JUnit calls what is neither passed nor failed; it knows no `unknown`, which must not look like a pass. */
+/** The JUnit element for each state other than passed. JUnit has no `unknown`, so it is an error rather than a pass. */
 const ELEMENTS: Readonly<Partial<Record<CaseState, string>>> = {
   failed: 'failure',
   unknown: 'error',

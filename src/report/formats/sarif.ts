@@ -5,18 +5,18 @@ import { isTrouble, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
 
 const SCHEMA = 'https://json.schemastore.org/sarif-2.1.0.json';
 
-/** GitHub shows no more of the name of a rule. */
+/** The longest rule name that GitHub shows. */
 const LONGEST_RULE = 255;
 
 const BLIND_SPOT = 'blind-spot';
 
 /** The failures and blind spots of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own. */
 export function sarif({ cases }: Suite, version: string): string {
-  const troubles = [
+  const reported = [
     ...cases.filter((one) => isTrouble(one) || one.finding !== undefined),
     ...cases.flatMap(blindSpotsOf),
   ];
-  const kinds = [...new Set(troubles.map(ruleOf))];
+  const kinds = [...new Set(reported.map(ruleOf))];
   const log = {
     $schema: SCHEMA,
     version: '2.1.0',
@@ -32,9 +32,9 @@ export function sarif({ cases }: Suite, version: string): string {
             })),
           },
         },
-        // What was stopped has found nothing, which must not pass for a repair.
+        // A stopped case has no findings, which must not be mistaken for a fix.
         invocations: [{ executionSuccessful: !cases.some(({ state }) => state === 'stopped') }],
-        results: troubles.map((one) => resultOf(one, kinds)),
+        results: reported.map((one) => resultOf(one, kinds)),
       },
     ],
   };
@@ -86,7 +86,7 @@ function messageText(text: string): string {
     .replace(/(\\*)\]\(/g, '$1$1\\](');
 }
 
-/** A relative reference stays one, so that it is found in the repository. */
+/** Encodes a path as a URI reference. A relative path stays relative, so that it resolves within the repository. */
 function uriOf(file: string): string {
   return file
     .replace(/\p{Surrogate}/gu, '\ufffd')

@@ -2,21 +2,21 @@ import { grouped } from '../../core/text/counts.ts';
 import type { Pointer } from '../judged-run.ts';
 
 /**
- * `passed`: as it should be. `failed`: not as it should be. `refused`: the file says nothing that could be run.
- * `stopped`: the user ended it. `known`: a finding that a known-findings file or the system's documentation accepts.
+ * `passed`: the result was as expected. `failed`: it was not. `refused`: the file is not a runnable spec.
+ * `stopped`: the user interrupted it. `known`: a finding that a known-findings file or the system's documentation accepts.
  */
 export type CaseState = 'passed' | 'failed' | 'unknown' | 'crashed' | 'refused' | 'stopped' | 'known';
 
 /** The result of one saved test, for people and for the tools that read reports. */
 export interface SuiteCase {
-  /** Its spec file, as seen from where Momus was started. */
+  /** Its spec file, relative to the working directory. */
   readonly file: string;
   readonly state: CaseState;
   /** The finding in a few words: `stale-read`. */
   readonly found: string;
-  /** The kind of failure, the same for all cases that fail alike: `stale-read`, `no-longer-fails`; empty when the test passed. */
+  /** The kind of failure, shared by cases that fail the same way: `stale-read`, `no-longer-fails`. Empty for a pass. */
   readonly kind: string;
-  /** Why, as a person reads it, without colours; empty when all is well. */
+  /** A human-readable explanation of the failure, without colours. Empty for a pass. */
   readonly explanation: string;
   /** The blind spots of a test that found no violation, aggregated over its seeds. */
   readonly blindSpots?: readonly string[] | undefined;
@@ -24,15 +24,15 @@ export interface SuiteCase {
   readonly blindSpotNames?: readonly string[] | undefined;
   /** Its accepted blind spots, with their reasons. */
   readonly remarks?: readonly string[] | undefined;
-  /** Where its run is kept, the page that shows it, the command that repeats it. */
+  /** Pointers to the stored run, its HTML report, and the command that replays it. */
   readonly look?: readonly Pointer[] | undefined;
   /** Set if the case is a finding of a campaign. `baseline` compares it with the known findings, in SARIF's terms. */
   readonly finding?:
     | { readonly id: string; readonly baseline?: 'new' | 'unchanged' | 'absent' | undefined }
     | undefined;
-  /** Real time that it took, s. */
+  /** Wall-clock duration, s. */
   readonly seconds: number;
-  /** Where in the file a mistake stands. */
+  /** The position of an error in the file. */
   readonly line?: number | undefined;
   readonly column?: number | undefined;
 }
@@ -46,8 +46,8 @@ export interface Suite {
 }
 
 /**
- * Why a case is not as it should be, and where to look: all that other tools show of it. Of more than `most` characters the explanation is cut,
- * because the command that repeats the run says the rest.
+ * The text that other tools show for a failing case: the explanation, then the pointers. If it exceeds `most`
+ * characters, the explanation is truncated, since the replay command prints all of it.
  */
 export function whyOf({ found, explanation, look = [] }: SuiteCase, most = Number.POSITIVE_INFINITY): string {
   const why = explanation === '' ? found : explanation;
@@ -63,7 +63,7 @@ export function countOf({ cases }: Suite, state: CaseState): number {
   return cases.filter((one) => one.state === state).length;
 }
 
-/** Whether something is not as it should be. */
+/** Whether a case counts as a failure. */
 export function isTrouble({ state }: SuiteCase): boolean {
   return state !== 'passed' && state !== 'stopped' && state !== 'known';
 }

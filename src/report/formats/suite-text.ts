@@ -13,7 +13,7 @@ const MARKS: Readonly<Record<CaseState, string>> = {
   known: '!',
 };
 
-/** A case in a line; the files of a suite align when they are given the same `column`. */
+/** Formats a case as one line. `column` is the width of the file column, which aligns the lines of a suite. */
 export function caseLine({ file, state, found }: SuiteCase, column: number, { paint }: Style): string {
   const colour = state === 'passed' ? paint.green : state === 'unknown' ? paint.yellow : paint.red;
   const what = state === 'passed' ? paint.dim(nameText(found)) : nameText(found);

@@ -1,6 +1,6 @@
 import { harmless } from '../harmless.ts';
 
-/** Text as XML and HTML hold it, in elements and attributes; what XML may not hold, not even escaped, is written as in JSON. */
+/** Escapes text for XML and HTML elements and attributes. Characters that XML forbids outright get JSON escapes. */
 export function xmlText(text: string): string {
   return harmless(text)
     .replaceAll('&', '&amp;')

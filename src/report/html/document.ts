@@ -5,17 +5,17 @@ import { xmlText } from '../formats/xml.ts';
 /** The compiled scripts and styles of `src/report/browser`. */
 const BUILT = new URL('../browser/', import.meta.url);
 
-/** A page of Momus: `main` shows runs, `served` the store. */
+/** An HTML page of Momus: `main` shows runs, and `served` shows the store. */
 export interface Document {
   readonly name: 'main' | 'served';
   readonly title: string;
-  /** Markup. What others have written stands in it escaped. */
+  /** Markup, in which untrusted text is already escaped. */
   readonly body: string;
 }
 
 /**
- * A page that needs nothing but itself, and may do nothing but show what it holds: it runs only our own script, known by its hash, and may
- * make no request; a served page may make requests to its own server.
+ * Builds a self-contained page. Its content security policy allows only our own script and style, identified by hash,
+ * and no network requests, except that a served page may call its own server.
  */
 export function document({ name, title, body }: Document): string {
   const [script, style] = ['js', 'css'].map((type) =>

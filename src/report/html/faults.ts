@@ -18,7 +18,7 @@ export function pageFaults(history: History, nodes: Names, end: number): Fault[]
     .sort((a, b) => a.begin - b.begin);
 }
 
-/** The times in which nodes were down, by the faults alone; `known`: whether the trace has the ends of processes itself. */
+/** The intervals in which nodes were down, derived from the faults. `known`: the trace itself records process exits. */
 export function downsByFaults(faults: readonly Fault[], known: boolean): Down[] {
   return faults.flatMap(({ kind, nodes, begin, end }) => {
     const why = faultCalled(kind)?.process ?? undefined;

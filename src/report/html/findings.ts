@@ -14,10 +14,10 @@ import type { Names } from './names.ts';
 import type { Operations } from './operations.ts';
 import { partsIn } from './stored-message.ts';
 
-/** Violations of one kind that a page shows: very many of them are alike. */
-const MOST = 20;
+/** The most violations per checker that a page shows; large numbers of them tend to be alike. */
+const MAX_PER_CHECKER = 20;
 
-/** The violations, each distinct one once. They have the same order as in the terminal. */
+/** Converts the violations for the page, in the same order as in the terminal. */
 export function findingsOf(
   verdicts: readonly Verdict[],
   history: History,
@@ -30,7 +30,7 @@ export function findingsOf(
     .toSorted(crashesFirst)
     .flatMap(({ checker, anomalies }) =>
       anomalies
-        .slice(0, MOST)
+        .slice(0, MAX_PER_CHECKER)
         .map((anomaly) => findingOf(checker, anomaly, history, operations, nodes, atHome, growth)),
     );
 }
@@ -54,8 +54,8 @@ function findingOf(
     text,
   });
   const logged = entries === undefined ? [] : loggedOf(entries, named, history, nodes, growth);
-  // Where log entries have times of their own, it explains nothing when the log was read.
-  const accounts = logged.some(({ time }) => time !== null) ? logged.map(({ op }) => op) : [];
+  // If log entries have their own times, the time at which the log was read is irrelevant.
+  const logReads = logged.some(({ time }) => time !== null) ? logged.map(({ op }) => op) : [];
   const { since, values } = anomaly;
   const itself = eventOf(anomaly, history);
   const first = itself ?? (since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1));
@@ -75,7 +75,7 @@ function findingOf(
     ),
     ops,
     names: named.map(({ name }) => name),
-    witnesses: [...new Set([...witnesses.map((event) => ofEvent[event]!), ...accounts])].filter((op) =>
+    witnesses: [...new Set([...witnesses.map((event) => ofEvent[event]!), ...logReads])].filter((op) =>
       ops.includes(op),
     ),
     keys: (keys ?? (key === undefined ? [] : [key])).map(String),
@@ -94,14 +94,14 @@ function findingOf(
   };
 }
 
-/** An operation of a proof: its number in the page, one of its events, and its name if it has one, as transactions do. */
+/** An operation of a counterexample: its number in the page, one of its events, and its name (for a transaction). */
 interface Named {
   readonly op: number;
   readonly event: number;
   readonly name: string;
 }
 
-/** The operations of a proof, each once, in the order in which they began. */
+/** The distinct operations of a counterexample, in order of invocation. */
 function namedOf({ ops, edges = [] }: Anomaly, history: History, ofEvent: Int32Array): Named[] {
   const events = [...ops, ...edges.flatMap(({ from, to }) => [from, to])];
   const byOp = new Map<number, number>();
@@ -115,6 +115,6 @@ function namedOf({ ops, edges = [] }: Anomaly, history: History, ofEvent: Int32A
 /** The name of a transaction, after the event that completed it: `T51`. */
 function nameOf(event: number, history: History): string {
   if (history.fName(event) !== 'txn') return '';
-  const isAsked = history.type[event] === INVOKE && history.pair[event]! >= 0;
-  return `T${history.number(isAsked ? history.pair[event]! : event)}`;
+  const isInvocation = history.type[event] === INVOKE && history.pair[event]! >= 0;
+  return `T${history.number(isInvocation ? history.pair[event]! : event)}`;
 }

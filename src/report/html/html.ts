@@ -1,6 +1,6 @@
 import { document } from './document.ts';
 
-/** The page of one run, or of two: `runs` are packed, and the second is shown below the first. */
+/** The HTML page for one packed run, or for two, with the second shown below the first. */
 export function html(title: string, runs: readonly Buffer[]): string {
   const packed = runs.map(
     (run) => `<script type="application/octet-stream" class="packed">${run.toString('base64')}</script>`,
@@ -9,7 +9,7 @@ export function html(title: string, runs: readonly Buffer[]): string {
   return document({ name: 'main', title, body: [loading, ...packed].join('\n') });
 }
 
-/** The packed runs that a page holds; whatever else stands in it is left behind. */
+/** Extracts the packed runs from a page, ignoring everything else in it. */
 export function runsIn(page: string): Buffer[] {
   return [...page.matchAll(/ class="packed">([A-Za-z0-9+/=]*)</g)].map(([, run]) =>
     Buffer.from(run!, 'base64'),

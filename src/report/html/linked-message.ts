@@ -2,13 +2,15 @@ import { type Part, partText } from '../../../checkers/history/phrase.ts';
 import type { Mention } from '../browser/format/header.ts';
 import { cutMiddle } from '../layout.ts';
 
-/** Columns of a part, in which names of the user's may stand. */
+/** The maximum width of a part, which may contain arbitrarily long names from the user. */
 const LONGEST = 10_000;
 
 /**
- * A checker's message with the operations of its proof as links. Of `process 2's write("x0", 7) at n3 (1.2 s to 1.3 s)` the times go: the page
- * shows them beside. `opOf`: the number of an event's operation in the page; undefined where it is not in the proof. `atHome`: whether
- * clients are programs on the machines that their operations name.
+ * Turns the operations mentioned in a checker's message into links. The times in `process 2's write("x0", 7) at n3
+ * (1.2 s to 1.3 s)` are dropped, because the page shows them separately.
+ *
+ * `opOf` gives the page's number for an event's operation, or undefined if it is not in the counterexample. `atHome`
+ * is set if clients are programs that run on the machines that their operations name.
  */
 export function linkedMessage(
   parts: readonly Part[],
@@ -39,7 +41,7 @@ export function linkedMessage(
   return linked.filter((part) => part !== '');
 }
 
-/** Checkers speak of processes, which in a page are clients. */
+/** Replaces the checkers' word "process" with the page's word "client". */
 function clients(text: string): string {
   return cutMiddle(text, LONGEST)
     .replace(/\bProcess (?=\d)/g, 'Client ')

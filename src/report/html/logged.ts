@@ -6,14 +6,14 @@ import { LEVEL } from '../browser/format/tables.ts';
 import type { Names } from './names.ts';
 import type { Size, TraceTables } from './trace-tables.ts';
 
-/** Entries of one log that are shown: a proof needs two or three. */
-const MOST = 4;
+/** The most entries shown per log. A counterexample needs two or three. */
+const MAX_ENTRIES = 4;
 
 type Entry = readonly unknown[];
 
 /**
- * The entries of nodes' own logs (`log` operations) that an anomaly is about, and when each was made. A log is read at the end of a run; what went
- * wrong did so long before.
+ * The entries of nodes' own logs (`log` operations) that an anomaly refers to, and when each was appended. A log is read
+ * at the end of a run, long after the violation happened.
  */
 export function loggedOf(
   entries: readonly LogEntry[],
@@ -31,14 +31,14 @@ export function loggedOf(
     if (places.length === 0) return [{ op, node, text: '', time: null }];
     const read = history.time[event]!;
     const timeOf = growth.of(node, log.length, read);
-    return places.slice(0, MOST).map((i) => {
+    return places.slice(0, MAX_ENTRIES).map((i) => {
       const { text, time } = partsOf(log[i] as Entry, read);
       return { op, node, text, time: timeOf(i) ?? time };
     });
   });
 }
 
-/** Some entries say when they were made, by a simulated clock. */
+/** Splits an entry into its text and its time, if it contains a reading of the simulated clock. */
 function partsOf(entry: Entry, read: number): Pick<Logged, 'text' | 'time'> {
   const isReading = (part: unknown): part is number =>
     typeof part === 'number' && part >= EPOCH && part <= EPOCH + read;
@@ -50,7 +50,7 @@ function partsOf(entry: Entry, read: number): Pick<Logged, 'text' | 'time'> {
   };
 }
 
-/** The growth of the lists that nodes hold, as far as the trace has their memory. */
+/** Tracks how the lists in nodes' state grew, as far as the trace records that state. */
 export class LogGrowth {
   /** Sizes of each list, by node and field. */
   private readonly sizes = new Map<number, Map<string, Size[]>>();
@@ -67,8 +67,9 @@ export class LogGrowth {
   }
 
   /**
-   * When each entry of a log came into it, by its place: the log is the list that had as many entries when it was read. Null for what came
-   * before a crash that has shortened the list, since nobody knows which entries it took.
+   * Returns a function from an entry's index to the time when it was appended. The log is taken to be the list that had
+   * `length` entries at the time `read`. Entries from before a crash that shortened the list get null, because it is
+   * unknown which entries were lost.
    */
   of(node: number, length: number, read: number): (place: number) => number | null {
     for (const all of this.sizes.get(node)?.values() ?? []) {
@@ -87,7 +88,7 @@ export class LogGrowth {
   }
 }
 
-/** The value under a key, made and put there if there is none. */
+/** Gets the value for a key, inserting a new one if there is none. */
 function at<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   let value = map.get(key);
   if (value === undefined) map.set(key, (value = make()));

@@ -1,4 +1,4 @@
-/** Names, numbered in the order in which they first come up. */
+/** Numbers names in order of first appearance. */
 export class Names<T = string> {
   private readonly numbers = new Map<T, number>();
 
@@ -6,7 +6,7 @@ export class Names<T = string> {
     for (const name of names) this.number(name);
   }
 
-  /** Its number, which it gets if it has none. */
+  /** The number of a name, assigned now if the name is new. */
   number(name: T): number {
     let number = this.numbers.get(name);
     if (number === undefined) {
@@ -16,7 +16,7 @@ export class Names<T = string> {
     return number;
   }
 
-  /** Its number, or -1 if it never came up. */
+  /** The number of a name, or -1 if it is unknown. */
   find(name: T): number {
     return this.numbers.get(name) ?? -1;
   }

@@ -6,19 +6,16 @@ import type { Frame } from './frame.ts';
 import { arrowHead, cross, line, widthOf, writeAbove } from './pen.ts';
 import { GUTTER, RIGHT, type Scene } from './scene.ts';
 
-/**
- * The most messages in view of which all are drawn, since nobody can follow one among more; and the most that have
- * names.
- */
+/** Up to this many messages in view are all drawn (more are unreadable), and up to `MAX_NAMES` are labelled. */
 const MAX_ARROWS = 180;
 const MAX_NAMES = 46;
-/** The most messages in view among which those of the proof are searched. */
+/** The most messages in view that are searched for those of the counterexample. */
 const MAX_LOOKED_AT = 60_000;
 
-/** Among more messages, each link between two nodes gets at most one arrow in this width, px. */
+/** Above `MAX_ARROWS`, each link between two nodes gets at most one arrow per column of this width, px. */
 const SAMPLE_WIDTH = 26;
 
-/** An arrow that was drawn, for the pointer. */
+/** An arrow that was drawn, kept for hit testing. */
 export interface Arrow {
   readonly message: number;
   readonly x0: number;
@@ -32,7 +29,10 @@ export interface DrawnMessages {
   readonly hidden: number;
 }
 
-/** Messages on their way. From afar, only those of the proof's own operations and a sample of the traffic between nodes. */
+/**
+ * Draws messages as arrows. When too many are in view, draws only those of the counterexample's operations and a
+ * sample of the traffic between nodes.
+ */
 export function drawMessages(frame: Frame): DrawnMessages {
   const { pen, run, view, scene } = frame;
   const { sent } = run.message;
@@ -41,7 +41,7 @@ export function drawMessages(frame: Frame): DrawnMessages {
   const end = first(sent.length, (i) => sent[i]! > view.to);
   const isFew = end - begin <= MAX_ARROWS;
   if (!isFew && end - begin > MAX_LOOKED_AT) return { arrows: [], hidden: end - begin };
-  const isOfProof = messagesOfProof(frame);
+  const isInCounterexample = counterexampleMessages(frame);
   const isSampled = sampler(frame);
   const arrows: Arrow[] = [];
   pen.save();
@@ -49,7 +49,7 @@ export function drawMessages(frame: Frame): DrawnMessages {
   pen.rect(GUTTER, scene.top, scene.width - GUTTER - RIGHT, scene.height);
   pen.clip();
   for (let i = begin; i < end; i++) {
-    const isProof = isOfProof(i);
+    const isProof = isInCounterexample(i);
     if (!isFew && !isProof && !isSampled(i)) continue;
     const arrow = arrowOf(run, scene, i);
     if (arrow === undefined) continue;
@@ -78,12 +78,12 @@ function sampler({ run, scene }: Frame): (message: number) => boolean {
   };
 }
 
-/** Whether a message was sent or received by the client of one of the proof's operations while that went on. */
-function messagesOfProof({ run, view, proof }: Frame): (message: number) => boolean {
+/** Returns a test for messages that the client of a counterexample operation sent or received during it. */
+function counterexampleMessages({ run, view, proof }: Frame): (message: number) => boolean {
   const ops = proof === undefined ? [] : coreOf(proof);
   if (ops.length === 0) return () => false;
   const lasts = Math.max(...ops.map((op) => run.end(op))) - Math.min(...ops.map((op) => run.op.start[op]!));
-  // From very far its messages would only be a stroke.
+  // Zoomed out this far, the messages would merge into one line.
   if (view.to - view.from > 4 * (lasts + 1e6)) return () => false;
   const spans = ops.map((op) => ({ client: run.callerOf(op), begin: run.op.start[op]!, end: run.end(op) }));
   const { sent, from, to } = run.message;
@@ -94,7 +94,7 @@ function messagesOfProof({ run, view, proof }: Frame): (message: number) => bool
     );
 }
 
-/** From the edge of a client's bar, or the line of a node, to the other. What is lost ends halfway. */
+/** The arrow from the sender's row (a client's bar or a node's line) to the receiver's. A lost message ends halfway. */
 function arrowOf({ message }: Run, scene: Scene, i: number): Arrow | undefined {
   const [a, b] = [scene.rowOf(message.from[i]!), scene.rowOf(message.to[i]!)];
   if (a === undefined || b === undefined) return undefined;
@@ -111,18 +111,18 @@ function drawArrow({ pen, run, view, ink }: Frame, arrow: Arrow, isProof: boolea
   const { message, x0, y0, x1, y1 } = arrow;
   const isLost = run.message.fate[message] !== FATE.received;
   const isPicked = [view.selected, view.hover].some((one) => one?.kind === 'message' && one.id === message);
-  const isOfClients = [run.message.from, run.message.to].some(
+  const involvesClients = [run.message.from, run.message.to].some(
     (ends) => run.header.nodes[ends[message]!] === CLIENTS,
   );
   const colour = isPicked ? ink.pick : isLost ? ink['fault-line'] : isProof ? ink.proof : ink.wire;
-  pen.globalAlpha = isPicked || isProof || isLost ? 1 : isOfClients ? 0.3 : 0.75;
+  pen.globalAlpha = isPicked || isProof || isLost ? 1 : involvesClients ? 0.3 : 0.75;
   if (isLost) pen.setLineDash([3, 3]);
   line(pen, x0, y0, x1, y1, colour, isPicked ? 2.5 : 1);
   pen.setLineDash([]);
   if (isLost) cross(pen, x1, y1, 3, colour);
   else arrowHead(pen, x0, y0, x1, y1, colour);
   pen.globalAlpha = 1;
-  // Where it is at the moment of the cursor.
+  // A dot marks where the message is at the cursor's time.
   const { time } = view.cursor;
   const [begin, lasts] = [run.message.sent[message]!, run.message.took[message]! - 1];
   if (lasts <= 0 || time <= begin || time >= begin + lasts) return;
@@ -133,7 +133,7 @@ function drawArrow({ pen, run, view, ink }: Frame, arrow: Arrow, isProof: boolea
   pen.fill();
 }
 
-/** The names of messages, where there is room: beside the arrow's first third. */
+/** Labels each arrow with its message kind, about a third of the way along, unless labels would overlap. */
 function drawNames({ pen, run, ink }: Frame, arrows: readonly Arrow[]): void {
   const taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x0, y0, x1, y1 } of arrows) {

@@ -9,7 +9,7 @@ import { GUTTER, RIGHT } from './scene.ts';
 /** The side of the square that marks a sync, px. */
 export const SYNC_SIZE = 4;
 
-/** The nodes: a line while they live, thick while they lead, hatched while they are down; what they say as ticks. */
+/** Draws each node as a line: thick while it is leader, hatched while it is down, with ticks for its log entries. */
 export function drawNodes(frame: Frame): void {
   const { pen, scene, ink } = frame;
   for (const { node, y, height } of scene.rows)
@@ -49,30 +49,30 @@ function drawDowns({ pen, run, view, scene, ink }: Frame): void {
 
 /** Draws a square above a node's line for each completed sync, as far as there is room. */
 function drawSyncs({ pen, run: { step }, view, scene, ink }: Frame): void {
-  const inked = new Map<number, number>();
+  const drawnUntil = new Map<number, number>();
   pen.fillStyle = ink.ok;
   const begin = first(step.time.length, (i) => step.time[i]! >= view.from);
   for (let i = begin; i < step.time.length && step.time[i]! <= view.to; i++) {
     if (step.kind[i] !== STEP.synced) continue;
     const node = step.node[i]! - 1;
     const x = scene.x(step.time[i]!);
-    const row = x < (inked.get(node) ?? 0) ? undefined : scene.rowOf(node);
+    const row = x < (drawnUntil.get(node) ?? 0) ? undefined : scene.rowOf(node);
     if (row === undefined) continue;
-    inked.set(node, x + SYNC_SIZE + 1);
+    drawnUntil.set(node, x + SYNC_SIZE + 1);
     const y = row.y + row.height / 2 - Math.min(9, row.height / 3) - SYNC_SIZE;
     pen.fillRect(x - SYNC_SIZE / 2, y, SYNC_SIZE, SYNC_SIZE);
   }
 }
 
-/** Draws a tick for each line of a log, one for all that lie on one pixel; crashes are never left out. */
+/** Draws a tick for each log entry, at most one per pixel. Crashes are always drawn. */
 function drawLogs({ pen, run: { log }, view, scene, ink }: Frame): void {
-  const inked = new Map<number, number>();
+  const drawnUntil = new Map<number, number>();
   const begin = first(log.time.length, (i) => log.time[i]! >= view.from);
   for (let i = begin; i < log.time.length && log.time[i]! <= view.to; i++) {
     const node = log.node[i]! - 1;
     const isCrash = log.level[i] === LEVEL.crash;
     const x = scene.x(log.time[i]!);
-    if (!isCrash && x < (inked.get(node) ?? Number.NEGATIVE_INFINITY)) continue;
+    if (!isCrash && x < (drawnUntil.get(node) ?? Number.NEGATIVE_INFINITY)) continue;
     const row = scene.rowOf(node);
     if (row === undefined) continue;
     const middle = row.y + row.height / 2;
@@ -81,22 +81,25 @@ function drawLogs({ pen, run: { log }, view, scene, ink }: Frame): void {
       pill(pen, x - size, middle - size, 2 * size, 2 * size, ink.ink, ink.paper);
       cross(pen, x, middle, size * 0.45, ink.paper, 1.6);
     } else {
-      inked.set(node, x + 1);
+      drawnUntil.set(node, x + 1);
       pen.fillStyle = isGrave(log.level[i]!) ? ink.proof : ink.soft;
       pen.fillRect(x - 1, middle + Math.min(8, row.height / 3), 2, 5);
     }
   }
 }
 
-/** The least height (px) of a lane with room for words, and the most steps in view that leave room for them. */
-const ROOMY = 44;
+/** Text is drawn only in lanes at least this high, px. With more than `MAX_STEPS` steps in view it is thinned out. */
+const MIN_HEIGHT_FOR_TEXT = 44;
 const MAX_STEPS = 400;
-/** Steps that stand nearer to each other share their place, px. */
+/** Steps closer together than this share one label, px. */
 const NEAR = 4;
-/** That distance among more than `MAX_STEPS` steps, where only a few log lines can be read. */
+/** The distance between labels when more than `MAX_STEPS` steps are in view, px. */
 const CROWDED_NEAR = 240;
 
-/** Writes lines of nodes' logs, and their disk calls where they send no messages: of steps in one place the gravest, or else the last. */
+/**
+ * Writes out the nodes' log entries, and their disk calls too if the run has no messages. When several steps share a
+ * label, it shows the last severe one, or else the last one.
+ */
 export function drawWords({ pen, run, view, scene, ink }: Frame): void {
   const { step, log } = run;
   const begin = first(step.time.length, (i) => step.time[i]! >= view.from);
@@ -105,12 +108,12 @@ export function drawWords({ pen, run, view, scene, ink }: Frame): void {
   const isLog = (i: number) => step.kind[i] === STEP.log;
   const isWrong = (i: number) => isLog(i) && isGrave(log.level[step.ref[i]! - 1]!);
   const isDisk = (i: number) => step.kind[i] === STEP.disk || step.kind[i] === STEP.synced;
-  const isAlone = !isCrowded && run.message.sent.length === 0;
+  const showsDisk = !isCrowded && run.message.sent.length === 0;
   for (const row of scene.rows) {
-    if (row.node < 0 || row.height < ROOMY) continue;
+    if (row.node < 0 || row.height < MIN_HEIGHT_FOR_TEXT) continue;
     const places: { x: number; step: number }[] = [];
     for (let i = begin; i < end; i++) {
-      if (step.node[i]! - 1 !== row.node || !(isLog(i) || (isAlone && isDisk(i)))) continue;
+      if (step.node[i]! - 1 !== row.node || !(isLog(i) || (showsDisk && isDisk(i)))) continue;
       const x = scene.x(step.time[i]!);
       const last = places.at(-1);
       if (last === undefined || x - last.x > (isCrowded ? CROWDED_NEAR : NEAR)) places.push({ x, step: i });

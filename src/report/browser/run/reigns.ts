@@ -1,7 +1,7 @@
 import type { Header } from '../format/header.ts';
 import type { Memory } from './memory.ts';
 
-/** A time in which a node led, and what it called that: `leader, term 2`. */
+/** An interval in which a node was leader, with a label such as `leader, term 2`. */
 export interface Reign {
   readonly node: number;
   readonly name: string;
@@ -9,13 +9,16 @@ export interface Reign {
   readonly end: number;
 }
 
-/** Fields in which programs number their leaders. */
+/** Names of state fields that hold the leader's term or its equivalent. */
 const ERA = /^(term|ballot|view|epoch|viewNumber)$/;
 
-/** The longest time that the first poll for leaders vouches for, ns. */
+/** How far back the result of the first leader poll is assumed to hold, ns. */
 const POLL = 5e8;
 
-/** Finds the times in which each node believed itself leader: by its role, or by what it answers when it is asked. `start`: the time of the first operation. */
+/**
+ * Finds the intervals in which each node believed itself leader, from its `role` field or else from polling it.
+ * `start` is the time of the first operation.
+ */
 export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory, start: number): Reign[] {
   const role = fields.indexOf('role');
   const field = role < 0 ? fields.indexOf('leads') : role;
@@ -32,7 +35,7 @@ export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory, 
         {
           node,
           name: when === undefined ? name : `${name}, ${fields[era]} ${when}`,
-          // Servers are polled, first a quarter of a second after the clients begin.
+          // Servers are polled, and the first poll comes a quarter of a second after the clients start.
           begin: role < 0 && i === 0 ? Math.min(time, Math.max(start, time - POLL)) : time,
           end: Math.min(roles[i + 1]?.time ?? end, down?.begin ?? end),
         },

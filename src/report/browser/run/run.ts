@@ -6,7 +6,7 @@ import { type Reign, reignsOf } from './reigns.ts';
 import { type ShortNames, shortNames } from './short-names.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
-/** The operations of a lane, in order: all, and those that were not answered well. */
+/** The operations of a lane, in order: all of them, and those whose outcome is not ok. */
 export interface LaneIndex {
   readonly all: Uint32Array;
   readonly bad: Uint32Array;
@@ -47,13 +47,13 @@ export class Run {
     this.reigns = reignsOf(header, this.memory, this.op.start[0] ?? 0);
   }
 
-  /** When it was answered; the end of the run if never. */
+  /** The time at which an operation completed, or the end of the run if it never did. */
   end(op: number): number {
     const { start, took } = this.op;
     return took[op] === 0 ? this.header.end : start[op]! + took[op]! - 1;
   }
 
-  /** JSON of what was asked or answered, or the text of an error; empty where there is none. */
+  /** The JSON of an operation's argument or result, or the text of its error; empty if there is none. */
   value(op: number, which: 'asked' | 'answered' | 'error'): string {
     return this.text(this.op[which][op]!);
   }
@@ -70,7 +70,7 @@ export class Run {
     return this.header.processes[this.op.process[op]!]!.lane;
   }
 
-  /** The end from which an operation's messages come: its process, or in a function test the machine on which it ran. */
+  /** The endpoint that sends an operation's messages: its process, or in a function test the machine on which it ran. */
   callerOf(op: number): number {
     const { nodes, processes } = this.header;
     const process = this.op.process[op]!;
@@ -78,19 +78,19 @@ export class Run {
     return home < 0 ? nodes.length + process : home;
   }
 
-  /** The name of that end: `client 4`, or that machine's. */
+  /** The name of that endpoint: `client 4`, or the machine's name. */
   clientOf(op: number): string {
     return this.endpoint(this.callerOf(op));
   }
 
-  /** The other end of a message: a node, or after them a process. */
+  /** The name of a message endpoint. Nodes are numbered first, then processes. */
   endpoint(number: number): string {
     const { nodes, processes } = this.header;
     const process = processes[number - nodes.length];
     return nodes[number] ?? nodes[process?.home ?? -1] ?? `client ${process?.name ?? '?'}`;
   }
 
-  /** The operations of each lane that a filter leaves. */
+  /** The operations of each lane that pass a filter. */
   lanes(filter: Filter): readonly LaneIndex[] {
     const name = JSON.stringify(filter);
     const known = this.indices.get(name);
@@ -124,7 +124,10 @@ export class Run {
     }));
   }
 
-  /** Transactions name their keys within: `["append","x",1]` or `["r",12,null]`. To read very many as JSON would take too long. */
+  /**
+   * Whether a transaction accesses a key, as in `["append","x",1]` or `["r",12,null]`. Searches the text, because parsing
+   * every transaction would be too slow.
+   */
   private touches(op: number, key: string): boolean {
     if (this.op.key[op] !== 0) return false;
     const asked = this.value(op, 'asked');
@@ -132,20 +135,20 @@ export class Run {
   }
 }
 
-/** Names each lane after its first process, or after the machine on which that lives. */
+/** Names each lane after its first process, or after the machine on which that process runs. */
 function laneNamesOf({ processes, nodes }: Header): string[] {
   const names: string[] = [];
   for (const { name, lane, home } of processes) names[lane] ??= nodes[home] ?? `client ${name}`;
   return names;
 }
 
-/** The operations of a proof that belong into one picture: not those that only bear witness, perhaps much later. */
+/** The operations of a counterexample to show together. Leaves out mere witnesses, which may come much later. */
 export function coreOf({ ops, witnesses, logged }: Finding): readonly number[] {
   const core = ops.filter((op) => !witnesses.includes(op));
   return core.length === 0 && logged.every(({ time }) => time === null) ? ops : core;
 }
 
-/** From when to when that happened which an anomaly is about; undefined where it names no moment. */
+/** The time span of an anomaly, or undefined if it refers to no time. */
 export function spanOf(
   run: Run,
   finding: Finding,
