@@ -21,11 +21,11 @@ export interface Episodes {
 
 /** A nemesis that injects one fault, repairs it, and waits before the next. */
 export interface EpisodicNemesis extends Nemesis {
-  /** Throws a `UsageError` when these nodes and parameters leave nothing to do. */
+  /** Throws a `UsageError` if no fault is possible with these nodes and parameters. */
   episodes(options: NemesisOptions): Episodes;
 }
 
-/** Definition of one episodic nemesis, with its parameters typed as it declares them. */
+/** The argument of `episodic`. Its methods receive parameter values typed by `parameters`. */
 export interface EpisodicDefinition<P extends Parameters & typeof PACE> {
   readonly name: string;
   readonly about: string;
@@ -45,7 +45,7 @@ export function episodic<const P extends Parameters & typeof PACE>(
   definition: EpisodicDefinition<P>,
 ): EpisodicNemesis {
   const { name, about, parameters, liars, shapes, ignoresBursts } = definition;
-  // Values come from `readParameters` with this very declaration, which the types of a registry can't say.
+  // The values come from `readParameters` with this declaration, which the registry's types cannot express.
   const typed = (values: unknown) => values as ParameterValues<P> & ParameterValues<typeof PACE>;
   const episodes = (options: NemesisOptions) => {
     const values = typed(options.parameters);
@@ -66,26 +66,26 @@ export function episodic<const P extends Parameters & typeof PACE>(
     ...(ignoresBursts === undefined ? {} : { ignoresBursts: (values) => ignoresBursts(typed(values)) }),
     episodes,
     generator(options) {
-      const supply = episodes(options);
-      const script = onAndOn(supply, typed(options.parameters).interval, options.random);
-      return scripted(script, (event) => supply.observe?.(event));
+      const source = episodes(options);
+      const script = repeatEpisodes(source, typed(options.parameters).interval, options.random);
+      return scripted(script, (event) => source.observe?.(event));
     },
   };
 }
 
-/** Draws each episode from one of several supplies. */
-function oneOf(supplies: readonly Episodes[], random: RandomStream): Episodes {
+/** Draws each episode from one of several sources, chosen at random. */
+function oneOf(sources: readonly Episodes[], random: RandomStream): Episodes {
   return {
-    episode: () => random.pick(supplies).episode(),
+    episode: () => random.pick(sources).episode(),
     observe(event) {
-      for (const supply of supplies) supply.observe?.(event);
+      for (const source of sources) source.observe?.(event);
     },
   };
 }
 
-function* onAndOn(supply: Episodes, interval: Nanos, random: RandomStream): Script {
+function* repeatEpisodes(source: Episodes, interval: Nanos, random: RandomStream): Script {
   for (;;) {
     yield { wait: around(random, interval) };
-    yield* supply.episode();
+    yield* source.episode();
   }
 }
