@@ -6,7 +6,7 @@ import type { Whereabouts } from './where.ts';
 /** The reason why a hanging run was aborted. Plain data. */
 export interface Hang {
   readonly error: string;
-  /** Whose code hangs: the user's program, or Momus. */
+  /** The owner of the hanging code: the user's program, or Momus. */
   readonly blame: 'servers' | 'momus';
 }
 
