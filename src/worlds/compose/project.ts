@@ -1,15 +1,18 @@
 import type { UsedVariables } from '../../core/spec/test-spec.ts';
 
-/** The services of a compose file that are to run. Short and long forms, variables and defaults are resolved, so that each setting has one form. */
+/**
+ * The selected services of a Compose project. Short forms, variables and defaults are resolved, so each setting has one
+ * form.
+ */
 export interface ComposeProject {
   readonly name: string;
-  /** Folder of the first file. */
+  /** The directory of the first file. */
   readonly folder: string;
-  /** Services, each after those that it depends on. */
+  /** The services in dependency order. */
   readonly services: readonly ComposeService[];
-  /** Variables that the files have read from the environment, secrets among them. */
+  /** The environment variables that the files used, including secrets. */
   readonly variables: UsedVariables;
-  /** Notes for the user: variables that are not set, settings that do nothing here. */
+  /** Notes for the user, such as unset variables and settings without effect. */
   readonly notes: readonly string[];
   /** Further notes, such as ignored settings. Unlike `notes`, they do not enter the history. */
   readonly warnings: readonly string[];
@@ -17,24 +20,26 @@ export interface ComposeProject {
 
 export interface ComposeService {
   readonly name: string;
-  /** The service on whose host it runs: itself, or the one whose network it shares. */
+  /** The service on whose host it runs: itself, or the service whose network it shares. */
   readonly host: string;
-  /** The service of which it is one more container; absent: it is the first. */
+  /** The service that this one replicates. Absent for the first replica. */
   readonly replicaOf?: string;
-  /** Whether it is in the network of the machine itself, where the published ports of all others are (`network_mode: host`). */
+  /**
+   * Whether it uses the machine's own network (`network_mode: host`), where the other services' published ports are.
+   */
   readonly isOnMachine: boolean;
-  /** Where the file declares it: `compose.yaml:3:3`. */
+  /** The position of its declaration, such as `compose.yaml:3:3`. */
   readonly place: string;
   readonly image: string | null;
-  /** Made before it is used; null: the image is there or can be pulled. */
+  /** How to build the image; null if it is local or can be pulled. */
   readonly build: Build | null;
-  /** null: as the image says. */
+  /** For `entrypoint` and `command`, null means the image's default. */
   readonly entrypoint: readonly string[] | null;
   readonly command: readonly string[] | null;
   readonly environment: Readonly<Record<string, string>>;
-  /** `user`, `uid:gid` ...; null: as the image says. */
+  /** A user such as `name` or `uid:gid`; null for the image's default. */
   readonly user: string | null;
-  /** Further groups of which its programs are members, by their names or numbers. */
+  /** Supplementary groups, by name or ID. */
   readonly groups: readonly string[];
   readonly workingDir: string | null;
   readonly mounts: readonly Mount[];
@@ -42,27 +47,27 @@ export interface ComposeService {
   readonly healthcheck: Healthcheck | 'none' | null;
   readonly dependsOn: readonly Dependency[];
   readonly hostname: string;
-  /** Names by which the others reach it besides its own, whatever their network. */
+  /** Additional host names, valid on all networks. */
   readonly aliases: readonly string[];
-  /** Its networks, each with more such names that are known there alone. Services that share none can't reach it. */
+  /** Its networks, each with its aliases on that network. Services that share no network cannot reach each other. */
   readonly networks: Readonly<Record<string, readonly string[]>>;
-  /** Names that it alone knows, with what they stand for: another service, or an address. */
+  /** Host names that only this service resolves, each mapped to another service or an address. */
   readonly links: readonly (readonly [name: string, to: string])[];
-  /** Whether it is started again when it has ended by itself. */
+  /** The restart policy after the service exits on its own. */
   readonly restart: 'never' | 'after errors' | 'always';
-  /** How often it is restarted after errors; null: without limit. */
+  /** Maximum number of restarts after errors; null for no limit. */
   readonly maxRestarts: number | null;
-  /** The signal that asks it to stop; null: as the image says. */
+  /** The signal that asks it to stop; null for the image's default. */
   readonly stopSignal: number | null;
-  /** How long it may take to stop, in ns; null: the default. */
+  /** Time allowed for stopping, in ns; null for the default. */
   readonly stopGracePeriod: number | null;
-  /** Whether its input stays open though nothing comes, as for a shell that keeps the container alive; else it is at its end. */
+  /** Whether stdin stays open without input, as for a shell that keeps the container alive. Otherwise it is at EOF. */
   readonly hasInput: boolean;
-  /** The root of its file system can't be written. */
+  /** Whether the root file system is read-only. */
   readonly readOnly: boolean;
-  /** Bytes of `/dev/shm`; null: 64 MiB. */
+  /** Size of `/dev/shm`; null for 64 MiB. */
   readonly shmSize: string | null;
-  /** Kernel settings that apply to its own network and shared memory, not to the whole machine. */
+  /** Kernel settings of its own network and IPC namespaces. */
   readonly sysctls: Readonly<Record<string, string>>;
   readonly ulimits: readonly (readonly [name: string, soft: string, hard: string])[];
 }
@@ -70,7 +75,7 @@ export interface ComposeService {
 export interface Build {
   readonly context: string;
   readonly dockerfile: string | null;
-  /** The text of the Dockerfile itself. */
+  /** The text of an inline Dockerfile. */
   readonly inline: string | null;
   readonly args: Readonly<Record<string, string>>;
   readonly target: string | null;
@@ -88,7 +93,7 @@ export interface BuiltImage {
   readonly build: Build;
 }
 
-/** The volume or folder that a service finds at `target`. */
+/** A volume, directory or file that is mounted at `target`. */
 export type Mount = { readonly target: string; readonly place: string } & (
   | {
       readonly type: 'volume';
@@ -119,14 +124,14 @@ export type Mount = { readonly target: string; readonly place: string } & (
 
 export interface Port {
   readonly target: number;
-  /** The port of the machine that leads to it; null: none, or one that the engine chooses. */
+  /** The published port on the machine; null if there is none or the engine chooses it. */
   readonly published: number | null;
   readonly protocol: string;
 }
 
-/** Times in ns. */
+/** A health check. Durations are in ns. */
 export interface Healthcheck {
-  /** A list is run as it is, a text by the image's shell; null: the image's own. */
+  /** A list runs directly, and a string through the image's shell. Null means the image's own test. */
   readonly test: readonly string[] | string | null;
   readonly interval: number | null;
   readonly timeout: number | null;

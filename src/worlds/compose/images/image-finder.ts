@@ -5,7 +5,7 @@ import type { ImageCache, ServiceImage } from './cache.ts';
 import { type Engine, EngineError, type HeldImage } from './engines/engine.ts';
 import { isSameRepository, parseReference } from './reference.ts';
 
-/** Finds images: those of the container engine, if there is one, then those that Momus has, then those of registries. */
+/** Finds images: first in the container engine, if there is one, then in Momus's cache, and then in registries. */
 export class ImageFinder {
   private readonly cache: ImageCache;
   private readonly engine: Engine | null;
@@ -17,12 +17,12 @@ export class ImageFinder {
     this.note = note;
   }
 
-  /** The image for which a name stands; it is pulled if need be. Rejects with the reason why it is not to be had. */
+  /** Resolves an image name, pulling the image if needed. Rejects with the reason if it is not available. */
   async find(name: string): Promise<ServiceImage> {
     return (await this.findLocally(name)) ?? this.pull(name);
   }
 
-  /** Like `find`, but undefined if the image would have to be pulled. */
+  /** Like `find`, but returns undefined instead of pulling. */
   async findLocally(name: string): Promise<ServiceImage | undefined> {
     const { cache, engine } = this;
     const held = await engine?.find(name);
@@ -33,7 +33,7 @@ export class ImageFinder {
     return cached;
   }
 
-  /** An image by its reference, which says exactly which one it is. */
+  /** Finds an image by an immutable reference (a digest or an ID). */
   async findExactly(reference: string): Promise<ServiceImage> {
     const cached = this.cache.find(reference);
     if (cached !== undefined) return cached;
@@ -43,13 +43,13 @@ export class ImageFinder {
     return this.pull(reference);
   }
 
-  /** The image for which a name stands now, whatever is here. */
+  /** Pulls the current image for a name, even if one is cached. */
   async pull(name: string): Promise<ServiceImage> {
     if (process.env.MOMUS_PULL === 'never')
       throw new UsageError(
         'MOMUS_PULL=never: nothing is pulled; momus images load FILE takes it from an archive',
       );
-    // The HTTP client takes a while to load, and most commands pull nothing.
+    // Imported lazily: the HTTP client is slow to load, and most commands pull nothing.
     if (this.engine === null) return (await import('./pull.ts')).pullImage(this.cache, name);
     await this.engine.pull(name);
     const held = await this.engine.find(name);
@@ -73,12 +73,12 @@ export class ImageFinder {
   }
 }
 
-/** The digests under which a registry has an image, by the name that was asked for: an image may have several names. */
+/** Selects the registry digests that belong to the repository of `name`. An image can be in several repositories. */
 function digestsOf(name: string, digests: readonly string[]): string[] {
   if (name.startsWith('sha256:')) return [];
-  const asked = parseReference(name);
+  const requested = parseReference(name);
   return digests
     .map(parseReference)
-    .filter((one) => isSameRepository(one, asked))
-    .map(({ digest }) => `${asked.short}@${digest}`);
+    .filter((one) => isSameRepository(one, requested))
+    .map(({ digest }) => `${requested.short}@${digest}`);
 }

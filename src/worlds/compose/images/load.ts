@@ -5,7 +5,8 @@ import { readArchive } from './archives/archive.ts';
 import type { ImageCache, ServiceImage } from './cache.ts';
 
 /**
- * Unpacks the images of an archive under the names that they have there, or under `name`. Rejects with a `UsageError` for anything that is no such archive.
+ * Unpacks the images of an archive under their own names, or under `name`. Rejects with a `UsageError` if it is not an
+ * image archive.
  */
 export async function loadImages(
   cache: ImageCache,
@@ -18,7 +19,7 @@ export async function loadImages(
       if (name !== undefined && images.length !== 1)
         throw new UsageError(`${path}: has ${images.length} images, and a name is for one`);
       return images.map((image) => {
-        // Podman marks by that host what it has built itself.
+        // Podman prefixes the images that it builds with `localhost/`.
         const names = name === undefined ? image.names.map((one) => one.replace(/^localhost\//, '')) : [name];
         if (names.length === 0)
           throw new UsageError(

@@ -1,4 +1,4 @@
-/** A part of an image, by its digest (OCI image specification, descriptors). */
+/** A reference to a part of an image by digest (OCI image specification, descriptors). */
 export interface Descriptor {
   readonly mediaType?: string;
   readonly digest: string;
@@ -18,7 +18,7 @@ export interface Manifest {
   readonly layers: readonly Descriptor[];
 }
 
-/** Images for several platforms under one name. */
+/** A multi-platform image index. */
 export interface ManifestList {
   readonly manifests: readonly Descriptor[];
 }
@@ -26,7 +26,7 @@ export interface ManifestList {
 /** Docker's names of architectures where they differ from Node's. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', ppc64: 'ppc64le' };
 
-/** The architecture of this machine as images name it. */
+/** This machine's architecture, as images name it. */
 export const ARCHITECTURE = ARCHITECTURES[process.arch] ?? process.arch;
 
 /** Other spellings of architectures that Docker accepts. */
@@ -37,7 +37,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   i386: '386',
 };
 
-/** Whether this machine runs programs for a platform such as `linux/amd64/v2`, `linux` or `x86_64`. */
+/** Whether this machine can run images for a platform such as `linux/amd64/v2`, `linux` or `x86_64`. */
 export function runsHere(platform: string, architecture = ARCHITECTURE): boolean {
   const [wanted = ''] = platform
     .toLowerCase()
@@ -48,7 +48,7 @@ export function runsHere(platform: string, architecture = ARCHITECTURE): boolean
 
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
-/** Reads a manifest or a list of them, of Docker's or OCI's family. Throws an `Error` for anything else. */
+/** Parses a manifest or manifest list in Docker or OCI format. Throws for anything else. */
 export function readManifest(text: Buffer): Manifest | ManifestList {
   const data = JSON.parse(text.toString()) as Partial<Manifest & ManifestList> | null;
   if (Array.isArray(data?.manifests) && data.manifests.every(isDescriptor))
@@ -69,21 +69,21 @@ function levelOf({ platform }: Descriptor): number {
   return Number.parseFloat(platform.variant?.replace(/^v/, '') ?? '') || 0;
 }
 
-/** Chooses the image for this machine. Throws an `Error` that names the platforms that there are. */
+/** Chooses the manifest for this machine. Throws an error that lists the available platforms. */
 export function chooseManifest({ manifests }: ManifestList, architecture = ARCHITECTURE): Descriptor {
-  // Other entries describe how an image was built.
+  // Entries for the OS `unknown` are build attestations.
   const images = manifests.filter(({ platform }) => platform?.os !== 'unknown');
   // The lowest variant runs on every CPU of the architecture, so all machines choose the same image.
   const [fitting] = images
-    .filter(({ platform: { os = 'linux', architecture: its = architecture } = {} }) =>
-      runsHere(`${os}/${its}`, architecture),
+    .filter(({ platform: { os = 'linux', architecture: imageArchitecture = architecture } = {} }) =>
+      runsHere(`${os}/${imageArchitecture}`, architecture),
     )
     .sort((a, b) => levelOf(a) - levelOf(b));
   if (fitting !== undefined) return fitting;
-  const there = images.map(({ platform = {} }) =>
+  const available = images.map(({ platform = {} }) =>
     [platform.os, platform.architecture, platform.variant].filter(Boolean).join('/'),
   );
   throw new Error(
-    `it is there for ${there.join(', ') || 'no platform'}, and this machine is linux/${architecture}`,
+    `it is there for ${available.join(', ') || 'no platform'}, and this machine is linux/${architecture}`,
   );
 }

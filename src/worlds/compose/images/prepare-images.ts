@@ -9,9 +9,9 @@ import type { PreparedImages, WantedImages } from './prepare.ts';
 const PROGRAM = fileURLToPath(new URL('./serve.js', import.meta.url));
 
 /**
- * Builds or pulls the images of all services, and unpacks them, in a process of its own: in that of a test connections and time are those of its hosts.
- * `note` is called with remarks for the user. `asked`: images that an earlier run used, and this one is to use as well, but for what is built. Rejects with a
- * `UsageError` that says what is missing.
+ * Builds or pulls the images of all services and unpacks them. It uses a separate process, because a test's process may
+ * have a virtual network and clock. `note` receives remarks for the user. `asked` pins the images of an earlier run,
+ * except for images that are built. Rejects with a `UsageError` that says what is missing.
  */
 export async function prepareImages(
   { name, folder, services }: ComposeProject,

@@ -9,16 +9,16 @@ import type { Engine } from './engines/engine.ts';
 import { findEngine } from './engines/find-engine.ts';
 import { ImageFinder } from './image-finder.ts';
 
-/** The parts of a compose file on which its images depend. */
+/** The parts of a Compose project that determine its images. */
 export interface WantedImages extends Pick<ComposeProject, 'name' | 'folder'> {
   readonly services: readonly Pick<ComposeService, 'name' | 'place' | 'image' | 'build'>[];
-  /** Images that an earlier run used, and this one is to use as well, but for what is built. */
+  /** The images of an earlier run, which this run must also use. Does not apply to images that are built. */
   readonly asked: UsedImages;
 }
 
 type NamedImage = Pick<ComposeService, 'name' | 'image'>;
 
-/** Answer of the process that prepares images. */
+/** The result of the process that prepares images. */
 export type PreparedImages =
   | {
       readonly images: readonly (readonly [service: string, image: ServiceImage])[];
@@ -27,8 +27,8 @@ export type PreparedImages =
   | { readonly mistakes: readonly string[] };
 
 /**
- * Builds or pulls the images of all services and unpacks them. `note` is called with remarks for the user. Rejects with a `UsageError` that says
- * what is missing.
+ * Builds or pulls the images of all services and unpacks them. `note` receives remarks for the user. Rejects with a
+ * `UsageError` that says what is missing.
  */
 export async function prepareAll(
   { name: project, folder, services, asked }: WantedImages,
@@ -39,11 +39,11 @@ export async function prepareAll(
   const finder = new ImageFinder(cache, typeof engine === 'string' ? null : engine, note);
   const images = new Map<string, ServiceImage>();
   const nameOf = ({ name, image }: NamedImage) => image ?? `momus-${project || 'project'}-${name}`;
-  // Another checkout, in a folder of the same name, builds images of its own.
+  // Tag by path, so that two checkouts with the same directory name do not share built images.
   const checkout = createHash('sha256').update(folder).digest('hex').slice(0, 12);
   const tagOf = (service: NamedImage) => service.image ?? `${nameOf(service)}:${checkout}`;
   const built = services.filter(({ build }) => build !== null).map(nameOf);
-  // A service may use what another one builds.
+  // Build first, because a service may use an image that another one builds.
   const inOrder = [...services].sort((a, b) => Number(a.build === null) - Number(b.build === null));
   for (const service of inOrder) {
     const name = nameOf(service);
@@ -77,7 +77,7 @@ export async function prepareAll(
   return images;
 }
 
-/** Passes on a result; an error becomes one of the user's, which says what is impossible, and at its end what helps. */
+/** Awaits `result`, and wraps any error in a `UsageError` that starts with `what` and ends with `advice`. */
 async function orRefuse<T>(result: Promise<T>, what: string, ...advice: readonly string[]): Promise<T> {
   try {
     return await result;
@@ -102,7 +102,7 @@ async function buildImage(
   await build(tagOf(service), ...buildFlags(service.build, tagOf));
 }
 
-/** The flags for `docker build`, and the text of an inline Dockerfile. */
+/** Returns the flags for `docker build`, and the text of an inline Dockerfile. */
 export function buildFlags(
   build: Build,
   tagOf: (service: NamedImage) => string,
@@ -126,7 +126,7 @@ export function buildFlags(
   return inline === null ? [flags] : [flags, inline];
 }
 
-/** Not a repository on the web. */
+/** Whether a build context is a local directory rather than a URL. */
 function isFolder(context: string): boolean {
   return isAbsolute(context);
 }

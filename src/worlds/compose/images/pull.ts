@@ -11,7 +11,10 @@ import { RegistryError } from './registry/registry-error.ts';
 /** How deep image indexes may be nested. */
 const MAX_DEPTH = 8;
 
-/** Gets an image from its registry and unpacks it. Layers that are here already are not asked for again. Rejects with a `RegistryError`, or an `Error` for an image that can't be unpacked. */
+/**
+ * Pulls an image from its registry and unpacks it, reusing cached layers. Rejects with a `RegistryError`, or an `Error`
+ * if the image cannot be unpacked.
+ */
 export async function pullImage(cache: ImageCache, name: string): Promise<ServiceImage> {
   const reference = parseReference(name);
   const failures: string[] = [];
@@ -40,7 +43,7 @@ async function pullFrom(repository: Repository, cache: ImageCache, name: string)
       const files = [];
       for (const layer of layers) {
         const file = cache.blob(layer.digest);
-        if (await isWhole(file, layer)) touch(file);
+        if (await isIntact(file, layer)) touch(file);
         else {
           const draft = join(scratch, 'layer');
           await repository.download(layer, draft);
@@ -53,13 +56,16 @@ async function pullFrom(repository: Repository, cache: ImageCache, name: string)
   });
 }
 
-/** Whether a layer is here as it was sent: a power loss of this machine may have damaged it since. */
-async function isWhole(file: string, { digest, size }: Descriptor): Promise<boolean> {
+/** Whether a cached layer is intact. A power loss of this machine may have corrupted it. */
+async function isIntact(file: string, { digest, size }: Descriptor): Promise<boolean> {
   if (statSync(file, { throwIfNoEntry: false })?.size !== size) return false;
   return (await digestOfStream(createReadStream(file))) === digest;
 }
 
-/** The manifest for this machine, with the digest for which the name stands: it may be that of a list for several platforms. */
+/**
+ * Returns the manifest for this machine, and the digest that the name resolves to, which may belong to a multi-platform
+ * index.
+ */
 async function findManifest(
   repository: Repository,
   { tag, digest }: ImageReference,

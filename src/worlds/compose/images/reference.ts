@@ -1,16 +1,16 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 
-/** The name of an image, with everything written out that Docker lets one leave out. */
+/** A parsed image name, with Docker's defaults filled in. */
 export interface ImageReference {
-  /** Host of the registry, with its port: `docker.io`, `registry:5000`. */
+  /** The registry's host and port, such as `docker.io` or `registry:5000`. */
   readonly registry: string;
-  /** Path of the image there: `library/postgres`. */
+  /** The path within the registry, such as `library/postgres`. */
   readonly repository: string;
-  /** null: the digest says which image it is. */
+  /** Null if the name has only a digest. */
   readonly tag: string | null;
   /** `sha256:...` */
   readonly digest: string | null;
-  /** Its shortest name, without tag and digest: `postgres`. */
+  /** The shortest name, without tag and digest, such as `postgres`. */
   readonly short: string;
 }
 
@@ -21,7 +21,10 @@ const TAG = /^\w[\w.-]{0,127}$/;
 const PATH = /^[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*$/;
 const HOST = /^(?:\[[0-9a-f:]+\]|[a-z0-9]+(?:[.-]+[a-z0-9]+)*)(?::\d{1,5})?$/i;
 
-/** Reads `postgres`, `postgres:15`, `registry:5000/shop/api:2@sha256:...` as Docker does. Throws a `UsageError`. */
+/**
+ * Parses `postgres`, `postgres:15` or `registry:5000/shop/api:2@sha256:...` as Docker does. Throws a `UsageError` for
+ * an invalid name.
+ */
 export function parseReference(name: string): ImageReference {
   const refuse = (why: string): never => {
     throw new UsageError(`${JSON.stringify(name)} is not a valid image name: ${why}`);
@@ -32,7 +35,7 @@ export function parseReference(name: string): ImageReference {
   if (more.length > 0 || (digest !== null && !DIGEST.test(digest)))
     refuse('a digest is sha256: and 64 hexadecimal digits');
   const colon = named.lastIndexOf(':');
-  // Else it belongs to the port of the registry.
+  // A colon before the last slash introduces the registry's port.
   const hasTag = colon > named.lastIndexOf('/');
   const tag = hasTag ? named.slice(colon + 1) : null;
   if (tag !== null && !TAG.test(tag)) refuse('its tag may have letters, digits, _, . and -');
@@ -55,7 +58,9 @@ export function parseReference(name: string): ImageReference {
   };
 }
 
-/** The one name under which Momus keeps an image that has many: `postgres:latest` for `docker.io/library/postgres`. An id stays as it is. */
+/**
+ * Normalizes an image name for the cache: `docker.io/library/postgres` becomes `postgres:latest`. An ID is unchanged.
+ */
 export function keptName(name: string): string {
   if (DIGEST.test(name)) return name;
   const { short, tag, digest } = parseReference(name);

@@ -2,7 +2,8 @@ import { text } from 'node:stream/consumers';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { type PreparedImages, prepareAll, type WantedImages } from './prepare.ts';
 
-// The process that prepares images: reads what is wanted, as JSON, and prints the answer.
+// Entry point of the process that prepares images. Reads `WantedImages` from stdin and prints `PreparedImages`, both as
+// JSON.
 const notes: string[] = [];
 const wanted = JSON.parse(await text(process.stdin)) as WantedImages;
 const answer = await prepareAll(wanted, (note) => notes.push(note)).then(

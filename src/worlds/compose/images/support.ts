@@ -2,18 +2,18 @@ import type { Finding } from '../../local/doctor.ts';
 import { ImageCache } from './cache.ts';
 import { findEngine } from './engines/find-engine.ts';
 
-/** Where the images of compose files come from on this machine, and which are here. */
+/** Reports, for `momus doctor`, which container engine is available and how many images are cached. */
 export async function imageSupport(): Promise<Finding[]> {
   const engine = await findEngine();
-  const isThere = typeof engine !== 'string';
+  const hasEngine = typeof engine !== 'string';
   const cache = new ImageCache();
   const { length: count } = cache.list();
   return [
     {
       what: 'containers',
-      ok: isThere,
+      ok: hasEngine,
       isOptional: true,
-      detail: isThere
+      detail: hasEngine
         ? `${engine.client} ${engine.version}, for the images of compose files`
         : `images of compose files come from their registries; only build: needs an engine, and there is none (${engine}): ` +
           'apt-get install podman, or docker.io',

@@ -8,23 +8,22 @@ import { AwaitedPorts } from '../host/awaited-ports.ts';
 import type { Container } from '../host/container.ts';
 
 /**
- * How long to wait for a port that only the image declares, ms: the service may run another program of the image, which
- * never opens it.
+ * Time to wait for a port that only the image declares. The service may run a different program that never opens it.
  */
-const PATIENCE = 10_000;
+const EXPOSED_PORT_TIMEOUT_MS = 10_000;
 
-const CONNECTS_WITHIN = 1_000;
+const CONNECT_TIMEOUT_MS = 1_000;
 
 export type Ready = (site: NodeSite, cluster: Pick<Cluster, 'run'>) => Promise<boolean>;
 
 /**
- * Whether others can count on a service: its health check passes, or, where it has none, its ports take connections. A job is ready when it
- * has done its work.
+ * Returns the readiness check of a service. It is ready when its health check passes or, without one, when its ports
+ * accept connections. A job is ready when it has completed.
  */
 export function readinessOf(container: Container, isJob: boolean): Ready {
   const { service, health, exposed } = container;
   const ports = service.ports.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target);
-  /** A check that takes its time is waited for, not begun again. */
+  /** The health check in progress. A slow check is awaited instead of being started again. */
   let checking: Promise<boolean> | null = null;
   const awaited = new AwaitedPorts(ports);
   let since: number | null = null;
@@ -37,7 +36,7 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
       });
       return checking;
     }
-    const isOpen = (port: number) => listens(site.address, port, CONNECTS_WITHIN);
+    const isOpen = (port: number) => listens(site.address, port, CONNECT_TIMEOUT_MS);
     since ??= Date.now();
     if (ports.length > 0) {
       const open = await Promise.all(ports.map(isOpen));
@@ -47,7 +46,8 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
       );
       return missing === undefined && existsSync(join(site.home, 'pid'));
     }
-    if (exposed.length === 0 || Date.now() - since > PATIENCE) return existsSync(join(site.home, 'pid'));
+    if (exposed.length === 0 || Date.now() - since > EXPOSED_PORT_TIMEOUT_MS)
+      return existsSync(join(site.home, 'pid'));
     return (await Promise.all(exposed.map(isOpen))).includes(true);
   };
 }

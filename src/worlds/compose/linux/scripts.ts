@@ -14,16 +14,22 @@ export interface Place {
   readonly site: NodeSite;
   /** The content of /etc/hosts. */
   readonly hosts: string;
-  /** Addresses of those that it can't reach. */
+  /** The addresses of the hosts that it cannot reach. */
   readonly apart: readonly string[];
-  /** The folders of volumes that several services have, by the names of the volumes. */
+  /** The directories of shared volumes, keyed by volume name. */
   readonly shared: ReadonlyMap<string, string>;
 }
 
-/** Where a service finds the folder with the files to which programs write lines for their test: also a command that runs beside it has files of its own there. */
+/**
+ * Where a container sees the directory of the files to which programs write lines for their test. The whole directory
+ * is mounted because commands that run in the container have their own files there.
+ */
 const LINES = '/dev/momus';
 
-/** The files of a host's home: `start.sh` becomes the service, `run.sh COMMAND...` runs a command beside it. */
+/**
+ * Generates the files for a service's home directory. `start.sh` runs the service, and `run.sh COMMAND...` runs a
+ * command in its container.
+ */
 export function scriptsOf(container: Container, place: Place): Record<string, string> {
   return {
     hosts: place.hosts,
@@ -37,8 +43,8 @@ export function scriptsOf(container: Container, place: Place): Record<string, st
 }
 
 /**
- * The script `start.sh`. Output goes through a pipe, as in a container: a program that opens /dev/stdout again must
- * neither fail nor empty the log.
+ * Generates `start.sh`. As in a container, output goes through a pipe, so a program that reopens /dev/stdout neither
+ * fails nor truncates the log.
  */
 function startScript({ service, account }: Container, { site, apart }: Place): string {
   return `#!/bin/sh
@@ -64,8 +70,8 @@ exit $code
 }
 
 /**
- * The script `inside.sh`, which runs in namespaces of its own, builds the file system and becomes the service. It first
- * reads its pid as the host knows it, by which `run.sh` finds these namespaces.
+ * Generates `inside.sh`, which runs in new namespaces, builds the file system and execs the service. It first reads its
+ * PID as the host sees it, through which `run.sh` finds these namespaces.
  */
 function insideScript(container: Container, place: Place): string {
   const { service, root, account, workingDir, command } = container;
@@ -111,7 +117,7 @@ exec ${environment(container)} "$(command -v unshare)" --root="$R" --wd=${quote(
 `;
 }
 
-/** Runs one more command in the same surroundings, such as a health check. */
+/** Generates `run.sh`, which runs another command in the container, such as a health check. */
 function runScript(container: Container, { site }: Place): string {
   const { account, workingDir } = container;
   return `#!/bin/sh
@@ -122,14 +128,14 @@ exec ${environment(container)} "$(command -v nsenter)" --target "$number" --moun
 
 function environment({ environment }: Container): string {
   const own = Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`));
-  // The mark of the run, by which its processes are found wherever they are, stays.
+  // Keep the run's mark, which identifies its processes, and point the line variables into `LINES`.
   const lines = [LINES_TO, ANTITHESIS_LINES_TO].map(
     (name) => `\${${name}:+${name}=${LINES}/"\${${name}##*/}"}`,
   );
   return ['"$(command -v env)" -i', `${RUN_MARK}="$${RUN_MARK}"`, ...lines, ...own].join(' ');
 }
 
-/** The lines that put one thing where the service finds it. */
+/** Returns the shell lines that set up one mount. */
 function mounting(mount: Mount, i: number, place: Place, image: string): string {
   const inImage = quote(join(image, mount.target));
   const target = `"$R"${quote(mount.target)}`;
@@ -156,13 +162,13 @@ function mounting(mount: Mount, i: number, place: Place, image: string): string 
   const kind = kindOf(mount.source);
   if (kind === 'file') {
     if (mount.readOnly) return bindFile(quote(mount.source));
-    // What a run writes must not change the user's own file.
+    // Bind a copy, so that the run cannot change the user's file.
     const copy = `"$H/bound-${i}"`;
     return `[ -e ${copy} ] || cp -a ${quote(mount.source)} ${copy}\n${bindFile(copy)}`;
   }
   if (kind === 'empty')
     return `${newVolume(`"$D/bound-${i}"`, target, inImage)}\nmount --bind "$D/bound-${i}" ${target}${options}`;
-  // Of the whole machine, or of its /run, a service gets all but the way to rule it.
+  // Mask engine sockets, which a mount of / or /run would expose, and which give full control of the machine.
   const hidden = engineSocketsIn(mount.source)
     .map((path) => `${target}/${quote(path)}`)
     .map((path) => `\n[ ! -e ${path} ] || mount --bind /dev/null ${path}`)

@@ -11,13 +11,13 @@ import { prepareStack, type Stack } from '../stack.ts';
 import { type Ready, readinessOf } from './readiness.ts';
 import { scriptsOf } from './scripts.ts';
 
-/** A stack whose services hosts of the linux world run, by scripts in their homes. */
+/** A stack whose services run on hosts of the linux world, through scripts in their home directories. */
 export interface LinuxStack extends Stack {
-  /** Whether each service is ready, by its name. */
+  /** The readiness check of each service, keyed by name. */
   readonly ready: ReadonlyMap<string, Ready>;
 }
 
-/** As `prepareStack`. */
+/** Like `prepareStack`, with the checks and readiness probes of the linux world. */
 export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<LinuxStack> {
   if (isRootAlone())
     throw new UsageError(
@@ -36,15 +36,15 @@ export async function prepareForHosts(project: ComposeProject, asked?: UsedImage
   return { ...stack, notes, ready: new Map(ready) };
 }
 
-/** Where a service has its files: those that share a host have folders of their own there. */
+/** Returns a service's directories. A service that shares another's host gets its own subdirectories. */
 export function placeOn(site: NodeSite, service: string): NodeSite {
   if (service === site.id) return site;
-  // No volume has such a name.
+  // The `@` avoids collisions with volume names.
   const folder = `@${service}`;
   return { ...site, home: join(site.home, folder), data: join(site.data, folder) };
 }
 
-/** Writes what a service needs into its home, before its first start. `siteOf`: the host with this name. */
+/** Writes a service's files into its home directory, before its first start. `siteOf` looks up a host by name. */
 export function provision(stack: Stack, service: string, siteOf: (host: string) => NodeSite): void {
   const site = placeOn(siteOf(stack.services.get(service)!.container.service.host), service);
   for (const [name, text] of Object.entries(filesOf(stack, service, siteOf))) {
@@ -54,7 +54,7 @@ export function provision(stack: Stack, service: string, siteOf: (host: string) 
   }
 }
 
-/** The files for the home of a service; `sh start.sh` there becomes the service. */
+/** Generates the files for a service's home directory, where `sh start.sh` runs the service. */
 export function filesOf(
   { project, services }: Pick<Stack, 'project' | 'services'>,
   service: string,
@@ -74,7 +74,7 @@ export function filesOf(
   });
 }
 
-/** Turns a service into a program of its host. */
+/** Returns the process that runs a service on its host. */
 export function processOf(service: string, site: NodeSite): ServerProcess {
   return { name: service, command: ['sh', join(placeOn(site, service).home, 'start.sh')] };
 }

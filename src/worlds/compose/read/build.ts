@@ -10,7 +10,10 @@ import { Settings } from './settings.ts';
 /** A context that is not a local directory, such as a Git repository or `docker-image://alpine`. */
 const REMOTE = /^(https?|ssh|git):|^git@|^github\.com\/|^[\w-]+:\/\//;
 
-/** Reads the `build` of a service; null if it has none. `trail`: the services whose builds need this one. */
+/**
+ * Reads a service's `build`, or returns null if it has none. `trail` lists the services whose builds depend on this
+ * one, to detect cycles.
+ */
 export function buildOf(
   service: Settings,
   options: MountOptions,
@@ -46,7 +49,7 @@ export function buildOf(
   };
 }
 
-/** The image behind the context `service:NAME`. That service need not run. */
+/** Resolves the build context `service:NAME` to that service's image. The service need not be selected to run. */
 function imageOfService(
   name: string,
   refuse: (why: string) => void,
@@ -61,7 +64,7 @@ function imageOfService(
   return { name, image: service.text('image'), build };
 }
 
-/** The settings that map directly to flags of `docker build`. */
+/** Converts the settings that map directly to flags of `docker build`. */
 function flagsOf(build: Settings, { project, findings }: MountOptions): string[] {
   const secrets = build.each('secrets').flatMap((secret) => {
     const source = secret.text('source') ?? '';

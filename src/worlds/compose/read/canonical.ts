@@ -15,10 +15,10 @@ import { distinct } from './merge.ts';
 import { parsePort } from './port-text.ts';
 import { parseVolume } from './volume-text.ts';
 
-type Long = (value: Data, place: Place | undefined, findings: Findings) => Data;
+type ToLongForm = (value: Data, place: Place | undefined, findings: Findings) => Data;
 
-/** Settings of a service that can be written in several ways, and how the long one comes from the others. */
-const LONG: Readonly<Record<string, Long>> = {
+/** For each service setting that has short forms, a function that converts them to the long form. */
+const LONG: Readonly<Record<string, ToLongForm>> = {
   build: (value, place, findings) => {
     const build = typeof value === 'string' ? mapOf([['context', value, place]]) : value;
     return isMap(build) ? withLong(build, LONG_IN_BUILD, findings) : build;
@@ -40,7 +40,7 @@ const LONG: Readonly<Record<string, Long>> = {
     each(asList(value, place), (item, at) => parseVolume(item, at, findings)),
 };
 
-const LONG_IN_BUILD: Readonly<Record<string, Long>> = {
+const LONG_IN_BUILD: Readonly<Record<string, ToLongForm>> = {
   args: assignments,
   additional_contexts: assignments,
   extra_hosts: hostEntries,
@@ -48,12 +48,12 @@ const LONG_IN_BUILD: Readonly<Record<string, Long>> = {
   ssh: assignments,
 };
 
-/** A service with everything written in its long form, as is needed to merge it with others and to read it. */
+/** Converts all settings of a service to their long forms, which merging and reading require. */
 export function canonical(service: DataMap, findings: Findings): DataMap {
   return withLong(service, LONG, findings);
 }
 
-function withLong(map: DataMap, forms: Readonly<Record<string, Long>>, findings: Findings): DataMap {
+function withLong(map: DataMap, forms: Readonly<Record<string, ToLongForm>>, findings: Findings): DataMap {
   return mapOf(
     entriesOf(map).map(([name, value, place]) => {
       const long = Object.hasOwn(forms, name) && value !== null ? forms[name]! : undefined;
@@ -64,7 +64,7 @@ function withLong(map: DataMap, forms: Readonly<Record<string, Long>>, findings:
   );
 }
 
-/** `[A=1, B]` as `{ A: 1, B: null }`. A name without a value also replaces the value in an earlier file. */
+/** Converts `[A=1, B]` to `{ A: 1, B: null }`. A name without a value also overrides the value in an earlier file. */
 function assignments(value: Data, _: Place | undefined, findings: Findings): Data {
   if (!isList(value) && !isMap(value)) return value;
   const entries = isMap(value)
@@ -85,7 +85,7 @@ function assignments(value: Data, _: Place | undefined, findings: Findings): Dat
   );
 }
 
-/** `[db]` with its defaults written out, so that they replace the settings in an earlier file. */
+/** Expands `[db]` with explicit defaults, so that they override the settings in an earlier file. */
 function dependencies(value: Data): Data {
   if (!isList(value)) return value;
   const defaults = (place: Place | undefined) =>
@@ -100,12 +100,12 @@ function hostEntries(value: Data, place: Place | undefined): Data {
   return asList(isMap(value) ? pairs(value) : value, place);
 }
 
-/** `[db]` as `{ db: null }`. */
+/** Converts `[db]` to `{ db: null }`. */
 function names(value: Data): Data {
   return isList(value) ? mapOf(itemsOf(value).map(([item, place]) => [String(item), null, place])) : value;
 }
 
-/** `{ host: address }` as `[host=address]`. */
+/** Converts `{ host: address }` to `[host=address]`. */
 function pairs(map: DataMap): Data {
   return listOf(
     entriesOf(map).flatMap(([name, value, place]) =>

@@ -4,7 +4,10 @@ import type { Findings } from './findings.ts';
 import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, type Place } from './located.ts';
 import { type Keys, PROJECT, SERVICE, type Usage } from './specification.ts';
 
-/** Rejects unknown keys and values of the wrong shape, and reports the ignored keys in one warning. `services`: the services that run. */
+/**
+ * Rejects unknown keys and values of the wrong shape, and reports ignored keys in one warning. `services` are the
+ * services selected to run.
+ */
 export function checkKeys(project: DataMap, services: readonly DataMap[], findings: Findings): void {
   const ignored = new Map<string, Place | undefined>();
 

@@ -4,19 +4,25 @@ import { InterpolationError, interpolate, type Lookup } from './interpolate.ts';
 
 const COMMENT_OR_SPACE = /^(?:\s+|#[^\n]*)+/;
 const NAME = /^(?:export[^\S\n]+)?([\p{L}\p{N}_.\-[\]]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/u;
-/** Quotes may hold line breaks; a backslash before a quote belongs to the text. */
+/** Quoted values may span lines and contain escaped quotes. */
 const QUOTED = { "'": /^'((?:\\[\s\S]|[^'\\])*)'/, '"': /^"((?:\\[\s\S]|[^"\\])*)"/ } as const;
 const ESCAPES = /\\(?:([abfnrtv"\\$])|0([0-7]{0,3}))/g;
 const LETTERS: Readonly<Record<string, string>> = {
-  ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
-  // Filled in afterwards.
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  // Interpolation later turns `$$` into a literal `$`.
   $: '$$',
 };
 
 /**
- * Reads a file of variables as compose does, `.env` or one that `env_file` names. Values in double quotes and bare ones may name others, those above
- * them or what `lookup` knows; a name alone takes its value from there. `findings` notes variables that are missing and have no
- * default. `earlier`: the variables of earlier files, which this one extends. Throws a `UsageError` with the line.
+ * Parses `.env` or an `env_file` as Compose does. Bare and double-quoted values may refer to earlier variables and to
+ * those of `lookup`. A name without a value takes it from `lookup`. Unset variables without a default are noted in
+ * `findings`. `earlier` holds the variables of earlier files. Throws a `UsageError` with the line number.
  */
 export function readDotEnv(
   text: string,

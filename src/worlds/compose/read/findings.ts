@@ -1,10 +1,10 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Place } from './located.ts';
 
-/** Errors and notes about a compose file, which are printed together. */
+/** Collects the errors and notes about a Compose file, so that they are printed together. */
 export class Findings {
   private readonly mistakes = new Set<string>();
-  /** Notes for the user, which prevent nothing. */
+  /** Non-fatal notes for the user. */
   readonly notes = new Set<string>();
 
   /** Notes that stay out of the history, so that adding one changes no fingerprint. */
@@ -36,12 +36,12 @@ export class Findings {
     this.notes.add(at(place, what));
   }
 
-  /** A variable that is missing and has no default, which compose warns of too. */
+  /** Notes an unset variable without a default. Compose also warns about it. */
   noteUnset(place: string, name: string): void {
     this.notes.add(`${place}: the variable ${name} is not set, so it is empty`);
   }
 
-  /** Throws a `UsageError` with a line for each mistake, if there is one. */
+  /** Throws a `UsageError` with one line per mistake, if there are any. */
   settle(): void {
     if (this.mistakes.size > 0) throw new UsageError([...this.mistakes]);
   }

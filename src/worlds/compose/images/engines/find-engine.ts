@@ -4,10 +4,10 @@ import { dockerLike } from './docker.ts';
 import { type Engine, type EngineError, runClient } from './engine.ts';
 import { engineOutside } from './outside.ts';
 
-/** How long an engine may take to answer at all, ms. */
-const ANSWERS_WITHIN = 20_000;
+/** Time allowed for an engine to report its version. */
+const VERSION_TIMEOUT_MS = 20_000;
 
-/** A kind of engine, by its client, and how that prints the version of the engine itself. */
+/** A kind of engine. `asks` holds the client arguments that print the engine's version, and `version` extracts it. */
 interface Kind {
   readonly client: string;
   readonly asks: readonly string[];
@@ -15,24 +15,33 @@ interface Kind {
   open(version: string): Engine;
 }
 
-/** Kinds of engines in the order in which they are tried. */
+/** The supported engines, in the order in which they are tried. */
 const KINDS: readonly Kind[] = [
   {
-    ...{ client: 'docker', asks: ['version', '--format', '{{.Server.Version}}'], version: /^\S+$/m },
+    client: 'docker',
+    asks: ['version', '--format', '{{.Server.Version}}'],
+    version: /^\S+$/m,
     open: (version) => dockerLike('docker', version),
   },
   {
-    ...{ client: 'podman', asks: ['version', '--format', '{{.Client.Version}}'], version: /^\S+$/m },
+    client: 'podman',
+    asks: ['version', '--format', '{{.Client.Version}}'],
+    version: /^\S+$/m,
     open: (version) => dockerLike('podman', version),
   },
   {
-    ...{ client: 'nerdctl', asks: ['version'], version: /(?<=Server:[\s\S]*containerd:\s*Version:\s*)\S+/ },
+    client: 'nerdctl',
+    asks: ['version'],
+    version: /(?<=Server:[\s\S]*containerd:\s*Version:\s*)\S+/,
     open: (version) => dockerLike('nerdctl', version),
   },
   { client: 'ctr', asks: ['version'], version: /(?<=Server:\s*Version:\s*)\S+/, open: containerd },
 ];
 
-/** The first engine that answers, as its client finds it (DOCKER_HOST, CONTAINER_HOST, CONTAINERD_ADDRESS, contexts); or why none does. */
+/**
+ * Returns the first engine that responds, or a message that explains why none does. Each client locates its engine as
+ * usual (DOCKER_HOST, CONTAINER_HOST, CONTAINERD_ADDRESS, contexts).
+ */
 export async function findEngine(): Promise<Engine | string> {
   const outside = process.env.MOMUS_ENGINE_OUTSIDE;
   if (outside) return engineOutside(outside);
@@ -40,7 +49,7 @@ export async function findEngine(): Promise<Engine | string> {
   for (const { client, asks, version, open } of KINDS) {
     if (client === 'ctr' && !hasContainerd()) continue;
     try {
-      const text = await runClient(client, asks, { timeout: stretched(ANSWERS_WITHIN) });
+      const text = await runClient(client, asks, { timeout: stretched(VERSION_TIMEOUT_MS) });
       const [found] = version.exec(text) ?? [];
       if (found !== undefined) return open(found);
       reasons.push(`${client}: no answer`);

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type Engine, EngineError, type HeldImage } from './engine.ts';
 
-/** A call of an `Engine`, as a line of JSON. */
+/** An `Engine` call, sent as one line of JSON. */
 export type EngineRequest =
   | { readonly call: 'describe' }
   | { readonly call: 'find' | 'pull'; readonly name: string }
@@ -16,7 +16,10 @@ export type EngineRequest =
 
 export type EngineAnswer = { readonly result?: unknown } | { readonly error: string };
 
-/** The engine in whose container Momus has started itself. Momus outside makes the calls that come to this socket. */
+/**
+ * A proxy for the host's engine, used when Momus has started itself in a container. The outer Momus process serves the
+ * calls on `socket`.
+ */
 export async function engineOutside(socket: string): Promise<Engine> {
   const ask = async <Result = void>(request: EngineRequest): Promise<Result> => {
     const connection = connect(socket);

@@ -18,53 +18,60 @@ import { removeTree } from '../../../../core/runtime/remove.ts';
 import { resolveWithin } from '../../host/image-files.ts';
 import { readTar, type TarEntry } from '../archives/tar.ts';
 
-/** Marks of deleted files among the names of a layer (OCI image specification, layers). */
-const DELETED = '.wh.';
-const ALL_DELETED = '.wh..wh..opq';
-/** Notes of aufs for itself, and what lies below them. */
-const OF_AUFS = /(^|\/)\.wh\.\.wh\.(?!\.opq$)/;
+/** Whiteout names, which mark deleted files and opaque directories in a layer (OCI image specification, layers). */
+const WHITEOUT_PREFIX = '.wh.';
+const OPAQUE_WHITEOUT = '.wh..wh..opq';
+/** Matches the internal metadata files of aufs, which are skipped. */
+const AUFS_METADATA = /(^|\/)\.wh\.\.wh\.(?!\.opq$)/;
 
-/** Rights that the user who unpacks an image needs to read and delete it. */
+/** The permissions that the unpacking user needs in order to read and delete the image. */
 const OWN_FILE = 0o600;
 const OWN_FOLDER = 0o700;
 
-/** Most files in all layers of an image. */
+/** Maximum number of entries in all layers of an image. */
 const MAX_ENTRIES = 5_000_000;
 
-/** Sets an extended attribute of a file, as far as its file system has such. */
+/** Sets an extended attribute of a file, if its file system supports them. */
 export type SetAttribute = (file: string, name: string, value: Buffer) => void;
 
-/** A folder that no layer describes. */
+/** The metadata of a directory that has no entry in any layer. */
 const PLAIN_FOLDER = {
-  ...{ type: 'folder', uid: 0, gid: 0, mode: 0o755, mtime: 0, target: '', attributes: new Map() },
+  type: 'folder',
+  uid: 0,
+  gid: 0,
+  mode: 0o755,
+  mtime: 0,
+  target: '',
+  attributes: new Map(),
 } as const satisfies Partial<TarEntry>;
 
 type Owner = readonly [uid: number, gid: number, mode?: number];
 
 /**
- * Folder into which the layers of an image are unpacked, each over those before it. Nothing is written outside, whatever the layers say. `setAttribute`
- * is null for an ordinary user, who can't have files of others: then `writeOwners` makes the list of them.
+ * The directory into which an image's layers are unpacked, each on top of the previous ones. No layer can write outside
+ * it. `setAttribute` is null for a non-root user, who cannot change file owners; `writeOwners` then records them in a
+ * list.
  */
 export class ImageFolder {
   private readonly root: string;
   private readonly setAttribute: SetAttribute | null;
   private readonly owners = new Map<string, Owner>();
-  /** Times of folders, which change as long as something is written there. */
+  /** Directory mtimes, applied at the end because unpacking changes them. */
   private readonly folderTimes = new Map<string, number>();
-  /** Paths that the layer at hand has brought, with the folders above them. */
+  /** The paths that the current layer has added, and their ancestors. */
   private fresh = new Set<string>();
   private entries = 0;
-  /** Real paths of folders by their names: most entries lie beside the one before them. */
+  /** Cache of resolved directory paths. Most entries share the directory of the previous one. */
   private readonly folders = new Map<string, string>();
 
   constructor(root: string, setAttribute: SetAttribute | null) {
     this.root = root;
     this.setAttribute = setAttribute;
     mkdirSync(root);
-    this.describe('/', PLAIN_FOLDER);
+    this.applyMetadata('/', PLAIN_FOLDER);
   }
 
-  /** Unpacks a layer. Throws an `Error` that names the entry which can't be. */
+  /** Unpacks a layer. Throws an error that names the offending entry. */
   async apply(layer: AsyncIterable<Buffer>): Promise<void> {
     this.fresh = new Set(['/']);
     for await (const entry of readTar(layer)) {
@@ -73,13 +80,13 @@ export class ImageFolder {
     }
   }
 
-  /** Gives folders the times that they have in the image. */
+  /** Applies the directories' mtimes. */
   finish(): void {
     for (const [path, time] of this.folderTimes)
       if (this.isFolder(path)) utimesSync(join(this.root, path), time, time);
   }
 
-  /** Writes the owners, and the modes that the disk doesn't have, as JSON Lines. */
+  /** Writes the owners and modes that the disk does not reflect, as JSON Lines. */
   writeOwners(file: string): void {
     const lines = [...this.owners]
       .filter(([path]) => this.find(path) !== undefined)
@@ -88,11 +95,11 @@ export class ImageFolder {
   }
 
   private async add(entry: TarEntry): Promise<void> {
-    if (OF_AUFS.test(entry.name)) return;
-    const path = this.placeOf(entry.name);
+    if (AUFS_METADATA.test(entry.name)) return;
+    const path = this.resolvePath(entry.name);
     const name = basename(path);
-    if (name.startsWith(DELETED)) {
-      this.hide(dirname(path), name);
+    if (name.startsWith(WHITEOUT_PREFIX)) {
+      this.applyWhiteout(dirname(path), name);
       return;
     }
     if (entry.type === 'device' || entry.type === 'fifo') {
@@ -101,12 +108,12 @@ export class ImageFolder {
     }
     if (entry.type === 'folder') this.makeFolder(path);
     else await this.makeFile(path, entry);
-    this.keep(path);
-    this.describe(path, entry);
+    this.markFresh(path);
+    this.applyMetadata(path, entry);
   }
 
-  /** The real path for an entry, whose folder may be a link to another one. */
-  private placeOf(name: string): string {
+  /** Resolves an entry's path, following symlinks in its directories and creating missing ones. */
+  private resolvePath(name: string): string {
     const path = posix.normalize(`./${name}`).replace(/\/$/, '');
     if (path === '..' || path.startsWith('../'))
       throw new Error(`${JSON.stringify(name)} leads out of the image`);
@@ -125,13 +132,13 @@ export class ImageFolder {
     return posix.join(real, basename(path));
   }
 
-  /** Folders that no layer mentions. */
+  /** Creates missing directories with default metadata. */
   private makeFolders(path: string): void {
     if (this.isFolder(path)) return;
     this.makeFolders(dirname(path));
     this.makeFolder(path);
-    this.keep(path);
-    this.describe(path, PLAIN_FOLDER);
+    this.markFresh(path);
+    this.applyMetadata(path, PLAIN_FOLDER);
   }
 
   private makeFolder(path: string): void {
@@ -143,7 +150,7 @@ export class ImageFolder {
   private async makeFile(path: string, entry: TarEntry): Promise<void> {
     const file = join(this.root, path);
     if (entry.type === 'link') {
-      const target = this.placeOf(entry.target);
+      const target = this.resolvePath(entry.target);
       if (target === path) return;
       const found = this.find(target);
       if (found === undefined || found.isDirectory())
@@ -168,15 +175,15 @@ export class ImageFolder {
     }
   }
 
-  /** Sets owner, mode, attributes and times, or notes them. */
-  private describe(
+  /** Applies an entry's owner, mode, attributes and times, or records what cannot be applied. */
+  private applyMetadata(
     path: string,
     { type, uid, gid, mode, mtime, attributes, target }: Omit<TarEntry, 'name' | 'size' | 'at' | 'content'>,
   ): void {
     const file = join(this.root, path);
     if (type === 'link') {
-      // It is the same file under another name, with all that belongs to it.
-      const owner = this.owners.get(this.placeOf(target));
+      // A hard link shares all metadata with its target.
+      const owner = this.owners.get(this.resolvePath(target));
       if (owner !== undefined) this.owners.set(path, owner);
       else this.owners.delete(path);
       return;
@@ -196,13 +203,13 @@ export class ImageFolder {
     else lutimesSync(file, mtime, mtime);
   }
 
-  /** Applies a mark of deleted files. */
-  private hide(folder: string, mark: string): void {
-    if (mark === ALL_DELETED) {
+  /** Applies a whiteout. */
+  private applyWhiteout(folder: string, mark: string): void {
+    if (mark === OPAQUE_WHITEOUT) {
       this.removeOlder(folder);
       return;
     }
-    const name = mark.slice(DELETED.length);
+    const name = mark.slice(WHITEOUT_PREFIX.length);
     if (['', '.', '..'].includes(name))
       throw new Error(`${JSON.stringify(posix.join(folder, mark))} deletes no file`);
     const path = posix.join(folder, name);
@@ -210,7 +217,7 @@ export class ImageFolder {
     else this.remove(path);
   }
 
-  /** Empties a folder, but for what this layer has brought. */
+  /** Empties a directory, except for what the current layer has added. */
   private removeOlder(folder: string): void {
     if (!this.isFolder(folder)) return;
     for (const name of readdirSync(join(this.root, folder))) {
@@ -225,11 +232,11 @@ export class ImageFolder {
     const found = this.find(path);
     if (found === undefined) return;
     removeTree(join(this.root, path));
-    // Names may lead elsewhere now.
+    // Removing a directory or symlink can change how paths resolve.
     if (!found.isFile()) this.folders.clear();
   }
 
-  private keep(path: string): void {
+  private markFresh(path: string): void {
     for (let at = path; !this.fresh.has(at); at = dirname(at)) this.fresh.add(at);
   }
 

@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 import { type Blob, limitBytes, openBlob } from '../archives/blob.ts';
 import { ImageFolder, type SetAttribute } from './image-folder.ts';
 
-/** An image as it is kept and sent: its layers are archives. */
+/** An image in its distribution form, with each layer as an archive. */
 export interface PackedImage {
-  /** JSON (OCI image specification, config). */
+  /** The configuration as JSON (OCI image specification, config). */
   readonly config: Buffer;
   readonly layers: readonly Blob[];
 }
 
-/** Settings that an image has for the containers made of it. */
+/** An image's default settings for its containers. */
 export interface ImageConfig {
   readonly Entrypoint?: readonly string[] | null;
   readonly Cmd?: readonly string[] | null;
@@ -21,7 +21,7 @@ export interface ImageConfig {
   readonly Shell?: readonly string[] | null;
   readonly Healthcheck?: {
     readonly Test?: readonly string[] | null;
-    /** Times are in ns. Zero stands for the default. */
+    /** Durations are in ns. Zero means the default. */
     readonly Timeout?: number;
     readonly Interval?: number;
     readonly StartPeriod?: number;
@@ -32,15 +32,18 @@ export interface ImageConfig {
 }
 
 export interface UnpackOptions {
-  /** null: an ordinary user unpacks it, who can't have files of others. */
+  /** Null for a non-root user, who cannot change file owners. */
   readonly setAttribute: SetAttribute | null;
-  /** File for the list of owners, where the disk doesn't have them. */
+  /** Path of the list of owners, which is written if `setAttribute` is null. */
   readonly owners: string;
-  /** Most that it may unpack to; default: 64 GiB. */
+  /** Maximum unpacked size. Default: 64 GiB. */
   readonly mostBytes?: number;
 }
 
-/** Unpacks an image into a new folder, checks the digests of its layers, and returns its settings. Throws an `Error` for what can't be unpacked. */
+/**
+ * Unpacks an image into a new directory, verifies the digests of its layers, and returns its settings. Throws if the
+ * image is invalid.
+ */
 export async function unpackImage(
   { config, layers }: PackedImage,
   root: string,

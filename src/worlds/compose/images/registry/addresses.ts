@@ -17,22 +17,26 @@ export function mirrorsOf(registry: string): readonly URL[] {
     .map((mirror) => new URL(mirror));
 }
 
-/** Addresses at which a registry may answer, the best first: without encryption only on this machine, or where the user has asked Docker for that. */
+/**
+ * Returns the base URLs to try for a registry, in order. Plain HTTP is allowed only on loopback and for Docker's
+ * `insecure-registries`.
+ */
 export function addressesOf(
   registry: string,
   insecure = engineSetting('insecure-registries'),
 ): readonly string[] {
   const host = registry === DOCKER_HUB ? 'registry-1.docker.io' : registry;
-  const isOpen = isLoopback(new URL(`https://${host}`).hostname) || insecure.some((one) => covers(one, host));
-  return [`https://${host}`, ...(isOpen ? [`http://${host}`] : [])];
+  const allowsHttp =
+    isLoopback(new URL(`https://${host}`).hostname) || insecure.some((one) => covers(one, host));
+  return [`https://${host}`, ...(allowsHttp ? [`http://${host}`] : [])];
 }
 
-/** Whether a host is this machine itself. */
+/** Whether a host name is a loopback address. */
 export function isLoopback(hostname: string): boolean {
   return hostname === 'localhost' || hostname === '[::1]' || /^127(\.\d+){3}$/.test(hostname);
 }
 
-/** A list in the `daemon.json` of a rootless, a desktop or a system-wide Docker engine. */
+/** Reads a list setting from the `daemon.json` of a rootless, desktop or system-wide Docker engine. */
 function engineSetting(name: string): readonly string[] {
   const directories = [join(configHome(), 'docker'), join(homedir(), '.docker'), '/etc/docker'];
   return directories.flatMap((directory) => {

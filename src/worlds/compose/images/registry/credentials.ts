@@ -6,10 +6,10 @@ import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { DOCKER_HUB, type ImageReference } from '../reference.ts';
 import { configHome } from './addresses.ts';
 
-/** The proof of who asks a registry. */
+/** Credentials for a registry. */
 export type Credentials =
   | { readonly user: string; readonly password: string }
-  /** Stands for user and password, and gets tokens. */
+  /** A refresh token, which is exchanged for access tokens. */
   | { readonly identityToken: string };
 
 interface Login {
@@ -26,14 +26,14 @@ interface ClientSettings {
   readonly credsStore?: string;
 }
 
-/** The name under which `docker login` keeps what belongs to Docker Hub. */
+/** The key under which `docker login` stores Docker Hub's credentials. */
 const HUB = 'https://index.docker.io/v1/';
 
-/** The user name with which a helper marks an identity token. */
+/** The user name with which a credential helper marks an identity token. */
 const IS_TOKEN = '<token>';
 
-/** How long a helper may take, ms: it may ask the user for a password. */
-const ANSWERS_WITHIN = 60_000;
+/** Timeout for a credential helper, which may prompt the user for a password. */
+const HELPER_TIMEOUT_MS = 60_000;
 
 /** The credentials that `docker login` or `podman login` has stored for a repository, in a file or in a helper; undefined if there are none. */
 export async function credentialsFor(reference: ImageReference): Promise<Credentials | undefined> {
@@ -91,7 +91,7 @@ function clientSettings(file: string): ClientSettings {
   }
 }
 
-/** The name of a server without scheme and path, which older clients wrote. */
+/** Strips the scheme and path that older clients included in a server's key. */
 function hostOf(server: string): string {
   return server.replace(/^https?:\/\//, '').split('/')[0]!;
 }
@@ -100,14 +100,14 @@ async function askHelper(helper: string, server: string): Promise<Credentials | 
   const program = `docker-credential-${helper}`;
   const { stdout, failed, code } = await execa(program, ['get'], {
     input: server,
-    timeout: ANSWERS_WITHIN,
+    timeout: HELPER_TIMEOUT_MS,
     reject: false,
   });
   if (code === 'ENOENT')
     throw new UsageError(
       `${program}, the credential helper named in ~/.docker/config.json, is not on the PATH`,
     );
-  // It has none for this registry.
+  // The helper has no credentials for this registry.
   if (failed) return undefined;
   const { Username: user, Secret: secret } = JSON.parse(stdout) as { Username: string; Secret: string };
   return user === IS_TOKEN ? { identityToken: secret } : { user, password: secret };

@@ -1,10 +1,10 @@
-/** A request that a registry refused, or that did not reach it. */
+/** A request that a registry rejected, or that did not reach it. */
 export class RegistryError extends Error {}
 
 /** A request that did not get past the proxy. */
 export class ProxyError extends RegistryError {}
 
-/** Turns an error of a connection into one that names the host. */
+/** Wraps a connection error in a `RegistryError` that names the host. */
 export function asRegistryError(error: unknown, host: string): RegistryError {
   if (error instanceof RegistryError) return error;
   const { message, cause } = error as Error;

@@ -18,7 +18,7 @@ const MANIFESTS = [
   'application/vnd.docker.distribution.manifest.v2+json',
 ].join(', ');
 
-/** Redirects that are followed: registries keep layers elsewhere. */
+/** Maximum number of redirects. Registries often serve layers from another host. */
 const MAX_REDIRECTS = 5;
 
 /** Attempts to download a layer from its start. A broken download is resumed first, but not every server supports ranges. */
@@ -27,17 +27,17 @@ const ATTEMPTS = 3;
 /** A response, and the URL that sent it after any redirects. */
 type Reached = readonly [response: Reply, url: URL];
 
-/** The part of a registry that has one repository (OCI distribution specification, pull). */
+/** A client for one repository of a registry (OCI distribution specification, pull). */
 export class Repository {
   private readonly reference: ImageReference;
-  /** Possible addresses; only the one that has answered once it has. */
+  /** The base URLs to try. After one has responded, only that one remains. */
   private addresses: readonly string[];
   /** The `Authorization` header for each origin that has required one. */
   private readonly authorizations = new Map<string, string>();
 
   private readonly client = new RegistryClient();
 
-  /** `mirror`: a server to use instead of the registry. It gets only its own credentials. */
+  /** `mirror` is a server to use instead of the registry. It receives only its own credentials. */
   constructor(reference: ImageReference, mirror?: URL) {
     this.reference = mirror === undefined ? reference : { ...reference, registry: mirror.host };
     this.addresses =
@@ -50,7 +50,7 @@ export class Repository {
 
   /** Gets a manifest by its tag or digest. Rejects with a `RegistryError`. */
   async manifest(which: string): Promise<{ readonly text: Buffer; readonly digest: string }> {
-    const [response, text] = await this.repeating(async () => {
+    const [response, text] = await this.withRetries(async () => {
       const reply = await this.get(`manifests/${which}`, { accept: MANIFESTS });
       return [reply, await readAll(reply)] as const;
     });
@@ -61,24 +61,24 @@ export class Repository {
     return { text, digest };
   }
 
-  /** Gets a small part of an image. */
+  /** Fetches a small blob, such as a configuration, and verifies its digest. */
   async text({ digest }: Descriptor): Promise<Buffer> {
-    const text = await this.repeating(async () => readAll(await this.get(`blobs/${digest}`)));
+    const text = await this.withRetries(async () => readAll(await this.get(`blobs/${digest}`)));
     if (digestOf(text) !== digest) throw new RegistryError(`the registry sent something else than ${digest}`);
     return text;
   }
 
-  /** Writes a part of an image into a file. */
+  /** Downloads a blob to a file and verifies its digest. */
   download(part: Descriptor, file: string): Promise<void> {
-    return this.repeating(() => this.downloadOnce(part, file));
+    return this.withRetries(() => this.downloadOnce(part, file));
   }
 
-  private async repeating<T>(transfer: () => Promise<T>): Promise<T> {
+  private async withRetries<T>(transfer: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
         return await transfer();
       } catch (error) {
-        // An error of this disk, which may be full.
+        // Do not retry local file errors, such as a full disk.
         if (/^(open|writev?|close)$/.test((error as NodeJS.ErrnoException).syscall ?? '')) throw error;
         if (error instanceof RegistryError || attempt === ATTEMPTS)
           throw asRegistryError(error, this.reference.registry);
@@ -111,13 +111,13 @@ export class Repository {
     const target = `/v2/${this.reference.repository}/${path}`;
     const [first, { origin, host }] = await this.reach(target, headers);
     let response = first;
-    const wanted = headerOf(response, 'www-authenticate');
-    if (response.statusCode === 401 && wanted !== undefined) {
+    const challenge = headerOf(response, 'www-authenticate');
+    if (response.statusCode === 401 && challenge !== undefined) {
       await response.body.dump();
       // The target of a redirect chooses its own token server, which must not get the registry's credentials.
       const isOwn = this.addresses.some((address) => new URL(address).origin === origin);
       const reference = isOwn ? this.reference : { ...this.reference, registry: host };
-      this.authorizations.set(origin, await authorize(wanted, reference, [origin], this.client));
+      this.authorizations.set(origin, await authorize(challenge, reference, [origin], this.client));
       [response] = await this.reach(target, headers);
     }
     if (response.statusCode === 200) return response;
@@ -148,7 +148,7 @@ export class Repository {
       const response = await this.client.send(url, {
         headers: {
           ...headers,
-          // Parts are compressed themselves, and their digests are of what is sent.
+          // Blobs are already compressed, and their digests cover the bytes as sent.
           'accept-encoding': 'identity',
           ...(authorization !== undefined && { authorization }),
         },
@@ -177,7 +177,7 @@ async function readAll({ body }: Reply): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** The reason that a registry gives, with advice. */
+/** Formats a registry's error response, with advice. */
 async function refusal(response: Reply, { registry, short }: ImageReference): Promise<string> {
   const text = (await readAll(response).catch(() => Buffer.alloc(0))).toString();
   let reason = STATUS_CODES[response.statusCode] ?? '';
@@ -187,7 +187,7 @@ async function refusal(response: Reply, { registry, short }: ImageReference): Pr
   } catch {}
   const status = `${registry} answers ${response.statusCode}${reason === '' ? '' : ` (${reason})`}`;
   if (response.statusCode === 404) return `${status}: it has no such image`;
-  // Docker Hub gives this answer for images that don't exist, too.
+  // Docker Hub also returns these statuses for images that do not exist.
   if (response.statusCode === 401 || response.statusCode === 403)
     return `${status}: ${short} does not exist there, or needs docker login`;
   return status;

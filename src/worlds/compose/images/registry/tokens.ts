@@ -3,27 +3,27 @@ import { type Credentials, credentialsFor } from './credentials.ts';
 import { asRegistryError, RegistryError } from './registry-error.ts';
 import type { RegistryClient, Reply } from './request.ts';
 
-/** Name by which registries know the programs that get tokens. */
+/** The OAuth client ID that Momus sends. */
 const CLIENT = 'momus';
 
-/** How a registry wants to know who asks: `Bearer realm="https://...",service="...",scope="..."`. */
+/** A parsed `WWW-Authenticate` header, such as `Bearer realm="https://...",service="...",scope="..."`. */
 interface Challenge {
   readonly scheme: string;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
 /**
- * Makes the header with which a registry takes a request, after it has refused one (Docker registry token authentication). `addresses`: where the
- * registry has answered. Rejects with a `RegistryError`.
+ * Answers a `WWW-Authenticate` challenge with the value of an `Authorization` header (Docker registry token
+ * authentication). `addresses` are the origins at which the registry has responded. Rejects with a `RegistryError`.
  */
 export async function authorize(
-  wanted: string,
+  challenge: string,
   reference: ImageReference,
   addresses: readonly string[],
   client: RegistryClient,
 ): Promise<string> {
   const { registry, repository } = reference;
-  const { scheme, parameters } = readChallenge(wanted);
+  const { scheme, parameters } = readChallenge(challenge);
   const credentials = await credentialsFor(reference);
   if (scheme === 'basic') {
     if (credentials === undefined || !('user' in credentials))
@@ -31,10 +31,10 @@ export async function authorize(
     return basic(credentials);
   }
   if (scheme !== 'bearer' || parameters.realm === undefined)
-    throw new RegistryError(`${registry} requires an unsupported authentication scheme: ${wanted}`);
+    throw new RegistryError(`${registry} requires an unsupported authentication scheme: ${challenge}`);
   const realm = new URL(parameters.realm);
-  const isOpen = addresses.some((address) => address.startsWith('http:'));
-  if (realm.protocol !== 'https:' && !isOpen)
+  const allowsHttp = addresses.some((address) => address.startsWith('http:'));
+  if (realm.protocol !== 'https:' && !allowsHttp)
     throw new RegistryError(`${registry} gives tokens at ${realm.origin}, which is not encrypted`);
   const { service = registry, scope = `repository:${repository}:pull` } = parameters;
   const response = await getToken(realm, { service, scope }, credentials, client).catch((error) => {
@@ -53,7 +53,7 @@ export async function authorize(
 
 function getToken(
   realm: URL,
-  asked: { readonly service: string; readonly scope: string },
+  query: { readonly service: string; readonly scope: string },
   credentials: Credentials | undefined,
   client: RegistryClient,
 ): Promise<Reply> {
@@ -63,13 +63,13 @@ function getToken(
       grant_type: 'refresh_token',
       client_id: CLIENT,
       refresh_token,
-      ...asked,
+      ...query,
     });
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     return client.send(realm, { method: 'POST', headers, body: body.toString() });
   }
   const url = new URL(realm);
-  for (const [name, value] of Object.entries(asked)) url.searchParams.set(name, value);
+  for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
   const headers = credentials === undefined ? {} : { authorization: basic(credentials) };
   return client.send(url, { headers });
 }
@@ -78,9 +78,9 @@ function basic({ user, password }: Extract<Credentials, { readonly user: string 
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }
 
-function readChallenge(wanted: string): Challenge {
-  const [scheme = ''] = wanted.split(' ', 1);
-  const parameters = [...wanted.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [
+function readChallenge(challenge: string): Challenge {
+  const [scheme = ''] = challenge.split(' ', 1);
+  const parameters = [...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [
     name!.toLowerCase(),
     value!,
   ]);
