@@ -8,22 +8,25 @@ import { usedImages } from './images/cache.ts';
 import { prepareImages } from './images/prepare-images.ts';
 import type { ComposeProject } from './project.ts';
 
-/** How long a service may take from its start until it is ready: databases are made anew in each run. */
+/** Time allowed for a service to become ready. It is generous because databases are initialized in every run. */
 export const STARTS_WITHIN = 120 * SECOND;
 
-/** A compose project whose images are unpacked: each service can be started on a host of its own. */
+/** A Compose project with unpacked images, ready for its services to be started on hosts. */
 export interface Stack {
   readonly project: ComposeProject;
   readonly services: ReadonlyMap<string, PlannedService>;
-  /** The images of its services, as the spec of the run names them. */
+  /** The services' images, as the run's spec records them. */
   readonly images: UsedImages;
-  /** Notes for the user on the files, a line each. */
+  /** One-line notes for the user about the files. */
   readonly notes: readonly string[];
   /** Notes that stay out of the history: the project's warnings, and notes on this machine's images, which may differ in a replay. */
   readonly imageNotes: readonly string[];
 }
 
-/** Builds or pulls the images and unpacks them; `asked`: those that an earlier run used. Rejects with a `UsageError` that says what is missing. */
+/**
+ * Builds or pulls the images and unpacks them. `asked` pins the images of an earlier run. Rejects with a `UsageError`
+ * that says what is missing.
+ */
 export async function prepareStack(project: ComposeProject, asked?: UsedImages): Promise<Stack> {
   const imageNotes = [...project.warnings];
   const images = await withNotes(
@@ -39,7 +42,10 @@ export async function prepareStack(project: ComposeProject, asked?: UsedImages):
   };
 }
 
-/** Passes on a result; an error also says what is odd in the files, such as a variable that is not set: it may be the reason. */
+/**
+ * Awaits `result`, and appends the project's notes to a usage or start error. A note, such as an unset variable, may be
+ * the cause.
+ */
 export async function withNotes<T>({ notes }: ComposeProject, result: Promise<T>): Promise<T> {
   try {
     return await result;
@@ -53,7 +59,7 @@ export async function withNotes<T>({ notes }: ComposeProject, result: Promise<T>
   }
 }
 
-/** Starts each service once those are started, healthy or done that it depends on. */
+/** Starts each service once its dependencies are started, healthy or completed, as `depends_on` specifies. */
 export async function startInOrder(
   { services }: ComposeProject,
   start: (service: string) => Promise<void>,

@@ -60,7 +60,7 @@ export function composeSystem(files: string | URL | readonly (string | URL)[], a
   } as const satisfies Partial<System>;
 }
 
-/** The services of a compose file as a cluster of the linux world, in which each is a node with its name. */
+/** Deploys the services of a Compose project as a cluster of the linux world, with one node per service. */
 function composeDeployment(
   project: ComposeProject,
   newClient: (context: ComposeClientContext) => Client,

@@ -1,16 +1,17 @@
-/** The value of a variable; undefined: it is not set. */
+/** Returns a variable's value, or undefined if it is not set. */
 export type Lookup = (name: string) => string | undefined;
 
-/** A text that can't be filled in, with the reason. */
+/** A string that cannot be interpolated. */
 export class InterpolationError extends Error {}
 
 const NAMED = /^[_a-z][_a-z0-9]*/i;
 const BRACED = /^([_a-z][_a-z0-9]*)(?:(:?[-+?])([\s\S]*))?$/i;
 
 /**
- * Fills in `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+instead}` and `${NAME:?why it is needed}`. `$$` is a
- * dollar; a dollar before anything else stays. Without the colon an empty value counts as set. `unset` is called for
- * variables that are missing and have no default: they are empty. `isLoose`: see `Findings.isLoose`. Throws an `InterpolationError`.
+ * Interpolates `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+alternative}` and `${NAME:?error}`. Without the colon,
+ * an empty value counts as set. `$$` is a literal dollar, as is a dollar before any other character. An unset variable
+ * without a default expands to '' and is reported to `unset`. See `Findings.isLoose` for `isLoose`. Throws an
+ * `InterpolationError`.
  */
 export function interpolate(
   text: string,
@@ -48,15 +49,15 @@ function braced(text: string, lookup: Lookup, unset: (name: string) => void, isL
   if (name === undefined)
     throw new InterpolationError(`\${${text}} names no variable; for a dollar write $$`);
   const value = lookup(name);
-  const counts = value !== undefined && !(operator?.startsWith(':') && value === '');
+  const isSet = value !== undefined && !(operator?.startsWith(':') && value === '');
   const instead = () => interpolate(operand, lookup, unset, isLoose);
   switch (operator?.at(-1)) {
     case '-':
-      return counts ? value : instead();
+      return isSet ? value : instead();
     case '+':
-      return counts ? instead() : (value ?? '');
+      return isSet ? instead() : (value ?? '');
     case '?':
-      if (!counts)
+      if (!isSet)
         throw new InterpolationError(
           `the variable ${name} is needed${operand === '' ? '' : `: ${instead()}`}`,
         );
@@ -73,8 +74,9 @@ function variable(name: string, lookup: Lookup, unset: (name: string) => void): 
 }
 
 /**
- * The index of the brace that closes the one at index 0, by Compose's rules; -1 if there is none. It lies on the same line. Compose ignores the
- * character after each opening brace, and takes the last brace of the line if none matches: `${X:-{}` has the default `{`.
+ * Returns the index of the brace that closes the one at index 0, or -1. Follows Compose's rules: the brace must be on
+ * the same line, the character after each opening brace is ignored, and if no brace matches, the last one on the line
+ * is used. For example, `${X:-{}` has the default `{`.
  */
 function closingBrace(text: string): number {
   const line = text.split('\n', 1)[0]!;

@@ -27,7 +27,7 @@ import {
 import { mapAt, merge, withoutResets } from './merge.ts';
 import { readYamlData } from './yaml-data.ts';
 
-/** The folder from which relative paths begin, and the variables to fill in. */
+/** The context for loading files: the base directory of relative paths, and the variables to interpolate. */
 export interface Surroundings {
   readonly folder: string;
   readonly lookup: Lookup;
@@ -37,7 +37,10 @@ export interface Surroundings {
 /** Top-level sections that an included project contributes. */
 const SECTIONS: readonly string[] = ['services', 'volumes', 'networks', 'configs', 'secrets', 'models'];
 
-/** Merges compose files in order, with the projects that they include and the services that they extend. */
+/**
+ * Merges Compose files in order, resolving `include` and `extends`. `trail` lists the including files, to detect
+ * cycles.
+ */
 export function loadFiles(
   files: readonly string[],
   around: Surroundings,
@@ -58,9 +61,12 @@ function withBuildContext(service: DataMap, { folder }: Surroundings): DataMap {
   return mapOf([...entriesOf(service), ['build', complete, place]]);
 }
 
-/** The top-level `name` of the last file that has one. It is needed before the files are loaded, because they may refer to it. */
+/**
+ * Returns the top-level `name` of the last file that has one. It is needed before loading, because the files may refer
+ * to it.
+ */
 export function declaredName(files: readonly string[], around: Surroundings): string | undefined {
-  // Loading reports the mistakes.
+  // Discard the findings here. Loading the files reports them.
   const options = { ...around, findings: new Findings(false, around.findings.isLoose) };
   const names = files
     .flatMap((file) => readYamlData(textOf(file), { ...options, file }))
@@ -68,7 +74,7 @@ export function declaredName(files: readonly string[], around: Surroundings): st
   return names.findLast((name) => typeof name === 'string' && name !== '') as string | undefined;
 }
 
-/** The layers of one file, in the order in which they are merged. */
+/** Loads the YAML documents of one file, in merge order. */
 function loadFile(file: string, around: Surroundings, trail: readonly string[]): DataMap[] {
   if (trail.includes(file))
     throw new UsageError(`${shownFile(file)}: includes itself: ${trail.map(shownFile).join(', ')}`);
@@ -84,7 +90,10 @@ function loadFile(file: string, around: Surroundings, trail: readonly string[]):
   });
 }
 
-/** An included project without the definitions that `own` already has, as when a file is included twice. Compose does not merge those. */
+/**
+ * Removes from an included project the definitions that `own` already has, as when a file is included twice. Compose
+ * does not merge duplicates.
+ */
 function withoutRepeats(included: DataMap, own: DataMap): DataMap {
   return mapOf(
     entriesOf(included).map(([section, value, place]): MapEntry => {
@@ -100,7 +109,7 @@ function withCanonicalServices(data: DataMap, findings: Findings): DataMap {
   return withServices(data, (name, services) => canonical(services[name] as DataMap, findings));
 }
 
-/** Replaces each service that is a map. */
+/** Applies `change` to each service that is a map. */
 function withServices(data: DataMap, change: (name: string, services: DataMap) => DataMap): DataMap {
   const { services } = data;
   if (!isMap(services)) return data;
@@ -114,7 +123,7 @@ function withServices(data: DataMap, change: (name: string, services: DataMap) =
   return mapOf([...entriesOf(data), ['services', changed, placeOf(data, 'services')]]);
 }
 
-/** `include`: other projects, with a folder and variables of their own. */
+/** Loads the projects listed under `include`, each with its own directory and variables. */
 function includesOf(data: DataMap, around: Surroundings, trail: readonly string[]): DataMap[] {
   const { include } = data;
   if (include === undefined || include === null) return [];
@@ -142,7 +151,10 @@ function includesOf(data: DataMap, around: Surroundings, trail: readonly string[
   });
 }
 
-/** A lookup that also knows the variables of these files; those that are set already win. Missing files are skipped. */
+/**
+ * Extends a lookup with the variables of these files. Variables that are already set take precedence. Missing files are
+ * skipped.
+ */
 export function withFiles(files: readonly string[], lookup: Lookup, findings: Findings): Lookup {
   const found: Record<string, string> = Object.create(null);
   const known: Lookup = (name) => lookup(name) ?? found[name];
@@ -151,7 +163,7 @@ export function withFiles(files: readonly string[], lookup: Lookup, findings: Fi
   return known;
 }
 
-/** A service with what it extends below it. */
+/** Resolves `extends` by merging a service over its base service. */
 function extend(
   name: string,
   services: DataMap,
@@ -181,8 +193,8 @@ function extend(
 }
 
 /**
- * Rewrites the paths in a service's `env_file` to be relative to `folder`, or else absolute. Merging identifies these entries by the text of their path,
- * so `a.env` from another directory must not replace this one's.
+ * Rewrites the paths in a service's `env_file` to be relative to `folder`, or else absolute. Merging compares these
+ * paths as text, and two files named `a.env` in different directories must stay distinct.
  */
 function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
   const { env_file } = service;
@@ -206,12 +218,12 @@ function otherFile(
   around: Surroundings,
 ): [string, DataMap, Surroundings] {
   const file = resolve(place?.folder ?? around.folder, path);
-  const there = { ...around, folder: dirname(file) };
-  const documents = readYamlData(textOf(file, place), { ...there, file });
+  const otherContext = { ...around, folder: dirname(file) };
+  const documents = readYamlData(textOf(file, place), { ...otherContext, file });
   const data = documents
     .map((document) => withCanonicalServices(document, around.findings))
     .reduce((base, over) => merge(base, over), mapOf([]));
-  return [file, mapAt(data, 'services'), there];
+  return [file, mapAt(data, 'services'), otherContext];
 }
 
 function textOf(file: string, place?: Place): string {
@@ -230,7 +242,9 @@ function texts(value: Data): string[] {
   return (isList(value) ? value : [value]).filter((one) => typeof one === 'string');
 }
 
-/** A path as compose takes it: from the folder of the file that says it, `~` for the user's home. */
+/**
+ * Resolves a path as Compose does: relative to the directory of the file that contains it, with `~` as the user's home.
+ */
 export function pathAt(path: string, place: Place | undefined): string {
   const whole = path.replace(/^~(?=\/|$)/, homedir());
   return isAbsolute(whole) ? whole : resolve(place?.folder ?? '.', whole);

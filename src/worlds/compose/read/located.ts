@@ -7,20 +7,23 @@ export interface DataMap {
   readonly [name: string]: Data;
 }
 
-/** Where an entry of a map or list was written. Entries go from file to file when services extend others, and keep it. */
+/**
+ * The source position of a map entry or list item. It stays attached when `extends` moves the entry to another file.
+ */
 export interface Place {
-  /** `compose.yaml:3:5`. */
+  /** The formatted position, such as `compose.yaml:3:5`. */
   readonly text: string;
-  /** The folder that its relative paths begin in. */
+  /** The base directory of its relative paths. */
   readonly folder: string;
   /** The variables of the project that contains it. An included project has its own. */
   readonly lookup?: Lookup | undefined;
   /**
-   * For an entry of `environment` and similar settings: whether Compose holds it in a list, because it was written so or has been merged. `!reset` does
-   * not reach into a list, and only a listed name takes its value from an included project's variables.
+   * For an entry of `environment` and similar settings, whether Compose holds it in a list, because it was written as
+   * one or has been merged. `!reset` does not apply inside a list, and only a listed name takes its value from an
+   * included project's variables.
    */
   readonly isListed?: boolean | undefined;
-  /** How a value in a file that is merged over another treats the other's value. */
+  /** The YAML tag that controls how the value is merged over an earlier file's value. */
   readonly tag?: '!reset' | '!override' | undefined;
 }
 
@@ -35,7 +38,7 @@ export function setPlace(within: Container, key: string | number, place: Place |
   known.set(String(key), place);
 }
 
-/** Undefined for what no file says, as a default. */
+/** Returns the position of an entry, or undefined if it comes from no file, like a default. */
 export function placeOf(within: Container, key: string | number): Place | undefined {
   return places.get(within)?.get(String(key));
 }
@@ -43,7 +46,10 @@ export function placeOf(within: Container, key: string | number): Place | undefi
 export type MapEntry = readonly [name: string, value: Data, place?: Place | undefined];
 export type ListItem = readonly [value: Data, place?: Place | undefined];
 
-/** The prototype of maps. It has no named properties, and lets messages print a map that is where a string belongs. */
+/**
+ * The prototype of maps. It has no named properties, and lets messages print a map that appears where a string is
+ * expected.
+ */
 const MAP: object = Object.create(null, {
   [Symbol.toPrimitive]: {
     value(this: DataMap) {
@@ -52,7 +58,7 @@ const MAP: object = Object.create(null, {
   },
 });
 
-/** A map with these entries, each with its place. */
+/** Creates a map, recording the position of each entry. */
 export function mapOf(entries: Iterable<MapEntry>): DataMap {
   const map: Record<string, Data> = Object.create(MAP);
   for (const [name, value, place] of entries) {
@@ -62,7 +68,7 @@ export function mapOf(entries: Iterable<MapEntry>): DataMap {
   return map;
 }
 
-/** A list with these entries, each with its place. */
+/** Creates a list, recording the position of each item. */
 export function listOf(entries: Iterable<ListItem>): readonly Data[] {
   const all = [...entries];
   const list = all.map(([value]) => value);

@@ -64,7 +64,7 @@ function mergeValues(before: Data, value: Data, path: readonly string[]): Data {
   return isList(before) && isList(value) ? distinct(setting, [...itemsOf(before), ...itemsOf(value)]) : value;
 }
 
-/** The list of a service's `setting`, in which each item replaces an earlier item with the same identity. */
+/** Builds the list for a service's `setting`, in which each item replaces any earlier item with the same identity. */
 export function distinct(setting: string, items: readonly ListItem[]): readonly Data[] {
   const identity = IDENTITY.get(setting);
   const keyOf = (item: Data) => JSON.stringify(identity !== undefined && isMap(item) ? identity(item) : item);
@@ -79,7 +79,7 @@ export function withoutResets(map: DataMap): DataMap {
   );
 }
 
-/** Reads the value of a name that only matters as a map, `services` or `volumes`. */
+/** Returns the map under a key such as `services` or `volumes`, or an empty map if the value is not one. */
 export function mapAt(map: DataMap, name: string): DataMap {
   const value = map[name];
   return isMap(value) ? value : mapOf([]);

@@ -11,13 +11,13 @@ import { isTrue, SOCKET } from './refusals.ts';
 import { Settings } from './settings.ts';
 
 export interface MountOptions {
-  /** The whole file: its volumes, configs and secrets. */
+  /** The whole project, for its volumes, configs and secrets. */
   readonly project: DataMap;
   readonly lookup: Lookup;
   readonly findings: Findings;
 }
 
-/** Everything that a service finds in its file system besides its image. */
+/** Reads all mounts of a service: volumes, tmpfs, configs and secrets. */
 export function mountsOf(service: Settings, options: MountOptions): Mount[] {
   const volumes = service.each('volumes').flatMap((volume) => volumeMount(volume, options) ?? []);
   const named = volumes.flatMap((mount) => (mount.type === 'volume' && mount.name !== null ? [mount] : []));
@@ -27,17 +27,17 @@ export function mountsOf(service: Settings, options: MountOptions): Mount[] {
         undefined,
         `${place}: the mounts of ${name} in one service do not share files, unless another service mounts it too`,
       );
-  const memory = service.texts('tmpfs').map((text) => {
+  const tmpfsMounts = service.texts('tmpfs').map((text) => {
     const [target, settings = ''] = text.split(':') as [string, string?];
     return tmpfsMount(target, settings, placeOf(service.map, 'tmpfs')?.text ?? '');
   });
   const given = (['configs', 'secrets'] as const).flatMap((part) =>
-    service.each(part).flatMap((one) => givenFile(part, one, options) ?? []),
+    service.each(part).flatMap((one) => configMount(part, one, options) ?? []),
   );
-  return [...volumes, ...memory, ...given];
+  return [...volumes, ...tmpfsMounts, ...given];
 }
 
-/** `settings`: mount options such as `size=64m,mode=770,uid=1000`. */
+/** Creates a tmpfs mount. `settings` holds mount options such as `size=64m,mode=770,uid=1000`. */
 function tmpfsMount(target: string, settings: string, place: string): Mount {
   const options = new Map(
     settings.split(',').map((option) => option.split('=', 2) as [string, string | undefined]),
@@ -47,12 +47,14 @@ function tmpfsMount(target: string, settings: string, place: string): Mount {
     return Number.isNaN(value) ? otherwise : value;
   };
   return {
-    ...{ type: 'tmpfs', target, place, size: options.get('size') ?? null, readOnly: options.has('ro') },
-    ...{
-      mode: numberAt('mode', 8, 0o1777) & 0o7777,
-      uid: numberAt('uid', 10, 0),
-      gid: numberAt('gid', 10, 0),
-    },
+    type: 'tmpfs',
+    target,
+    place,
+    size: options.get('size') ?? null,
+    readOnly: options.has('ro'),
+    mode: numberAt('mode', 8, 0o1777) & 0o7777,
+    uid: numberAt('uid', 10, 0),
+    gid: numberAt('gid', 10, 0),
   };
 }
 
@@ -65,7 +67,7 @@ function modeOf(settings: Settings): number | null {
   return null;
 }
 
-/** The first key under `volumes` that has the same `name` as `key`. Such keys stand for one volume. */
+/** Returns the first key under `volumes` with the same `name` as `key`. Such keys refer to one volume. */
 function firstKeyOf(key: string, volumes: DataMap): string {
   const nameOf = (other: string) => mapAt(volumes, other).name ?? null;
   return nameOf(key) === null ? key : Object.keys(volumes).find((other) => nameOf(other) === nameOf(key))!;
@@ -75,7 +77,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   const { map } = volume;
   const [type, source, target] = [volume.text('type'), volume.text('source'), volume.text('target')];
   const place = placeOf(map, 'target') ?? placeOf(map, 'type');
-  // Its text was refused.
+  // The short form was invalid and has already been reported.
   if (type === null && target === null) return undefined;
   if (target === null)
     return void findings.refuse(place, 'a volume needs a target: its mount point in the service');
@@ -115,7 +117,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
     findings.warn(placeOf(volumes, source), `the external volume ${source} starts empty in every run`);
   const options = new Settings(volumes[source], findings).within('driver_opts');
   const device = options.text('device');
-  // What `driver_opts: { type: none, o: bind, device: ./folder }` is a long way to say.
+  // `driver_opts: { type: none, o: bind, device: ./dir }` is another way to write a bind mount.
   if (device !== null && (options.text('o') ?? '').split(',').includes('bind'))
     return { type: 'bind', source: pathAt(device, placeOf(options.map, 'device')), ...common };
   if (options.text('type') === 'tmpfs' && !findings.isLegacy)
@@ -131,8 +133,8 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   return { type, name: findings.isLegacy ? source : firstKeyOf(source, volumes), subpath, noCopy, ...common };
 }
 
-/** A config or secret as a file. */
-function givenFile(part: 'configs' | 'secrets', one: Settings, options: MountOptions): Mount | undefined {
+/** Returns the mount for a config or secret. */
+function configMount(part: 'configs' | 'secrets', one: Settings, options: MountOptions): Mount | undefined {
   const { project, lookup, findings } = options;
   const source = one.text('source') ?? '';
   const place = placeOf(one.map, 'source');
@@ -143,11 +145,17 @@ function givenFile(part: 'configs' | 'secrets', one: Settings, options: MountOpt
       place,
       `${part} has no ${JSON.stringify(source)}${didYouMean(source, Object.keys(all))}`,
     );
-  const said = new Settings(declared, findings);
-  const asked = one.text('target') ?? source;
-  const target = asked.startsWith('/') ? asked : `${part === 'secrets' ? '/run/secrets' : ''}/${asked}`;
+  const definition = new Settings(declared, findings);
+  const requested = one.text('target') ?? source;
+  const target = requested.startsWith('/')
+    ? requested
+    : `${part === 'secrets' ? '/run/secrets' : ''}/${requested}`;
   const common = { target, place: place?.text ?? '' };
-  const [file, variable, content] = [said.text('file'), said.text('environment'), said.text('content')];
+  const [file, variable, content] = [
+    definition.text('file'),
+    definition.text('environment'),
+    definition.text('content'),
+  ];
   if (file !== null) {
     const path = pathAt(file, placeOf(declared, 'file'));
     if (!existsSync(path)) return void findings.refuse(placeOf(declared, 'file'), `${path}: no such file`);

@@ -5,7 +5,10 @@ import type { MountOptions } from './mounts.ts';
 import { isTrue } from './refusals.ts';
 import { Settings } from './settings.ts';
 
-/** The service whose network a service shares, where it has none of its own. `all`: the services of the file, which may be named by their containers. */
+/**
+ * Returns the service whose network `service` shares through `network_mode`, if any. `all` is needed to resolve
+ * container names.
+ */
 export function sharesNetworkOf(service: DataMap, all: DataMap): string | undefined {
   const [, how, name] = /^(service|container):(.+)$/s.exec(String(service.network_mode)) ?? [];
   if (how === 'service') return name;
@@ -13,12 +16,12 @@ export function sharesNetworkOf(service: DataMap, all: DataMap): string | undefi
   return how === undefined ? undefined : entriesOf(all).find(([, other]) => named(other))?.[0];
 }
 
-/** Whether a service is in the network of the machine itself. */
+/** Whether a service uses host networking. */
 export function isOnMachine(service: DataMap): boolean {
   return service.network_mode === 'host';
 }
 
-/** The networks that a service is on, each with the names by which the others there know it besides its own. */
+/** Maps each network of a service to the service's aliases on it. */
 export function networksOf(
   service: Settings,
   { project, findings }: MountOptions,
@@ -57,7 +60,7 @@ function isReferenced(address: string, project: DataMap): boolean {
   return settings.match(/\d+(\.\d+){3}/g)?.includes(address) ?? false;
 }
 
-/** The name of a network outside of the file, where several names in it may mean the same one. */
+/** Returns a network's real name. Several keys in the file may refer to the same network. */
 function nameOf(key: string, declared: DataMap, findings: MountOptions['findings']): string {
   const network = new Settings(declared[key], findings);
   const { external = false } = network.map;

@@ -6,7 +6,7 @@ const PORT =
 
 const MAX_PORT = 65_535;
 
-/** `127.0.0.1:8080-8081:80-81/tcp` in its long form, one map for each port. */
+/** Converts a port such as `127.0.0.1:8080-8081:80-81/tcp` to its long form, with one map per port. */
 export function parsePort(port: Data, place: Place | undefined, findings: Findings): readonly Data[] {
   if (isMap(port)) return [port];
   const { host, published, target, protocol = 'tcp' } = PORT.exec(String(port))?.groups ?? {};
@@ -15,9 +15,9 @@ export function parsePort(port: Data, place: Place | undefined, findings: Findin
     return [];
   }
   const [first, last] = rangeOf(target);
-  const outside = published ? rangeOf(published) : undefined;
-  const isUneven = outside !== undefined && outside[1] - outside[0] !== last - first;
-  if (last < first || Math.max(last, outside?.[1] ?? 0) > MAX_PORT || (isUneven && last > first)) {
+  const publishedRange = published ? rangeOf(published) : undefined;
+  const isUneven = publishedRange !== undefined && publishedRange[1] - publishedRange[0] !== last - first;
+  if (last < first || Math.max(last, publishedRange?.[1] ?? 0) > MAX_PORT || (isUneven && last > first)) {
     findings.refuse(
       place,
       `${JSON.stringify(port)}: ports end at ${MAX_PORT}, and both ranges must have the same length`,
@@ -28,17 +28,17 @@ export function parsePort(port: Data, place: Place | undefined, findings: Findin
   return Array.from({ length: last - first + 1 }, (_, i) =>
     mapOf([
       ['target', first + i, place],
-      // A range that is published for one port leaves the choice to the engine.
-      ...(outside === undefined
+      // If a range is published for a single port, the engine chooses a port from it.
+      ...(publishedRange === undefined
         ? []
-        : [['published', isChosen ? published! : String(outside[0] + i), place] as const]),
+        : [['published', isChosen ? published! : String(publishedRange[0] + i), place] as const]),
       ...(host === undefined ? [] : [['host_ip', host.replace(/^\[|\]$/g, ''), place] as const]),
       ['protocol', protocol.toLowerCase(), place],
     ]),
   );
 }
 
-/** Reads `80` or `80-90`. */
+/** Parses `80` or `80-90`. */
 export function rangeOf(text: string): [first: number, last: number] {
   const [first, last = first] = text.split('-').map(Number) as [number, number?];
   return [first, last];

@@ -19,7 +19,9 @@ import { withSharedDirectories } from './shared-directories.ts';
 
 const PROJECT_NAME = 'COMPOSE_PROJECT_NAME';
 
-/** Names as compose permits them. They also name folders, so none may lead out of those of a run. */
+/**
+ * The names that Compose allows. They are also used as directory names, so they must not escape the run's directory.
+ */
 const NAME = /^(?!\.+$)[\w.-]+$/;
 
 /** Options for reading compose files. */
@@ -33,8 +35,8 @@ export interface ComposeOptions {
 }
 
 /**
- * Reads compose files as compose does, each over those before it. Throws a `UsageError` with a line `file:line:column: why` for each
- * mistake, and for each setting of a service that is to run that can't be had here.
+ * Reads Compose files as Compose does, merging each over the previous ones. Throws a `UsageError` with one
+ * `file:line:column: why` line for each mistake, and for each unsupported setting of a selected service.
  */
 export function readCompose(
   files: readonly string[],
@@ -47,11 +49,15 @@ export function readCompose(
   const folder = dirname(paths[0]);
   const findings = new Findings(legacyCompose, looseCompose);
   const variables: Record<string, string | null> = {};
-  const outside = (name: string) => {
+  const shellLookup = (name: string) => {
     variables[name] = env[name] ?? null;
     return env[name];
   };
-  const given = withFiles(envFilesOf(folder, looseCompose ? () => undefined : outside), outside, findings);
+  const given = withFiles(
+    envFilesOf(folder, looseCompose ? () => undefined : shellLookup),
+    shellLookup,
+    findings,
+  );
   const projectName = nameOfProject(paths, { folder, lookup: given, findings });
   const lookup: Lookup = (name) => (name === PROJECT_NAME && !legacyCompose ? projectName : given(name));
   const project = loadFiles(paths, { folder, lookup, findings });
@@ -114,7 +120,10 @@ export function readCompose(
   };
 }
 
-/** The files with variables for interpolation: those in `COMPOSE_ENV_FILES`, or else `.env` unless `COMPOSE_DISABLE_ENV_FILE` is true. */
+/**
+ * Returns the files with variables for interpolation: `COMPOSE_ENV_FILES`, or else `.env` unless
+ * `COMPOSE_DISABLE_ENV_FILE` is true.
+ */
 function envFilesOf(folder: string, shell: Lookup): string[] {
   const listed = (shell('COMPOSE_ENV_FILES') ?? '').split(',').filter(Boolean);
   // Compose resolves them in its working directory, which is usually the project's. A test must not depend on where it is started.
@@ -125,7 +134,7 @@ function envFilesOf(folder: string, shell: Lookup): string[] {
   return /^(1|t|true)$/i.test(shell('COMPOSE_DISABLE_ENV_FILE') ?? '') ? [] : [join(folder, '.env')];
 }
 
-/** The variable takes precedence over `name` in the files, and that over the name of the directory. */
+/** Returns the project's name: from `COMPOSE_PROJECT_NAME`, else from `name` in the files, else from the directory. */
 function nameOfProject(paths: readonly string[], around: Surroundings): string {
   const { folder, lookup, findings } = around;
   const declared = declaredName(paths, around);

@@ -2,7 +2,10 @@ import { ARCHITECTURE, runsHere } from '../images/manifest.ts';
 import type { Findings } from './findings.ts';
 import { type Data, type DataMap, entriesOf, isList, isMap, placeOf } from './located.ts';
 
-/** `isContainer`: whether a service of the project has a container with this name. */
+/**
+ * Returns why a value is unsupported, or undefined if it is fine. `isContainer` checks a container name against the
+ * project.
+ */
 type Refusal = (value: Data, isContainer: (name: string) => boolean) => string | undefined;
 
 const hook =
@@ -18,10 +21,10 @@ const joins =
       ? `${what} shared with ${value}: each service has its own here; leave it out`
       : undefined;
 
-/** Settings of the kernel that each network, or each memory that processes share, has for itself. */
-const OF_A_HOST = /^(net\.|fs\.mqueue\.|kernel\.(msg|sem|shm))/;
+/** The sysctls that are scoped to a network or IPC namespace. */
+const NAMESPACED_SYSCTL = /^(net\.|fs\.mqueue\.|kernel\.(msg|sem|shm))/;
 
-/** Settings that can't be carried out, each with its reason. */
+/** The settings that can be unsupported, each with its check. */
 const REFUSED: Readonly<Record<string, Refusal>> = {
   network_mode: (value, isContainer) => {
     const mode = String(value);
@@ -48,7 +51,7 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
       ? undefined
       : `programs for ${value} don't run on this machine (linux/${ARCHITECTURE})`,
   sysctls: (value) => {
-    const others = Object.keys(isMap(value) ? value : {}).filter((name) => !OF_A_HOST.test(name));
+    const others = Object.keys(isMap(value) ? value : {}).filter((name) => !NAMESPACED_SYSCTL.test(name));
     return others.length > 0
       ? `${others.join(', ')}: this is a setting of the whole machine, not of one host`
       : undefined;
@@ -66,11 +69,11 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
   use_api_socket: (value) => (isTrue(value) ? `use_api_socket: ${SOCKET}` : undefined),
 };
 
-/** Why no service gets the socket of an engine. */
+/** The message that explains why no service gets an engine's socket. */
 export const SOCKET =
   "it asks for the container engine's own socket: what it starts there would run outside of the test; leave the service out";
 
-/** Finds what a service, in its long form, asks for that is not supported. */
+/** Reports the unsupported settings of a service in long form. */
 export function refuse(service: DataMap, all: DataMap, findings: Findings): void {
   const isContainer = (name: string) =>
     Object.values(all).some((other) => isMap(other) && other.container_name === name);
@@ -91,7 +94,7 @@ function isEmpty(value: Data): boolean {
   return value === null || (isList(value) && value.length === 0);
 }
 
-/** Whether compose takes a value for true, also in quotes or from a variable. */
+/** Whether Compose treats a value as true, even if it is quoted or comes from a variable. */
 export function isTrue(value: Data | undefined): boolean {
   return /^(true|yes|on|y|t|1)$/i.test(String(value));
 }

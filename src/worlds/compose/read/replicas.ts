@@ -2,15 +2,15 @@ import type { ComposeService } from '../project.ts';
 import type { Findings } from './findings.ts';
 import { type DataMap, isMap, type Place } from './located.ts';
 
-/** More hosts than this machine could run. */
+/** A sanity limit, above the number of hosts that one machine could run. */
 const MAX_REPLICAS = 100;
 
-/** How many containers of a service there are to be. */
+/** Returns the number of containers requested for a service. */
 export function replicasOf({ deploy, scale }: DataMap): number {
   return Number((isMap(deploy) ? deploy.replicas : undefined) ?? scale ?? 1);
 }
 
-/** As `replicasOf`, and refuses a number that can't be. */
+/** Like `replicasOf`, but reports an invalid number. */
 export function checkedReplicas(service: DataMap, place: Place | undefined, findings: Findings): number {
   const replicas = replicasOf(service);
   if (Number.isInteger(replicas) && replicas >= 0 && replicas <= MAX_REPLICAS) return replicas;
@@ -18,20 +18,26 @@ export function checkedReplicas(service: DataMap, place: Place | undefined, find
   return 1;
 }
 
-/** Further containers of a service, each a host of its own: `worker-2` and so on. The others reach all of them by the name of the service. */
+/**
+ * Creates the additional replicas of a service, each on its own host: `worker-2` and so on. The service's name resolves
+ * to all of them.
+ */
 export function copiesOf(service: ComposeService, replicas: number): ComposeService[] {
   const { name, host, hostname, aliases } = service;
   return Array.from({ length: Math.max(0, replicas - 1) }, (_, i) => {
-    const own = `${name}-${i + 2}`;
+    const replicaName = `${name}-${i + 2}`;
     return {
-      ...{ ...service, name: own, replicaOf: name, aliases: [...new Set([name, ...aliases])] },
-      ...(host === name && { host: own }),
-      ...(hostname === name && { hostname: own }),
+      ...service,
+      name: replicaName,
+      replicaOf: name,
+      aliases: [...new Set([name, ...aliases])],
+      ...(host === name && { host: replicaName }),
+      ...(hostname === name && { hostname: replicaName }),
     };
   });
 }
 
-/** Services of which each also waits for the replicas of those that it depends on. */
+/** Extends each dependency on a service to all its replicas. */
 export function withReplicas(services: readonly ComposeService[]): ComposeService[] {
   return services.map((service) => ({
     ...service,

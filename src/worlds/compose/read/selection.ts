@@ -21,7 +21,10 @@ export function withImpliedDependencies(service: DataMap, all: DataMap, { isLega
   return mapOf([...entriesOf(service), ['depends_on', dependencies, placeOf(service, 'depends_on')]]);
 }
 
-/** The services to start, each after its dependencies. `asked`: the services that the user named; default: all that the profiles enable. */
+/**
+ * Returns the services to start, in dependency order. `asked` lists the services that the user named, and defaults to
+ * all that the profiles enable.
+ */
 export function selectServices(
   services: DataMap,
   profiles: readonly string[],

@@ -10,7 +10,7 @@ import { isTrue } from './refusals.ts';
 import { Settings, textOf } from './settings.ts';
 import { splitWords } from './words.ts';
 
-/** A service, from its settings in their long form. */
+/** Reads a service from its settings in long form. */
 export function readService(
   name: string,
   map: DataMap,
@@ -26,7 +26,13 @@ export function readService(
   if (image === null && build === null)
     service.refuse('image', `${place}: ${name} has neither an image nor a build`);
   return {
-    ...{ name, host: name, isOnMachine: isOnMachine(map), place, image, build, hostname },
+    name,
+    host: name,
+    isOnMachine: isOnMachine(map),
+    place,
+    image,
+    build,
+    hostname,
     entrypoint: wordsAt(service, 'entrypoint'),
     command: wordsAt(service, 'command'),
     environment: environmentOf(service, options),
@@ -53,7 +59,7 @@ export function readService(
   };
 }
 
-/** A command in words; null where the image's own counts. */
+/** Reads a command as a list of words. Returns null to use the image's default. */
 function wordsAt(service: Settings, name: string): readonly string[] | null {
   const value: Data = service.map[name] ?? null;
   if (value === null) return null;
@@ -74,7 +80,7 @@ function wordsAt(service: Settings, name: string): readonly string[] | null {
 
 function portsOf(service: Settings, isLegacy: boolean): Port[] {
   const published = service.each('ports').map((port): Port => {
-    // Of a range the engine chooses one.
+    // For a range, the engine chooses the port.
     const published = /^\d+$/.exec(port.text('published') ?? '')?.[0];
     return {
       target: port.number('target') ?? 0,

@@ -3,7 +3,7 @@ import { type Nanos, parseDuration } from '../../../core/world/nanos.ts';
 import type { Findings } from './findings.ts';
 import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, mapOf, placeOf } from './located.ts';
 
-/** Reads settings of one map; one of the wrong type is reported, and read as if it weren't there. */
+/** Typed access to the settings in one map. A setting of the wrong type is reported and treated as absent. */
 export class Settings {
   readonly map: DataMap;
   private readonly findings: Findings;
@@ -45,7 +45,7 @@ export class Settings {
     return (isList(value) ? value : [value]).map((item) => textOf(item));
   }
 
-  /** The maps in a list. */
+  /** Reads a list of maps. */
   each(name: string): readonly Settings[] {
     const value = this.map[name];
     return isList(value) ? itemsOf(value).map(([item]) => new Settings(item, this.findings)) : [];
@@ -57,7 +57,7 @@ export class Settings {
     return new Settings(value, this.findings);
   }
 
-  /** Names with their values, as texts; null where there is none. */
+  /** Reads a map of strings. A name without a value maps to null. */
   record(name: string): Record<string, string | null> {
     const entries = entriesOf(this.within(name).map);
     return Object.fromEntries(entries.map(([key, value]) => [key, value === null ? null : textOf(value)]));
@@ -68,12 +68,12 @@ export class Settings {
   }
 }
 
-/** As compose prints values that were written without quotes. */
+/** Converts a value to a string, as Compose does for unquoted values. */
 export function textOf(value: Data): string {
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
-/** `1m30s` as well as what `parseDuration` reads. */
+/** Parses a compound duration such as `1m30s`, or anything that `parseDuration` accepts. */
 function durationOf(text: string, where: string): Nanos {
   const parts = text.match(/\d*\.?\d+[a-zµ]+/g);
   if (parts?.join('') !== text) return parseDuration(text, where);

@@ -1,7 +1,7 @@
 import type { Findings } from './findings.ts';
 import { type Data, isMap, mapOf, type Place } from './located.ts';
 
-/** `./init.sql:/docker-entrypoint-initdb.d/init.sql:ro` in its long form. */
+/** Converts a volume such as `./init.sql:/docker-entrypoint-initdb.d/init.sql:ro` to its long form. */
 export function parseVolume(volume: Data, place: Place | undefined, findings: Findings): Data {
   if (isMap(volume)) return volume;
   const parts = String(volume).split(':');

@@ -1,15 +1,15 @@
-/** Characters that compose reads after a backslash. */
+/** The backslash escapes that Compose recognizes. */
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 
 const CLOSES: Readonly<Record<string, string>> = { "'": "'", '"': '"', '`': '`', '(': ')' };
 
 export interface Words {
   readonly words: readonly string[];
-  /** Operators that compose leaves out: no shell reads the line, so it ends where one would begin another command. */
+  /** The rest of the line from the first shell operator on. Compose drops it, because no shell runs the command. */
   readonly dropped: string;
 }
 
-/** A command written as one text, in words as compose splits them. Throws an `Error` for a quotation without an end. */
+/** Splits a command string into words as Compose does. Throws on an unterminated quote. */
 export function splitWords(text: string): Words {
   const words: string[] = [];
   let word: string | null = null;
@@ -33,7 +33,7 @@ export function splitWords(text: string): Words {
       word = (word ?? '') + (letter === '`' || letter === '(' ? letter : '');
       open = letter;
     } else if (/[;&|<>]/.test(letter)) {
-      // `2>` begins at its number.
+      // In `2>`, the digit is part of the operator.
       if (letter === '>' && /^\d$/.test(word ?? '')) word = null;
       if (word !== null) words.push(word);
       return { words, dropped: text.slice(i).trim() };

@@ -30,7 +30,7 @@ import { composeNumber, composeTime } from './yaml-scalars.ts';
 
 export interface YamlOptions {
   readonly file: string;
-  /** The folder that relative paths in this file begin in. */
+  /** The base directory of relative paths in this file. */
   readonly folder: string;
   readonly lookup: Lookup;
   readonly findings: Findings;
@@ -87,7 +87,7 @@ class Converter {
   private readonly document: Document;
   private readonly at: (offset: number) => string;
   private readonly options: YamlOptions;
-  /** The value of an anchor is made once, however many aliases it has. */
+  /** Converted nodes, so that an anchor is converted once however many aliases it has. */
   private readonly done = new Map<Node, Data>();
   private readonly open = new Set<Node>();
 
@@ -103,13 +103,13 @@ class Converter {
     if (before !== undefined) return before;
     if (this.open.has(node)) throw new UsageError(`${this.placeOf(node).text}: an alias refers to itself`);
     this.open.add(node);
-    const data = this.fresh(node);
+    const data = this.convertUncached(node);
     this.open.delete(node);
     this.done.set(node, data);
     return data;
   }
 
-  private fresh(node: Node): Data {
+  private convertUncached(node: Node): Data {
     if (isAlias(node)) {
       const anchored = node.resolve(this.document);
       if (anchored === undefined)
@@ -127,7 +127,7 @@ class Converter {
     return isScalar(node) ? this.scalar(node) : null;
   }
 
-  /** An entry; or, of `<<: *base`, those that the map does not have itself. */
+  /** Converts a pair to its entry. For `<<: *base`, returns the base's entries that the map does not define itself. */
   private entries(
     { key, value }: Pair<Node, Node | null>,
     all: readonly Pair<Node, Node | null>[],
@@ -147,13 +147,13 @@ class Converter {
     const own = new Set(all.map((pair) => (isScalar(pair.key) ? String(pair.key.value) : '')));
     const merged = this.convert(value);
     const bases = (Array.isArray(merged) ? merged : [merged]).filter((base) => isDataMap(base));
-    // Of several, the first wins.
+    // With several bases, the first takes precedence.
     return [...bases]
       .reverse()
       .flatMap((base) => entriesOf(base).filter(([inherited]) => !own.has(inherited)));
   }
 
-  /** The entry with this name that the merge keys among `pairs` provide. */
+  /** Returns the entry with this name that the merge keys among `pairs` provide. */
   private inheritedAs(name: string, pairs: readonly Pair<Node, Node | null>[]): MapEntry | undefined {
     return pairs
       .filter(({ key }) => isScalar(key) && key.value === '<<')
@@ -166,16 +166,16 @@ class Converter {
     const isPlain = type === 'PLAIN' && tag === undefined && !this.options.findings.isLegacy;
     const parsed = isPlain ? (composeNumber(source ?? '') ?? composeTime(source ?? '')) : undefined;
     if (parsed !== undefined) return parsed;
-    if (typeof value === 'string') return this.filledIn(value, node);
+    if (typeof value === 'string') return this.interpolated(value, node);
     if (typeof value === 'number') {
-      // As in YAML 1.1, which compose still heeds here: 0644 is octal.
+      // As in YAML 1.1, which Compose still follows here, 0644 is octal.
       if (source !== undefined && /^0[0-7]+$/.test(source)) return Number.parseInt(source, 8);
       return Number.isSafeInteger(value) || !/^[-+]?\d+$/.test(source ?? '') ? value : source!;
     }
     return typeof value === 'boolean' ? value : null;
   }
 
-  private filledIn(text: string, node: Node): string {
+  private interpolated(text: string, node: Node): string {
     const { lookup, findings } = this.options;
     try {
       return interpolate(

@@ -5,8 +5,9 @@ const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[Tt ](\d\d:\d\d:\d\d)(\.\d+)?(Z|[-+]\d\d
 const [MIN_INTEGER, MAX_INTEGER] = [-(2n ** 63n), 2n ** 64n - 1n];
 
 /**
- * The value that Compose gives an unquoted YAML scalar that looks like a number; undefined for any other scalar. Its parser accepts the forms of
- * YAML 1.1, such as `0644` and `1_000`. The result is a string where JavaScript would print the number differently from Go.
+ * Returns the value that Compose gives an unquoted YAML scalar that looks like a number, or undefined for any other
+ * scalar. Compose accepts the forms of YAML 1.1, such as `0644` and `1_000`. The result is a string if JavaScript would
+ * print the number differently from Go.
  */
 export function composeNumber(source: string): number | string | undefined {
   if (!/^[-+.\d]/.test(source)) return undefined;
@@ -14,7 +15,10 @@ export function composeNumber(source: string): number | string | undefined {
   return text !== undefined && String(Number(text)) === text ? Number(text) : text;
 }
 
-/** The text that Compose makes of an unquoted date, which it parses as a time; undefined for any other scalar. */
+/**
+ * Returns the string that Compose produces for an unquoted date, which it parses as a time. Undefined for any other
+ * scalar.
+ */
 export function composeTime(source: string): string | undefined {
   const [, date, time = '00:00:00', fraction = '', zone = 'Z'] = TIMESTAMP.exec(source) ?? [];
   if (date === undefined || Number.isNaN(Date.parse(`${date}T${time}Z`))) return undefined;

@@ -8,14 +8,14 @@ const TYPESCRIPT = /\.[cm]?ts$/;
 
 /** A command that runs a program of this machine. */
 export interface Command {
-  /** The path of the program, if it lies beside the test; else its name. */
+  /** The program's path if it is a file next to the test, and otherwise its name. */
   readonly file: string;
   readonly command: readonly [program: string, ...args: string[]];
 }
 
 /**
- * Finds the command for `start(...)` where that names no server: a file beside the test, or any program of this machine. A text says why there is none,
- * and what to do. `path`: the directories to search.
+ * Resolves the command for a `start(...)` that does not name a known server: a file next to the test, or any installed
+ * program. Returns an error message with advice if there is none. `path` lists the directories to search.
  */
 export function commandFor(
   name: string,
@@ -27,7 +27,8 @@ export function commandFor(
   if (file === null) {
     const missing = `there is no file ${resolve(folder, name)}`;
     if (name.includes('/') || SCRIPT.test(name) || TYPESCRIPT.test(name)) return missing;
-    // The simulator can run no other Node, and a program must not change with the way in which it runs.
+    // Always use this Node.js. The simulator can run no other, and a program must be the same whether simulated or
+    // traced.
     const found = name === 'node' ? process.execPath : inFolders(name, path);
     return found === null
       ? `${missing}, and no program "${name}" on this machine`
@@ -43,7 +44,7 @@ export function commandFor(
     : `${file} can't be executed: name what runs it, as in start('python3', '${basename(name)}'), or chmod +x it`;
 }
 
-/** Gives the flags with which this Node runs a file in TypeScript, or says what is missing. */
+/** Returns the flags with which this Node.js runs a TypeScript file, or an error message. */
 function typescriptFlags(file: string): readonly string[] | string {
   if ((process.features as { typescript?: unknown }).typescript) return [];
   try {

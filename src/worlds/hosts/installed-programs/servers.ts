@@ -15,7 +15,7 @@ export interface ServerDirectories {
 
 /**
  * How `host.start(name)` starts an installed server, traced or in real time. Its data is on the disk that faults hit.
- * A change of a recipe changes the fingerprints of traced runs.
+ * Changing a recipe changes the fingerprints of traced runs.
  */
 export interface ServerRecipe {
   readonly program: ServerBinary;
@@ -23,11 +23,11 @@ export interface ServerRecipe {
   readonly ready: string;
   /** The Unix user in real time, for a server that refuses to run as root. */
   readonly user?: string;
-  /** Configuration files by their names in `home`. */
+  /** Configuration files, keyed by their names in `home`. */
   readonly files?: Readonly<Record<string, string>>;
   /** How the server's data directory is created before its first start. */
   setup?(binary: string, directories: ServerDirectories, env: Readonly<Record<string, string>>): ServerSetup;
-  /** The arguments that come before those of the test. */
+  /** The arguments that precede the test's own. */
   args(directories: ServerDirectories): readonly string[];
 }
 

@@ -7,18 +7,21 @@ import { versionOf } from '../../traced/platform.ts';
 import { SERVER_PROGRAMS } from './servers.ts';
 import { pathOfTests } from './test-path.ts';
 
-/** The programs of this machine that one run of a function test started, and those that it could not start. */
+/** Tracks the installed programs that one run of a function test started or failed to start. */
 export class StartedPrograms {
-  /** Paths, each with the version where that is known. */
+  /** Maps each path to its version, if known. */
   private readonly started = new Map<string, string | undefined>();
-  /** Errors that the test got, each with the usage error that it becomes if the test fails with it. */
+  /** Maps each error that the test received to the usage error to report if the test fails with it. */
   private readonly mistakes = new Map<string, string>();
 
   add(path: string): void {
     if (!this.started.has(path)) this.started.set(path, undefined);
   }
 
-  /** Adds the program of a command, and its first argument if that is a file, as in `python3 client.py`. `name`: as the test calls it. */
+  /**
+   * Adds a command's program, and its first argument if that is a file, as in `python3 client.py`. `name` is the name
+   * that the test used.
+   */
   addCommand(name: string, [program, first]: readonly string[], folder: string): void {
     const server = own(SERVER_PROGRAMS, name);
     const path = server && placeOf(server);
@@ -30,8 +33,8 @@ export class StartedPrograms {
   }
 
   /**
-   * Notes that a program cannot be started. `error` is the text that the test gets; it may enter the history, so only the usage error lists the directories
-   * that were searched. `why`: the reason, if the error does not give it.
+   * Records that a program cannot be started. `error` is the message that the test receives. It may enter the history,
+   * so only the usage error lists the directories searched. `why` is the reason, if `error` does not give it.
    */
   cannotStart(error: string, folder: string, why = error): void {
     const searched = /no program ".*" on this machine$/.test(why) ? pathOfTests(folder) : [];
@@ -43,7 +46,10 @@ export class StartedPrograms {
     return describePrograms(this.started);
   }
 
-  /** The usage error behind the error with which the test failed; undefined if it failed for another reason. A test may catch such an error. */
+  /**
+   * Returns the usage error behind a test's failure, or undefined if the test failed for another reason. A test may
+   * catch such errors and pass.
+   */
   mistakeBehind(failure: string | undefined): string | undefined {
     return [...this.mistakes].find(([error]) => failure?.includes(error))?.[1];
   }

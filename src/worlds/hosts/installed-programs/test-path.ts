@@ -4,14 +4,16 @@ import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { searchPath } from '../../local/programs/search-path.ts';
 import { SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
 
-/** Directories in which a test in `folder` finds programs, in order. They are also the PATH of these programs. */
+/**
+ * Returns the directories in which a test in `folder` finds programs, in order. They also form those programs' PATH.
+ */
 export function pathOfTests(folder?: string): string[] {
   return [...new Set([...searchPath(folder), dirname(process.execPath)])];
 }
 
 /**
- * These directories in the order of `Semantics.ignoresShell`: Node's came before the PATH. Each step of a search takes virtual time, so runs under
- * those semantics replay only with this order.
+ * Returns the search path under `Semantics.ignoresShell`, in which Node's directory precedes the PATH. Each step of a
+ * search takes virtual time, so runs with those semantics replay only with this order.
  */
 export function formerPathOfTests(): string[] {
   const { VIRTUAL_ENV, CONDA_PREFIX, PATH = '' } = process.env;
@@ -21,7 +23,10 @@ export function formerPathOfTests(): string[] {
   return [...new Set([...first, dirname(process.execPath), ...folders])];
 }
 
-/** Finds the file that a path names, as Node does: `server` may be `server.js`, or `server/index.js`; null: there is none. */
+/**
+ * Resolves a path as Node does: `server` may mean `server.js` or `server/index.js`. Returns null if there is no such
+ * file.
+ */
 export function fileAt(path: string): string | null {
   if (statSync(path, { throwIfNoEntry: false })?.isFile()) return path;
   try {

@@ -1,10 +1,10 @@
 import { LineInbox } from '../../../core/function-test/program-messages/line-inbox.ts';
 import { LINES_TO } from '../../../core/world/program-lines.ts';
 
-/** The inboxes of the tests that run in this process now. New child processes write to the last one. */
+/** The inboxes of the tests currently running in this process. New child processes write to the last one. */
 const open: LineInbox[] = [];
 
-/** The value of the variable outside all tests. */
+/** The value of the `LINES_TO` variable outside all tests. */
 let original: string | undefined;
 
 /** An inbox for the child processes and worker threads that a test starts itself. They inherit its path with the environment. */
