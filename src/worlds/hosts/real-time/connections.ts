@@ -2,22 +2,22 @@ import dns from 'node:dns';
 import { type NetConnectOpts, Socket } from 'node:net';
 import { currentRun } from './current-run.ts';
 
-let isReplaced = false;
+let isPatched = false;
 
-/** Makes connections of tests to the name of a host lead to its address, whichever package opens them. */
+/** Patches `Socket.prototype.connect` and `dns.lookup`, so that a test's host names resolve in any client library. */
 export function connectByHostNames(): void {
-  if (isReplaced) return;
-  isReplaced = true;
+  if (isPatched) return;
+  isPatched = true;
   const { connect } = Socket.prototype;
   Socket.prototype.connect = function (this: Socket, ...args: unknown[]) {
     return (connect as (...args: unknown[]) => Socket).apply(this, redirected(args));
   } as typeof connect;
   const { lookup } = dns;
-  // For datagrams, and for code that looks names up without connecting.
+  // Needed for UDP, and for code that resolves names without connecting.
   dns.lookup = Object.assign(
     ((name: string, ...rest: unknown[]) =>
       (lookup as (...args: unknown[]) => void)(hostOf(name), ...rest)) as typeof lookup,
-    // `util.promisify` asks for it.
+    // Copy the original's properties, which `util.promisify` needs.
     lookup,
   );
   const { lookup: promised } = dns.promises;
@@ -28,7 +28,10 @@ function hostOf(name: string): string {
   return currentRun.getStore()?.placeOf(name)?.host ?? name;
 }
 
-/** Replaces the address in the arguments of `connect`: options, a port with a host, or what Node's own modules have made of either. */
+/**
+ * Rewrites the address in the arguments of `connect`. They are an options object, a port and host, or the normalized
+ * array that Node's own modules pass.
+ */
 function redirected(args: unknown[]): unknown[] {
   const [first, second, ...rest] = args;
   if (Array.isArray(first)) {

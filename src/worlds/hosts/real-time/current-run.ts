@@ -3,14 +3,14 @@ import type { TestTools } from '../../../core/function-test/tools/test-tools.ts'
 import type { Place } from './host-provider.ts';
 
 /**
- * The run of a test on real hosts, as the parts of `momus/test` see it that work in the same process: its tools, and the sockets that lead names of hosts
- * to their addresses.
+ * A real-time test run, as seen by the in-process parts of `momus/test`: its tools, and the patched sockets that
+ * resolve host names.
  */
 export interface CurrentRun {
   readonly tools: TestTools;
-  /** The address to which a connection to this host goes; undefined: the name is no host of the test. */
+  /** Returns the address for connections to a host, or undefined if the name is not a host of the test. */
   placeOf(name: string): Place | undefined;
-  /** The host for which the running code acts, if it runs within `host(name).run`. */
+  /** Returns the host on whose behalf the current code runs, if it is inside `host(name).run`. */
   here(): string | undefined;
 }
 
@@ -18,5 +18,5 @@ export interface CurrentRun {
 const RUN = Symbol.for('momus/run');
 const shared = globalThis as { [RUN]?: AsyncLocalStorage<CurrentRun> };
 
-/** The run to which the running code belongs: several tests may go on at once. */
+/** The run to which the current code belongs. Several tests may run concurrently. */
 export const currentRun: AsyncLocalStorage<CurrentRun> = (shared[RUN] ??= new AsyncLocalStorage());

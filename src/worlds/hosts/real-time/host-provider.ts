@@ -8,20 +8,20 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
 import type { ProgramLine, ProgramMessage, StartedProgram } from '../../local/hosts/program-messages.ts';
 
-/** Receives events that hosts report by themselves, and not as the answer to a call. */
+/** Receives the events that hosts report on their own, as opposed to the results of calls. */
 export interface HostsListener {
-  /** A fault has ended everything that ran there. */
+  /** Called when a fault has killed everything on a host. */
   onKilled(host: NodeId): void;
-  /** Programs have written lines, which `messages` gives. */
+  /** Called when programs have written lines, which `messages` returns. */
   onLines(): void;
-  /** A program is over, and has sent all its messages. */
+  /** Called when a program has exited and all its messages have arrived. */
   onProgramOver(program: StartedProgram, why: string): void;
   observe(observation: Observation): void;
-  /** The world itself has failed, or a command that injects a fault. */
+  /** Reports a failure of the world itself, or of a command that injects a fault. */
   fail(error: Error): void;
 }
 
-/** An address to which the name of a host leads. */
+/** The address to which a host name resolves. */
 export interface Place {
   readonly host: string;
   readonly port?: number | undefined;
@@ -34,31 +34,31 @@ export interface Place {
 export interface HostProvider
   extends Pick<Hosts, 'names' | 'now' | 'add' | 'addressOf' | 'isUsed' | 'outputOf' | 'images'>,
     Pick<World, 'kind' | 'can' | 'canShape' | 'inject' | 'healAll'> {
-  /** The hosts that are hit by faults which are aimed at none. */
+  /** The hosts that untargeted faults can hit. */
   readonly victims: readonly NodeId[];
-  /** Gives the address for a connection to this name; undefined: it stays as it is. */
+  /** Returns the address for connections to this name, or undefined to leave the name unchanged. */
   placeOf(name: string): Place | undefined;
   lastLines(): LastOutput;
-  /** Messages that programs have sent since the last call, and lines that they have written, each in their order. */
+  /** Returns the messages and lines that programs have sent since the last call, each in order. */
   messages(): readonly (ProgramMessage | ProgramLine)[];
-  /** Resolves when others can count on the program. */
+  /** Starts a program and resolves when it is ready. */
   start(host: NodeId, program: ProgramToStart): Promise<void>;
-  /** Runs a program to its end; absent where nothing is started. */
+  /** Runs a command to completion. Absent if the provider cannot start programs. */
   execute?(host: NodeId, program: ProgramToStart): Promise<CommandEnd>;
   /**
-   * Starts the services of compose files, whose paths are absolute, and resolves with their names; absent where nothing is started. `images`: those
-   * that are to be used.
+   * Starts the services of Compose files, given by absolute paths, and resolves with their names. `images` pins the
+   * images to use. Absent if the provider cannot start programs.
    */
   compose?(
     files: readonly string[],
     options: ComposeOptions,
     images: TestSpec['images'],
   ): Promise<readonly NodeId[]>;
-  /** Resolves when others can count on all that runs there. */
+  /** Resolves when all programs on the host are ready. */
   ready(host: NodeId): Promise<void>;
-  /** As `ready`, but rejects where a program is over that had begun before; absent where nothing is started. */
+  /** Like `ready`, but rejects if a program has already ended. Absent if the provider cannot start programs. */
   stillReady?(host: NodeId): Promise<void>;
-  /** Undoes every fault and ends what was started. May be called at any time, and again. */
+  /** Undoes every fault and stops all started programs. Safe to call at any time, and repeatedly. */
   stop(): Promise<Readonly<Record<string, number>>>;
 }
 

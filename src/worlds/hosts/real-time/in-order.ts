@@ -10,8 +10,9 @@ interface TimedMessage {
 }
 
 /**
- * Puts what programs have sent in an order. Lines have no time: of those that several programs have written since the last look nobody knows which was first.
- * So operations begin as early as they can have begun and end as late: checkers then take them for concurrent, and find no violation that is none.
+ * Orders the messages and lines that programs have sent. Lines have no timestamps, so if several programs wrote since
+ * the last poll, their order is unknown. Invocations then get the earliest possible time and completions the latest.
+ * Checkers treat the operations as concurrent, which avoids false positives.
  */
 export function inOrder(
   sent: readonly (ProgramMessage | ProgramLine)[],
@@ -24,8 +25,8 @@ export function inOrder(
     if (message === null) return [];
     return [{ program, at, message, ...('asked' in message && { since }) }];
   });
-  const isClear =
+  const isOrderKnown =
     sent.every((one) => 'message' in one) || new Set(sent.map(({ program }) => program)).size === 1;
-  if (isClear) return received;
+  if (isOrderKnown) return received;
   return received.map(({ since, ...one }) => ({ ...one, at: since ?? one.at })).sort((a, b) => a.at - b.at);
 }

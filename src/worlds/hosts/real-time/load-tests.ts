@@ -8,10 +8,10 @@ import { createSuites } from '../../../core/function-test/test-file/suites.ts';
 import { runTypeScript } from '../../../core/runtime/run-typescript.ts';
 import * as tools from './current-tools.ts';
 
-/** Key of the modules that are given to imports in place of others. */
+/** The global symbol key under which the substituted modules are stored. */
 const GIVEN = 'momus/given';
 
-/** Loads a test file as it is, in this very process, and returns the tests that it declares. */
+/** Loads an unmodified test file in this process, and returns the tests that it declares. */
 export async function loadTests(file: string): Promise<readonly Declared[]> {
   const suites = createSuites();
   const { exports, declared } = createModule(tools, suites);
@@ -30,14 +30,14 @@ export async function loadTests(file: string): Promise<readonly Declared[]> {
   return declared;
 }
 
-/** Makes imports of these modules lead to the given ones. */
+/** Makes imports of these module names resolve to the given objects. */
 async function provide(modules: Readonly<Record<string, object>>): Promise<void> {
   const sources = Object.fromEntries(
     Object.entries(modules).map(([name, exports]) => [name, sourceFor(name, exports)]),
   );
   const text = `const sources = ${JSON.stringify(sources)};${HOOKS}`;
   const hooks = `data:text/javascript,${encodeURIComponent(text)}`;
-  // From Node 22.15 on hooks run in the thread itself; before that they have one of their own.
+  // From Node 22.15 on, hooks can run in this thread. Earlier versions run them in a separate thread.
   if ('registerHooks' in module) (module as unknown as HooksInThread).registerHooks(await import(hooks));
   else {
     module.register(hooks);
@@ -45,7 +45,7 @@ async function provide(modules: Readonly<Record<string, object>>): Promise<void>
   }
 }
 
-/** Does the same for `require`, which calls no such hook in older versions of Node. */
+/** Substitutes the modules for `require`, which bypasses the hooks in older versions of Node. */
 function provideRequired(modules: Readonly<Record<string, object>>): void {
   const loader = module as unknown as { _load(name: string, ...rest: unknown[]): unknown };
   const { _load: load } = loader;
@@ -63,7 +63,7 @@ function sourceFor(name: string, exports: object): string {
   ].join('\n');
 }
 
-/** Source of the hooks, which is the same for both ways to register them. */
+/** The source of the module hooks, shared by both ways of registering them. */
 const HOOKS = `
 const PREFIX = 'momus-given:';
 export function resolve(specifier, context, next) {
@@ -75,7 +75,7 @@ export function load(url, context, next) {
   return { format: 'module', source: sources[url.slice(PREFIX.length)], shortCircuit: true };
 }`;
 
-/** Missing in the types of Node 20. */
+/** `registerHooks` is missing from the types of Node 20. */
 interface HooksInThread {
   registerHooks(hooks: object): void;
 }

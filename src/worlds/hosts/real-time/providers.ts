@@ -4,7 +4,7 @@ import type { WorldKind } from '../../../core/world/world.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import type { OpenProvider } from './host-provider.ts';
 
-/** Providers of hosts by the worlds in real time, as a test that names such a world gets them. */
+/** The host provider of each real-time world. */
 const PROVIDERS = {
   linux:
     ({ fileSystem }, started) =>
@@ -28,7 +28,7 @@ export function isReal(world: WorldKind | undefined): world is RealWorld {
   return world !== undefined && Object.hasOwn(PROVIDERS, world);
 }
 
-/** `started` receives the programs that the hosts start. */
+/** Returns the opener of a world's provider. `started` records the programs that the hosts start. */
 export function providerFor(world: RealWorld, test: Declared, started = new StartedPrograms()): OpenProvider {
   if (test.date !== undefined)
     throw new UsageError(`test "${test.name}" has a date of its own, and in the ${world} world time is real`);

@@ -32,11 +32,11 @@ import { inOrder } from './in-order.ts';
 import { TestWork } from './test-work.ts';
 import { Visits } from './visits.ts';
 
-/** Time after which messages of programs are recorded, though nothing else happens. */
-const RECEIVE_EVERY: Nanos = 100 * MILLISECOND;
+/** Interval for recording programs' messages when nothing else happens. */
+const RECEIVE_INTERVAL: Nanos = 100 * MILLISECOND;
 
-/** A test that has taken too long goes on for so long, to find the line at which it waits. */
-const WATCHED_FOR: Nanos = 5 * SECOND;
+/** How long a timed-out test keeps running, so that Momus can find the line at which it waits. */
+const WATCH_DURATION: Nanos = 5 * SECOND;
 
 /** Node's own `setImmediate`, kept before a test can replace it, because the end of a run depends on it. */
 const { setImmediate } = globalThis;
@@ -44,13 +44,13 @@ const { setImmediate } = globalThis;
 export interface RealHostsOptions {
   readonly test: Declared;
   readonly open: OpenProvider;
-  /** Ends the run before its time. */
+  /** Aborts the run. */
   readonly signal: AbortSignal;
-  /** Set where this process is the test's alone, so that its exit code is the test's too. */
+  /** Whether this process runs only this test, so that its exit code counts for the test. */
   readonly ownsProcess?: boolean;
 }
 
-/** Hosts in real time, with the test's function in this very process. */
+/** Hosts in real time. The test's function runs in this process. */
 export class RealHosts implements Hosts {
   private readonly run: TestRun;
   private readonly options: RealHostsOptions;
@@ -63,14 +63,14 @@ export class RealHosts implements Hosts {
   );
   /** Receives the messages of the test's own child processes and threads. */
   private children: ChildrenOfTest | undefined;
-  /** The time at which the message was sent that is being recorded; null: none is. */
+  /** The send time of the message being recorded, or null. */
   private sentAt: Nanos | null = null;
   /** The time of the last event. */
   private last: Nanos = 0;
   private isOver = false;
-  /** Failure of a test that has taken too long, though it may still end while its line is looked for. */
+  /** The failure of a test that has timed out. It applies even if the test ends while Momus looks for its line. */
   private late: TestFailure | undefined;
-  /** A mistake of the user's, or a want of the machine's, that leaves nothing to test. */
+  /** A usage error or missing capability that prevents the run. */
   private refusal: UsageError | undefined;
   /** Removes the promise hook that records at which lines the test waits. */
   private unhook = () => {};
@@ -85,7 +85,10 @@ export class RealHosts implements Hosts {
     return this.provider.names;
   }
 
-  /** The time of the next event. A message may arrive a moment after the test has done something later. */
+  /**
+   * Returns the time for the next event. It never decreases, although a message can arrive after a later event of the
+   * test.
+   */
   now(): Nanos {
     this.last = Math.max(this.last, this.sentAt ?? this.provider.now());
     return this.last;
@@ -159,7 +162,7 @@ export class RealHosts implements Hosts {
       composed.then(
         (services) => done(null, services),
         (error) => {
-          // The services have done nothing wrong, so the test can't fail by it: there is no run.
+          // A usage error is not the services' fault, so it cancels the run instead of failing the test.
           if (!(error instanceof UsageError)) return done(errorMessage(error), []);
           this.refusal = error;
           run.end();
@@ -167,7 +170,10 @@ export class RealHosts implements Hosts {
       );
   };
 
-  /** Records what programs have sent. Each event of the test itself is preceded by that, so all stand in the order in which they happened. */
+  /**
+   * Records the messages that programs have sent. It runs before each event of the test itself, which keeps the history
+   * in order.
+   */
   receiveMessages(): void {
     if (this.isOver || this.sentAt !== null) return;
     for (const { program, at, message } of inOrder(this.provider.messages(), this.recorder)) {
@@ -182,7 +188,7 @@ export class RealHosts implements Hosts {
 
   asWorld(): World {
     const { provider, timers, run } = this;
-    /** A fault that can't be injected ends the test: else it would pass for want of faults. */
+    /** Fails the test if a fault cannot be injected. It would otherwise pass without having been tested. */
     const orFail = async <T>(effect: Promise<T>): Promise<T> => {
       effect.catch((error) => run.fail(error));
       return effect;
@@ -241,13 +247,13 @@ export class RealHosts implements Hosts {
     if (this.refusal !== undefined) throw this.refusal;
   }
 
-  /** Ends a test that takes too long once it is known at which line it waits, or after a while. */
+  /** Ends a test that has timed out, after watching it for a while to find the line at which it waits. */
   private endLate(error: string): void {
     this.late = { error, at: null, stack: [] };
     const lines = new AwaitedLines();
     const unhook = promiseHooks.onInit(() => lines.add(new Error()));
     this.unhook = () => unhook();
-    this.timers.after(WATCHED_FOR, () => {
+    this.timers.after(WATCH_DURATION, () => {
       const { at = null, stack = [] } = lines.last() ?? {};
       this.run.end({ error: `${error}: it waits for something that never comes`, at, stack });
     });
@@ -270,7 +276,7 @@ export class RealHosts implements Hosts {
 
   private keepReceiving(): void {
     this.receiveMessages();
-    if (!this.isOver) this.timers.after(RECEIVE_EVERY, () => this.keepReceiving());
+    if (!this.isOver) this.timers.after(RECEIVE_INTERVAL, () => this.keepReceiving());
   }
 
   private listener(): HostsListener {

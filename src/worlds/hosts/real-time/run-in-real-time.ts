@@ -8,10 +8,10 @@ import type { RealWorld } from './providers.ts';
 
 const PROGRAM = new URL('./serve.js', import.meta.url);
 
-/** Time that a stopped run has to undo its faults, ms. */
-const GRACE = 15_000;
+/** Time that a stopped run gets to undo its faults. */
+const GRACE_MS = 15_000;
 
-/** Runs one test with one seed in real time, in a process of its own. Rejects if it is stopped. */
+/** Runs one test with one seed in real time, in a separate process. Rejects if the run is aborted. */
 export async function runInRealTime(
   task: TestTask,
   world: RealWorld,
@@ -22,7 +22,7 @@ export async function runInRealTime(
   const history = new HistoryBuilder();
   const stop = () => {
     process.stop();
-    setTimeout(() => process.kill(), GRACE).unref();
+    setTimeout(() => process.kill(), GRACE_MS).unref();
   };
   const stopListening = onAbort(signal, stop);
   try {
@@ -40,7 +40,7 @@ export async function runInRealTime(
   }
 }
 
-/** Reads which tests a file declares that can't be loaded into the simulator. */
+/** Lists the tests of a file that cannot be loaded in the simulator. */
 export async function declaredInRealTime(file: string): Promise<readonly DeclaredTest[]> {
   return newProcess().request({ type: 'listTests', file });
 }

@@ -1,4 +1,5 @@
-// The process in which a test runs in real time: an ordinary one, with the test's file as it is.
+// Entry point of the process that runs a test in real time. It is an ordinary Node.js process that loads the unmodified
+// test file.
 import type { Op } from '../../../../histories/op.ts';
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
@@ -22,15 +23,18 @@ import { loadTests } from './load-tests.ts';
 import { providerFor, type RealWorld } from './providers.ts';
 import { RealHosts } from './real-hosts.ts';
 
-/** Time to undo all faults once the parent process is gone, ms; a test may loop for ever. */
-const GRACE = 20_000;
+/**
+ * Time allowed for undoing all faults after the parent process has exited. The limit is needed because a test may loop
+ * forever.
+ */
+const GRACE_MS = 20_000;
 
-/** Time between two signs that this thread is not stuck, ms. */
-const TURN = 500;
+/** Interval of the heartbeat that shows that this thread is not stuck. */
+const HEARTBEAT_MS = 500;
 
-watchProcess(GRACE);
-// A test that waits in real time has not hung.
-setInterval(() => void THREAD.signs[EVENTS]!++, TURN);
+watchProcess(GRACE_MS);
+// A test that is merely waiting must not count as hung.
+setInterval(() => void THREAD.signs[EVENTS]!++, HEARTBEAT_MS);
 
 const stopping = new AbortController();
 /** Set once there may be faults to undo. */
@@ -75,7 +79,7 @@ process.on('message', (message: ParentMessage) => {
 
 if (!process.connected) leave();
 
-/** Ends this process when its parent is gone. */
+/** Ends this process after its parent has exited. */
 function leave(): void {
   if (isRunning) stopping.abort();
   else exit(0);

@@ -10,7 +10,7 @@ interface Resource {
 interface Tracked {
   readonly type: string;
   readonly resource: Resource;
-  /** Of a connection: the value of `bytesWritten` at its last read. */
+  /** For a connection, the value of `bytesWritten` at its last read. */
   writtenAtLastRead: number;
 }
 
@@ -18,7 +18,10 @@ const TIMER = 'a timer';
 const REQUEST = 'a network request';
 const CALL = 'an asynchronous call';
 
-/** Types of asynchronous resources that last until they are closed, and those that end with their only callback. */
+/**
+ * Async resource types that last until they are closed (`LASTING`), and types that end with their only callback
+ * (`SINGLE`).
+ */
 const LASTING: Readonly<Record<string, string>> = {
   Timeout: TIMER,
   TCPWRAP: REQUEST,
@@ -37,7 +40,7 @@ const current = new AsyncLocalStorage<TestWork | undefined>();
 
 /** Tracks the asynchronous work that a test starts in a real process, which a test runner may share with other tests. */
 export class TestWork {
-  /** Calls of tools that have not been answered. */
+  /** Number of pending tool calls. */
   calls = 0;
   private readonly tracked = new Map<number, Tracked>();
   private pruneAt = 1_000;
@@ -55,12 +58,12 @@ export class TestWork {
     },
   });
 
-  /** `onUncaught` receives the errors of this work that nothing caught, if a test runner owns the process. */
+  /** `onUncaught` receives this work's uncaught errors if a test runner owns the process. */
   constructor(onUncaught: (error: unknown, how: string) => void) {
     this.onUncaught = onUncaught;
   }
 
-  /** Calls the function of the test. `isShared`: whether a test runner owns the process. */
+  /** Calls the test's function. `isShared` means that a test runner owns the process. */
   run(test: () => void, isShared: boolean): void {
     this.hook.enable();
     if (isShared)
@@ -68,12 +71,12 @@ export class TestWork {
     current.run(this, test);
   }
 
-  /** Calls a function whose work is Momus's own. */
+  /** Calls `act` without tracking its work, which is Momus's own. */
   static outside<T>(act: () => T): T {
     return current.run(undefined, act);
   }
 
-  /** Wraps the methods of an object so that the work which they start is Momus's own. Other properties are copied. */
+  /** Wraps an object's methods so that their work is not tracked. Other properties are copied. */
   static untracked<T extends object>(object: T): T {
     const wrapped = Object.entries(object).map(([name, value]) => [
       name,
@@ -82,7 +85,7 @@ export class TestWork {
     return Object.fromEntries(wrapped);
   }
 
-  /** The kinds of work that are under way. */
+  /** The kinds of work that are pending. */
   get pending(): string[] {
     const kinds = [...this.tracked.values()]
       .filter(isPending)

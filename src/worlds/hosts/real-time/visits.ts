@@ -1,12 +1,15 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 
-/** Functions of the test that act for a host, by `host(name).run(...)`, until they end or their host is killed. */
+/**
+ * Tracks the test's functions that run on behalf of a host, through `host(name).run(...)`, until they end or the host
+ * is killed.
+ */
 export class Visits {
   private readonly open = new Map<NodeId, Set<() => void>>();
   private readonly hosts = new Set<NodeId>();
   private where: () => NodeId | undefined = () => undefined;
 
-  /** The host for which the code acts that runs now; undefined: that of the test. */
+  /** Returns the host on whose behalf the current code runs, or undefined for the test's own host. */
   here(): NodeId | undefined {
     return this.where();
   }
@@ -15,7 +18,7 @@ export class Visits {
     this.where = where;
   }
 
-  /** Begins a function; `killed` is called when its host is killed. Returns what ends it. */
+  /** Registers a function. `killed` is called if its host is killed. Returns a function that unregisters it. */
   begin(host: NodeId, killed: () => void): () => void {
     this.hosts.add(host);
     const open = this.open.get(host) ?? new Set();
@@ -23,7 +26,7 @@ export class Visits {
     return () => void open.delete(killed);
   }
 
-  /** Says whether there ever was a function for this host. */
+  /** Whether any function has run on behalf of this host. */
   were(host: NodeId): boolean {
     return this.hosts.has(host);
   }

@@ -1,6 +1,6 @@
 import { type Frame, framesOf } from '../../../core/errors/stack-frames.ts';
 
-/** Frames enough to get from a configuration library to the file that called it. */
+/** Enough frames to get from a configuration library to the file that called it. */
 const DEPTH = 40;
 
 /** The code that accesses `process.env`. */
@@ -11,7 +11,7 @@ export interface Callers {
   readonly files: readonly string[];
 }
 
-/** The callers of the present function, apart from Momus's own code. */
+/** Returns the callers of the current function, ignoring Momus's own code. */
 export function callers(): Callers {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = DEPTH;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Finds out whether source files mention variables: by name, or by a prefix such as `'SHOP_'`. */
+/** Checks whether source files mention an environment variable, by name or by a prefix such as `'SHOP_'`. */
 export class Mentions {
   private readonly words = new Map<string, ReadonlySet<string>>();
 

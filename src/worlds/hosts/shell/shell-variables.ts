@@ -1,26 +1,32 @@
 import { isSecret, NOT_STORED } from '../../../core/spec/secrets.ts';
 import type { UsedVariables } from '../../../core/spec/test-spec.ts';
 
-/** Recorded, as unset, once a run has enumerated its environment. Its replays then list no variable that the run did not record. */
+/**
+ * A marker that is recorded, as an unset variable, once a run has enumerated its environment. Replays of that run then
+ * list only recorded variables.
+ */
 const ALL_OTHERS = '*';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The shell's variables as one run of a function test sees them: recorded values come first, and every read is recorded. */
+/**
+ * The shell's variables as one run of a function test sees them. Recorded values take precedence, and every read is
+ * recorded.
+ */
 export class ShellVariables {
   private readonly shell: Environment;
   private readonly recorded: ReadonlyMap<string, string | null>;
   private readonly used = new Map<string, string | null>();
-  /** Secrets that the recorded run had, and that this shell lacks. */
+  /** Secrets that the recorded run had but this shell lacks. */
   private readonly missing = new Set<string>();
 
-  /** `recorded`: the variables of the spec, if the run is a replay. */
+  /** `recorded` holds the spec's variables if the run is a replay. */
   constructor(shell: Environment, recorded: UsedVariables = {}) {
     this.shell = shell;
     this.recorded = new Map(Object.entries(recorded));
   }
 
-  /** The value of a variable, without recording it. */
+  /** Returns a variable's value without recording it. */
   peek(name: string): string | undefined {
     const recorded = this.recorded.get(name);
     if (recorded !== undefined && recorded !== NOT_STORED) return recorded ?? undefined;
@@ -34,7 +40,7 @@ export class ShellVariables {
     return value;
   }
 
-  /** The names that an enumeration may list, sorted, since shells differ in their order. */
+  /** Returns the names that an enumeration may list. They are sorted, since their order differs between shells. */
   list(): string[] {
     this.used.set(ALL_OTHERS, null);
     const own = this.recorded.has(ALL_OTHERS) ? [] : Object.keys(this.shell);
@@ -42,13 +48,16 @@ export class ShellVariables {
     return [...names].filter((name) => this.recorded.get(name) !== null).sort();
   }
 
-  /** The variables for the spec of the run, together with `others` that compose files read. Undefined if there are none. */
+  /**
+   * Returns the variables for the run's spec, merged with `others` that Compose files read. Undefined if there are
+   * none.
+   */
   toStore(others: UsedVariables = {}): UsedVariables | undefined {
     const all = { ...Object.fromEntries(this.used), ...others };
     return Object.keys(all).length === 0 ? undefined : all;
   }
 
-  /** The usage error of a replay that lacks a secret; undefined if it lacks none. */
+  /** Returns a usage error if a replay lacks a secret. */
   mistake(): string | undefined {
     if (this.missing.size === 0) return undefined;
     return `the recorded run read ${[...this.missing].join(', ')} from its shell, and Momus stores no value that looks like a secret: set it in this shell, or give it a value under "variables" in the spec`;

@@ -3,14 +3,18 @@ import { callers } from './callers.ts';
 import { Mentions } from './mentions.ts';
 import type { ShellVariables } from './shell-variables.ts';
 
-/** Reads of an unset variable by packages after which its callers are no longer examined: some read `NODE_ENV` in every call. */
+/**
+ * After this many reads of an unset variable, its callers are no longer examined. Some packages read `NODE_ENV` on
+ * every call.
+ */
 const MAX_PROBES = 20;
 
 type Variables = Record<string, string | undefined>;
 
 /**
- * Decides which of the shell's variables the simulated process of a test sees: those that the user's code reads, and those that the test file or a calling
- * file mentions. Packages and Node probe many others, such as `PGPORT`, `HTTP_PROXY` and `FORCE_COLOR`, which describe the real machine and stay hidden.
+ * Decides which shell variables a test's simulated process sees: the ones that the user's code reads, or that the test
+ * file or a calling file mentions. Packages and Node probe many others, such as `PGPORT`, `HTTP_PROXY` and
+ * `FORCE_COLOR`, which describe the real machine and stay hidden.
  */
 export class TestEnvironment {
   /** Notes for the user; they do not depend on the shell. */
@@ -22,13 +26,13 @@ export class TestEnvironment {
   private readonly settled = new Set<string | symbol>();
   private readonly probes = new Map<string, number>();
 
-  /** `file`: that of the test. */
+  /** `file` is the test file. */
   constructor(shell: ShellVariables, file: string) {
     this.shell = shell;
     this.file = file;
   }
 
-  /** Makes `process.env` from `own`, the variables that every simulated process has. */
+  /** Creates `process.env` from `own`, the variables that every simulated process has. */
   around(own: Variables): Variables {
     const { settled } = this;
     for (const name of Object.keys(own)) settled.add(name);
@@ -71,7 +75,9 @@ export class TestEnvironment {
     return direct !== undefined || files.some((file) => this.mentions.has(file, name));
   }
 
-  /** The variables that an enumeration adds. To list all would make the run depend on everything in the shell. */
+  /**
+   * Returns the variables that an enumeration adds. Listing all of them would make the run depend on the whole shell.
+   */
   private listed(): string[] {
     const { direct, files } = callers();
     if (direct !== undefined)

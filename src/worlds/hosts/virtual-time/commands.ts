@@ -2,9 +2,9 @@ import type { CommandEnd } from '../../../core/world/command-end.ts';
 import type { OutputStream } from '../../node/bindings/owner.ts';
 import type { Running } from '../../node/machine/host.ts';
 
-/** A command that a test has run, with all that it has printed. */
+/** A command that a test runs, with its output so far. */
 interface Command {
-  /** As the test has called it. */
+  /** The name that the test used. */
   readonly name: string;
   stdout: string;
   stderr: string;
@@ -12,10 +12,10 @@ interface Command {
   readonly onOutput: OutputListener | undefined;
 }
 
-/** Receives what a command prints, at once. */
+/** Receives a command's output as it is printed. */
 export type OutputListener = (stream: OutputStream, text: string) => void;
 
-/** Commands for whose ends a test waits. */
+/** The running commands that a test is waiting for. */
 export class Commands {
   private readonly running = new Map<Running, Command>();
 
@@ -34,7 +34,10 @@ export class Commands {
     command.onOutput?.(stream, text);
   }
 
-  /** Reports the end of a command; false where it is another program. `how` it failed, after its name; `exitCode`: null where a fault has ended it. */
+  /**
+   * Reports the end of a command. Returns false if `running` is not a command. `how` describes a failure and follows
+   * the name in the message. `exitCode` is null if a fault killed the command.
+   */
   end(running: Running, how: string | null, exitCode: number | null): boolean {
     const command = this.running.get(running);
     if (command === undefined) return false;

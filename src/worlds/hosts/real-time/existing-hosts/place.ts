@@ -3,7 +3,10 @@ import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../../core/text/in-quotes.ts';
 import type { Place } from '../host-provider.ts';
 
-/** Reads the address that a user gave for a host: `localhost:3000`, `10.0.0.7`, `[::1]:5432`, `db.example.com`. */
+/**
+ * Parses the address that the user gave for a host, such as `localhost:3000`, `10.0.0.7`, `[::1]:5432` or
+ * `db.example.com`.
+ */
 export function placeAt(name: string, address: unknown): Place {
   const text = String(address);
   if (isIPv6(text)) return { host: text };

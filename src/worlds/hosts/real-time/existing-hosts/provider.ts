@@ -15,32 +15,38 @@ import { FaultInjector } from './faults/inject.ts';
 import { canInject } from './faults/support.ts';
 import { placeAt } from './place.ts';
 
-/** Time within which a started program must listen, time between two attempts to connect, and time for each, ms. */
-const LISTENS_WITHIN = 60_000;
-const ASK_EVERY = 100;
-const ANSWERS_WITHIN = 10_000;
+/** Time allowed for a program to start listening, the interval between connection attempts, and the timeout of each. */
+const LISTEN_TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_MS = 100;
+const CONNECT_TIMEOUT_MS = 10_000;
 
-/** Hosts that run already, on any machine. Momus starts nothing there. Faults are commands of the user's, or else its own where it reaches the hosts by itself. */
+/**
+ * Provides hosts that are already running, on any machine. Momus starts nothing on them. Faults use the user's
+ * commands, or Momus's own on remote hosts that it can access directly.
+ */
 export class RunningProvider implements HostProvider {
   readonly kind = 'running';
   readonly names: NodeId[] = [];
   private readonly began = process.hrtime.bigint();
   private readonly given: RunningOptions | (() => RunningOptions);
   private known: Known | undefined;
-  /** The hosts that Momus reaches by itself, such as `ssh://db1.test`; undefined if there are none. */
+  /** The hosts that Momus accesses directly, such as `ssh://db1.test`; undefined if there are none. */
   remotes: RemoteHosts | undefined;
   /** The ports on which each remote host listened when the test began. */
   private readonly ports = new Map<NodeId, readonly number[]>();
   private readonly faults: FaultInjector;
 
-  /** A function is called when the test first needs a host: what its hooks start has no address before. */
+  /**
+   * If `options` is a function, it is called when the test first needs a host, because servers that the test's hooks
+   * start have no address until then.
+   */
   constructor(options: RunningOptions | (() => RunningOptions), listener: HostsListener) {
     this.given = options;
     this.faults = new FaultInjector(this, (host) => listener.onKilled(host));
     if (typeof options !== 'function') this.read();
   }
 
-  /** Connects to the hosts that Momus reaches by itself. */
+  /** Creates the provider and connects to its remote hosts. */
   static async open(
     options: RunningOptions | (() => RunningOptions),
     listener: HostsListener,
@@ -114,7 +120,7 @@ export class RunningProvider implements HostProvider {
     if (!this.names.includes(name)) this.names.push(name);
   }
 
-  /** The hosts that Momus reaches by itself, where there are any: the others are for clients alone. */
+  /** The remote hosts, if there are any, in which case the other hosts are only for clients. Otherwise all hosts. */
   get victims(): NodeId[] {
     return this.remotes?.all().map(({ id }) => id) ?? [...this.places.keys()];
   }
@@ -123,7 +129,10 @@ export class RunningProvider implements HostProvider {
     return this.places.get(name);
   }
 
-  /** Gives the name of a host that has a port of its own: only connections to the name lead there. */
+  /**
+   * Returns a host's address. For a host with its own port, returns its name, because only connections to the name are
+   * redirected.
+   */
   addressOf(host: NodeId): string {
     const place = this.places.get(host);
     return place?.port === undefined ? (place?.host ?? host) : host;
@@ -145,7 +154,7 @@ export class RunningProvider implements HostProvider {
     return {};
   }
 
-  /** Waits for a program that runs already. */
+  /** Waits for an already running program to be ready. */
   async start(host: NodeId): Promise<void> {
     if (!this.places.has(host))
       throw new Error(
@@ -157,22 +166,25 @@ export class RunningProvider implements HostProvider {
   async ready(host: NodeId): Promise<void> {
     const place = this.places.get(host);
     if (place === undefined) return;
-    const deadline = new Deadline(LISTENS_WITHIN);
+    const deadline = new Deadline(LISTEN_TIMEOUT_MS);
     for (;;) {
       const port = await this.closedPort(host);
       if (port === undefined) return;
       if (deadline.isOver)
         throw new Error(
-          `${host}: nobody has listened at ${place.host}:${port} for ${LISTENS_WITHIN / 1e3} s`,
+          `${host}: nobody has listened at ${place.host}:${port} for ${LISTEN_TIMEOUT_MS / 1e3} s`,
         );
-      await sleep(ASK_EVERY);
+      await sleep(POLL_INTERVAL_MS);
     }
   }
 
-  /** A port at which a host should listen and doesn't: that of its address, or else one that it had when the test began. */
+  /**
+   * Returns a port on which a host should be listening but is not: the port of its address, or else one that was open
+   * when the test began.
+   */
   async closedPort(name: NodeId): Promise<number | undefined> {
     const { host, port } = this.places.get(name)!;
-    if (port !== undefined) return (await listens(host, port, ANSWERS_WITHIN)) ? undefined : port;
+    if (port !== undefined) return (await listens(host, port, CONNECT_TIMEOUT_MS)) ? undefined : port;
     const before = this.ports.get(name) ?? [];
     const now = before.length === 0 ? [] : await openPorts(this.remotes!.host(name));
     return before.find((one) => !now.includes(one));
@@ -222,7 +234,7 @@ function placesIn(options: RunningOptions): Map<NodeId, Place> {
   );
 }
 
-/** The addresses of hosts that Momus reaches by itself. */
+/** Selects the addresses of the hosts that Momus accesses directly. */
 function remotesIn({ hosts = {} }: RunningOptions): Record<NodeId, string> {
   return Object.fromEntries(Object.entries(hosts).filter(([, address]) => isRemote(address)));
 }

@@ -19,16 +19,19 @@ import { STARTS_WITHIN, startInOrder } from '../../../compose/stack.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
 import type { LinuxProvider } from '../../../local/hosts/provider.ts';
 
-/** The part of Linux hosts that the services of compose files need. */
+/** The parts of the Linux provider that Compose services need. */
 type Provider = Pick<LinuxProvider<never>, 'add' | 'siteOf' | 'run' | 'keepSetUp' | 'note' | 'noteSdkStub'>;
 
-/** Services of compose files that run. */
+/** The running services of a Compose project. */
 export interface Composed {
   readonly names: readonly NodeId[];
   readonly images: UsedImages;
 }
 
-/** Starts the services of compose files on hosts with their names. Resolves once all are ready. `asked`: the images that an earlier run used. */
+/**
+ * Starts the services of Compose files on hosts of the same names, and resolves once all are ready. `asked` pins the
+ * images of an earlier run.
+ */
 export async function composeOn(
   hosts: Provider,
   files: readonly string[],
@@ -55,10 +58,10 @@ export async function composeOn(
   return { names, images: stack.images };
 }
 
-/** A command within a service, as `docker compose exec` runs it. */
+/** Describes a command that runs inside a service, as with `docker compose exec`. */
 export function commandIn({ file, args, env }: ProgramToStart): HostProgram {
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-  // Small images have no `env`.
+  // Use `env` only when needed, because minimal images lack it.
   const setting = variables.length === 0 ? [] : ['env', ...variables];
   return {
     name: basename(file),

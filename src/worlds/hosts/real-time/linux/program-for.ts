@@ -13,7 +13,7 @@ import { SERVERS, type ServerRecipe } from '../../installed-programs/servers.ts'
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { pathOfTests } from '../../installed-programs/test-path.ts';
 
-/** Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. */
+/** Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. */
 export function programFor(asked: ProgramToStart, started: StartedPrograms): HostProgram {
   try {
     return find(asked, started);
@@ -61,9 +61,9 @@ function serverProgram(recipe: ServerRecipe, { file, args, env }: ProgramToStart
   };
 }
 
-/** Finds the folder of the package to which a test belongs, or else its own. */
+/** Returns the root of the package that contains a test, or else the test's own directory. */
 function projectOf(folder: string): string {
-  for (let above = folder; above !== dirname(above); above = dirname(above))
-    if (existsSync(join(above, 'package.json'))) return above;
+  for (let ancestor = folder; ancestor !== dirname(ancestor); ancestor = dirname(ancestor))
+    if (existsSync(join(ancestor, 'package.json'))) return ancestor;
   return folder;
 }

@@ -11,7 +11,7 @@ import { currentRun } from '../current-run.ts';
 import type { HostProvider, HostsListener } from '../host-provider.ts';
 import { programFor } from './program-for.ts';
 
-/** Makes hosts on this machine, which can also be the services of compose files. */
+/** Creates the provider of hosts on this machine, with support for Compose services. */
 export async function openLinuxProvider(
   listener: HostsListener,
   random: RandomStream,

@@ -29,8 +29,9 @@ export interface ComposedStack extends Stack {
 }
 
 /**
- * Gets the images of compose files, whose paths are absolute, in real time; then has their services start in virtual time, and calls `done`. Resolves with the stack; undefined: there can
- * be none. Rejects with a `UsageError` for files that can't be, and images that are not to be had.
+ * Prepares the images of Compose files (absolute paths) in real time, then starts their services in virtual time and
+ * calls `done`. Resolves with the stack, or with undefined after an error that is passed to `done`. Rejects with a
+ * `UsageError` for invalid files and unavailable images.
  */
 export async function composeIn(
   run: RunOfServices,
@@ -45,7 +46,7 @@ export async function composeIn(
     sim.wakeAt(sim.now, () => void startServices(run, stack).then((names) => done(null, names), fail));
     return stack;
   } catch (error) {
-    // The services have done nothing wrong, so the test can't fail by it: there is no run.
+    // A usage error is not the services' fault, so it cancels the run instead of failing the test.
     if (error instanceof UsageError) throw error;
     sim.wakeAt(sim.now, () => fail(error));
     return undefined;
@@ -62,7 +63,7 @@ async function stackOf(
   const read = readCompose(files, { ...options, env }, semantics);
   const project = {
     ...read,
-    // The history has these notes, and is the same wherever the files lie.
+    // These notes enter the history, so they must not depend on the location of the files.
     notes: [...read.notes.map((note) => fromFolder(note, read.folder)), ...idleNotes(read)],
     warnings: [...read.warnings, ...sizeWarnings(read)].map((warning) => fromFolder(warning, read.folder)),
     variables: Object.fromEntries(
@@ -71,10 +72,10 @@ async function stackOf(
       ),
     ),
   };
-  const own = project.services.find(({ name }) => name === TESTER);
-  if (own !== undefined)
+  const clashing = project.services.find(({ name }) => name === TESTER);
+  if (clashing !== undefined)
     throw new UsageError(
-      `${own.place}: the test's own host is called ${TESTER}, too; rename the service, or start others alone: compose(file, { services: ['api'] })`,
+      `${clashing.place}: the test's own host is called ${TESTER}, too; rename the service, or start others alone: compose(file, { services: ['api'] })`,
     );
   const stack = await prepareStack(options.templates ? withTemplateSupport(project) : project, images);
   if (options.templates) return { ...stack, commands: testCommandsIn(stack) };
@@ -86,7 +87,7 @@ async function stackOf(
   return { ...stack, commands: [], imageNotes: [...stack.imageNotes, ...(hasTemplates ? [hint] : [])] };
 }
 
-/** Notes for the user on settings without an effect in virtual time. */
+/** Returns notes about settings that have no effect in virtual time. */
 function idleNotes({ services }: ComposeProject): string[] {
   return services
     .filter(({ shmSize }) => shmSize !== null)

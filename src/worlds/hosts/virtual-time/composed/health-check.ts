@@ -4,10 +4,15 @@ import type { Job } from '../../../traced/kernel/job.ts';
 import { SIGKILL, signalFrom } from '../../../traced/kernel/signals.ts';
 import type { ProgramStart } from '../../../traced/readiness-watch.ts';
 
-/** Runs a command beside a service, with its user, variables and folder. Returns why it can't be run; null: it runs. */
+/**
+ * Runs a command in a service's container, with its user, environment and working directory. Returns an error message,
+ * or null if the command started.
+ */
 export type RunCommand = (command: readonly string[], job: Job) => string | null;
 
-/** The pause before a check, from the time since the service started and the number of checks so far. */
+/**
+ * Returns the delay before the next check, given the time since the service started and the number of checks so far.
+ */
 export type Schedule = (age: Nanos, checks: number) => Nanos;
 
 /** The number of characters kept from the output of a failed check. */
@@ -18,14 +23,14 @@ export function dockerSchedule({ interval, startPeriod, startInterval }: Health)
   return (age) => (age < startPeriod ? startInterval : interval);
 }
 
-/** Checks soon, with exponential backoff. */
+/** A schedule that checks early, with exponential backoff. */
 export const eagerSchedule: Schedule = (_, checks) => Math.min(500 * MILLISECOND * 2 ** checks, 5 * SECOND);
 
 export interface HealthCheckOptions {
   readonly start: ProgramStart;
   readonly run: RunCommand;
   readonly schedule: Schedule;
-  /** `isUnhealthy`: `retries` checks in a row have failed after the start period. */
+  /** `isUnhealthy` means that `retries` consecutive checks have failed after the start period. */
   onFailure(how: string, isUnhealthy: boolean): void;
 }
 

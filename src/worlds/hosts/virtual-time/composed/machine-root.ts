@@ -8,14 +8,14 @@ import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machin
 import { limitsBy, withEmulatedFileLimit } from '../../../traced/kernel/resource-limits.ts';
 
 export interface RootOptions {
-  /** Folder of the real disk for what the compose file itself contains, such as configs; empty at first. */
+  /** An initially empty real directory for content from the Compose file itself, such as configs. */
   readonly folder: string;
-  /** Finds the folder of a volume that several services have; undefined: it is the service's own. */
+  /** Returns the directory of a volume that several services share, or undefined for a service's own volume. */
   sharedVolume(name: string): string | undefined;
   readonly semantics: Semantics;
 }
 
-/** The file system of a service: its image, with its volumes on the simulated disk. */
+/** Builds a service's file system: its image, with its volumes on the simulated disk. */
 export function rootOf(container: Container, options: RootOptions): MachineRoot {
   const { service, root, owners, mounts } = container;
   const limits = limitsBy(service.ulimits);
@@ -36,9 +36,9 @@ export function rootOf(container: Container, options: RootOptions): MachineRoot 
   };
 }
 
-/** Folders of the kernel, which each machine has for itself, and those of processes that run: the real ones differ from run to run. */
-const OF_KERNEL = /^\/(proc|sys|dev)(\/|$)/;
-const OF_PROCESSES = /^\/(var\/)?run$/;
+/** Kernel and runtime directories. Each machine gets its own, because the real ones differ from run to run. */
+const KERNEL_PATHS = /^\/(proc|sys|dev)(\/|$)/;
+const RUNTIME_PATHS = /^\/(var\/)?run$/;
 
 function mounted(
   mount: Mount,
@@ -67,8 +67,8 @@ function mounted(
       return { target, source: file, owners, kind: 'disk', readOnly: true };
     }
     case 'bind': {
-      if (OF_KERNEL.test(mount.source)) return own(target, mount.source);
-      if (OF_PROCESSES.test(mount.source)) return inMemory(target);
+      if (KERNEL_PATHS.test(mount.source)) return own(target, mount.source);
+      if (RUNTIME_PATHS.test(mount.source)) return inMemory(target);
       const source = kindOf(mount.source) === 'empty' ? null : mount.source;
       const found = { target, source, kind: 'disk', readOnly: mount.readOnly } as const;
       if (source === null) return { ...found, ...starting('none', writable) };

@@ -2,22 +2,22 @@ import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { Meaning } from '../../../sim/names/host-names.ts';
 
 /**
- * The names by which services know each other, and for whom each stands. Other hosts of the test know them all; a name that one service has, and another is called so on some
- * network, is for them the former.
+ * Maps each name that services use for each other to the hosts that it resolves to, and for whom. The test's other
+ * hosts know all names. If one service's name is another's alias on some network, those hosts resolve it to the former.
  */
 export function namesOf(
   services: ReadonlyMap<string, PlannedService>,
 ): ReadonlyMap<string, readonly Meaning[]> {
-  // Those that share the network of another one know what that one knows.
+  // A service that shares another's network resolves the same names, so only hosts are considered.
   const hosts = [...services].filter(([name, { container }]) => container.service.host === name);
-  const knowers = new Map<string, Map<string, string[]>>();
+  const resolvers = new Map<string, Map<string, string[]>>();
   for (const [service, { known }] of hosts)
     for (const { to, names } of known) {
-      // What lies outside of the project can't be reached, so nothing is lost without its name.
+      // Addresses outside the project are unreachable, so their names can be dropped.
       if (!('host' in to)) continue;
       for (const name of names) {
-        const meant = knowers.get(name) ?? new Map<string, string[]>();
-        knowers.set(name, meant.set(to.host, [...(meant.get(to.host) ?? []), service]));
+        const targets = resolvers.get(name) ?? new Map<string, string[]>();
+        resolvers.set(name, targets.set(to.host, [...(targets.get(to.host) ?? []), service]));
       }
     }
   const all = hosts.map(([name]) => name);
@@ -26,6 +26,9 @@ export function namesOf(
       ? { hosts: [host], knownTo }
       : { hosts: [host], unknownTo: all.filter((one) => !knownTo.includes(one)) };
   return new Map(
-    [...knowers].map(([name, meant]) => [name, [...meant].map(([host, by]) => meaning(name, host, by))]),
+    [...resolvers].map(([name, targets]) => [
+      name,
+      [...targets].map(([host, by]) => meaning(name, host, by)),
+    ]),
   );
 }

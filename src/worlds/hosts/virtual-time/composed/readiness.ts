@@ -9,9 +9,12 @@ import type { Readiness } from '../../../traced/readiness-watch.ts';
 import { checkHealth, dockerSchedule, eagerSchedule, type RunCommand } from './health-check.ts';
 
 /** How long to wait for a service that lists no port. It may be a background worker, which never listens. */
-const LISTENS_WITHIN: Nanos = 10 * SECOND;
+const LISTEN_TIMEOUT: Nanos = 10 * SECOND;
 
-/** How long a service may take to become ready. Its health check gets at least the time that Docker would give it. */
+/**
+ * Returns how long a service may take to become ready. Its health check gets at least the time that Docker would give
+ * it.
+ */
 export function readyWithin(health: Health | null, { legacyCompose }: Semantics): Nanos {
   if (health === null || legacyCompose) return STARTS_WITHIN;
   const { startPeriod, startInterval, retries, interval, timeout } = health;
@@ -35,9 +38,9 @@ export function readinessOf(
   return (start) => {
     const { machine, lastEnd, since } = start;
     const began = machine.now;
-    let answer = lastEnd === null ? '' : `: it has ended with exit code ${lastEnd.code}, ${lastEnd.error}`;
+    let reason = lastEnd === null ? '' : `: it has ended with exit code ${lastEnd.code}, ${lastEnd.error}`;
     machine.at(Math.max(began, since + limit), () =>
-      start.fail(`${service.name} is not ready after ${formatDuration(limit)}${answer}`),
+      start.fail(`${service.name} is not ready after ${formatDuration(limit)}${reason}`),
     );
     if (isJob) return () => {};
     if (health !== null) {
@@ -48,20 +51,20 @@ export function readinessOf(
       checkHealth(health, {
         start: { ...start, ready },
         run,
-        // After a restart, a long interval would let the system settle before the test goes on, which hides bugs.
+        // After a restart, a long interval would let the system settle before the test continues, which hides bugs.
         schedule: legacyCompose || wasHealthy ? eagerSchedule : dockerSchedule(health),
         onFailure(how, isUnhealthy) {
-          answer = `: its health check ${how}`;
+          reason = `: its health check ${how}`;
           // `docker compose up` gives up on an unhealthy dependency. Any other service may still recover.
           if (isUnhealthy && isAwaited && !wasHealthy && !legacyCompose)
-            start.fail(`${service.name} is unhealthy after ${health.retries} failed checks${answer}`);
+            start.fail(`${service.name} is unhealthy after ${health.retries} failed checks${reason}`);
         },
       });
       return () => {};
     }
     const open = () => machine.network.ports.owned().filter(({ address }) => !isLoopback(address));
     const isOpen = (port: number) => open().some((claim) => claim.port === port);
-    const look = () => {
+    const checkPorts = () => {
       if (start.isOver()) return;
       if (ports.length === 0) {
         // Many files list no port for a service that only other services connect to.
@@ -70,12 +73,12 @@ export function readinessOf(
       }
       const missing = awaited.missing(isOpen, legacyCompose ? 0 : machine.now - began);
       if (missing === undefined) start.ready();
-      else answer = `: nothing listens on its port ${missing}`;
+      else reason = `: nothing listens on its port ${missing}`;
     };
-    machine.at(began, look);
-    if (ports.length === 0) machine.at(began + LISTENS_WITHIN, () => start.ready());
+    machine.at(began, checkPorts);
+    if (ports.length === 0) machine.at(began + LISTEN_TIMEOUT, () => start.ready());
     else if (!legacyCompose)
-      for (const time of [OTHER_PORTS_WITHIN, FIRST_PORT_WITHIN]) machine.at(began + time, look);
-    return look;
+      for (const time of [OTHER_PORTS_WITHIN, FIRST_PORT_WITHIN]) machine.at(began + time, checkPorts);
+    return checkPorts;
   };
 }

@@ -11,12 +11,14 @@ import { programInRoot } from '../traced/program-in-root.ts';
 import type { RunCommand } from './health-check.ts';
 import { readinessOf } from './readiness.ts';
 
-/** Pauses before a service is started again, as Docker makes them: each is twice the one before, until the service has run for a while. */
+/**
+ * Docker's restart backoff: the delay doubles each time, and resets once the service has stayed up for `STABLE_AFTER`.
+ */
 const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
 const LONGEST_PAUSE: Nanos = MINUTE;
-const RUNS_WELL: Nanos = 10 * SECOND;
+const STABLE_AFTER: Nanos = 10 * SECOND;
 
-/** The container of a service, whose programs are to be run. */
+/** The container in which a service's programs run. */
 export interface ServiceContainer {
   readonly machine: VirtualKernel;
   readonly root: MachineRoot;
@@ -24,7 +26,10 @@ export interface ServiceContainer {
   readonly semantics: Semantics;
 }
 
-/** The program of a service on its machine; a text says why it can't be run. `onRestart`: called when it ended with an error, and is started again. */
+/**
+ * Returns the program of a service, or an error message if it cannot run. `onRestart` is called when it is restarted
+ * after an error.
+ */
 export function programOf(
   planned: PlannedService,
   { machine, root, surroundings, semantics }: ServiceContainer,
@@ -51,14 +56,14 @@ export function programOf(
     file: service.name,
     isFirst: true,
     container: machine,
-    // Nobody types anything.
+    // stdin stays open but never receives input.
     ...(service.hasInput && { input: () => {} }),
     ready: readinessOf(planned, run, semantics),
     restartAfter(end) {
       if (service.restart === 'never' || (service.restart === 'after errors' && end.code === 0)) return null;
       if (restarts++ === service.maxRestarts) return null;
       if (end.code !== 0) onRestart(end);
-      pause = machine.now - last > pause + RUNS_WELL ? FIRST_PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
+      pause = machine.now - last > pause + STABLE_AFTER ? FIRST_PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
       last = machine.now;
       return pause;
     },

@@ -22,12 +22,12 @@ import { namesOf } from './names.ts';
 import { programOf, type ServiceContainer } from './service-program.ts';
 import { volumesAfterStart } from './volumes-after-start.ts';
 
-/** The parts of a run in which services start. */
+/** The parts of a run that starting services needs. */
 export interface RunOfServices {
   readonly sim: Simulation;
   readonly hosts: { readonly names: readonly NodeId[]; add(name: NodeId): Host };
   readonly lan: Lan;
-  /** The date at which the run begins, ms since 1970. */
+  /** Start date of the run, in ms since the epoch. */
   readonly date: number;
   readonly states: ProgramStates;
   readonly recording: Recording;
@@ -36,13 +36,13 @@ export interface RunOfServices {
 
 interface NewContainer extends ServiceContainer {
   readonly host: TracedHost;
-  /** Output of its program at the first start, before this run. */
+  /** The output of the program's first start, which happened before this run. */
   readonly output: readonly Printed[];
 }
 
 /**
- * Starts the services of a stack in the order of their dependencies, each on a machine with its name, or on that whose network it shares. Resolves with the names of the machines once
- * all are ready.
+ * Starts a stack's services in dependency order. Each runs on a machine of its own name, or on the machine whose
+ * network it shares. Resolves with the machines' names once all services are ready.
  */
 export async function startServices(
   { sim, hosts, lan, date, states, recording, launcher }: RunOfServices,
@@ -57,7 +57,7 @@ export async function startServices(
   const ofServices = new Map(names.map((name): [string, Host] => [name, hosts.add(name)]));
   const addressOf = (name: string) => ofServices.get(name)!.network.address;
   const meanings = namesOf(services);
-  for (const [name, its] of meanings) lan.names.define(name, its);
+  for (const [name, meaning] of meanings) lan.names.define(name, meaning);
   const folder = outside(newRunFolder);
   const shared = sharedVolumes(project.services);
   const made = new Map<string, NewContainer>();
@@ -118,22 +118,23 @@ export async function startServices(
       }),
     );
     if (typeof program === 'string') throw new StartError(program);
-    const over = new Promise<void>((resolve, reject) => {
-      // The answer comes amid an event of a machine, in which no promise of ours may settle.
+    const isReady = new Promise<void>((resolve, reject) => {
+      // The callback runs during a machine's event, in which no promise of this realm may settle.
       states.awaitReady(container.host.run(program, container.output), (error) =>
         sim.wakeAt(sim.now, () => (error === null ? resolve() : reject(new StartError(error)))),
       );
       states.addServer(planned.container.service.host, imageOf(planned));
     });
-    over.catch(() => {});
-    ready.set(name, over);
+    isReady.catch(() => {});
+    ready.set(name, isReady);
   };
   const allReady = async () => {
     await startInOrder(project, start, (name) => ready.get(name)!);
     await Promise.all(ready.values());
   };
   await withNotes(project, allReady());
-  // What services write when they start first is often not synced. No power loss takes it, so that the run tests what they do afterwards.
+  // Services often do not sync what they write at their first start. Make it durable, so that power losses test what
+  // they do afterwards.
   for (const { machine } of made.values()) machine.disk.syncAll();
   return names;
 }
@@ -142,7 +143,7 @@ function imageOf({ container: { service } }: PlannedService): string {
   return service.image ?? `built from ${shownFile(service.build!.context)}`;
 }
 
-/** Makes a folder that an image lacks, as Docker does with that in which a service begins. */
+/** Creates a directory that the image lacks, as Docker does for a service's working directory. */
 function makeFolder(path: string, files: MachineFiles): void {
   if (lookAt(files.realTarget(path)) !== null) return;
   makeFolder(dirname(path), files);

@@ -37,7 +37,7 @@ export function withTemplateSupport(project: ComposeProject): ComposeProject {
   return { ...project, services: project.services.map(supported) };
 }
 
-/** The test commands of all services. Throws a `UsageError` for commands in a service that has no host of its own. */
+/** Lists the test commands of all services. Throws a `UsageError` for commands in a service without its own host. */
 export function testCommandsIn({ services }: Stack): TestCommand[] {
   return [...services].flatMap(([name, { container }]) => {
     const { root, mounts, service } = container;

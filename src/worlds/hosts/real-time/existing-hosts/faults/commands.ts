@@ -7,16 +7,16 @@ import type { Command } from '../../../../../core/function-test/test-file/runnin
 import { removeTree } from '../../../../../core/runtime/remove.ts';
 import { stretched } from '../../../../../core/watchdog/deadline.ts';
 
-/** Time limit of a command, ms: pods take their time. */
-const ENDS_WITHIN = 120_000;
+/** Timeout for a command. It is long because pods are slow. */
+const TIMEOUT_MS = 120_000;
 
-/** Lines of a failed command's output that are shown. */
+/** Number of lines shown from a failed command's output. */
 const LAST_LINES = 3;
 
-/** Values of `{host}` and the like in a command. */
+/** The values of the placeholders in a command, such as `{host}`. */
 export type Names = Readonly<Record<'host' | 'address' | 'other' | 'otherAddress', string>>;
 
-/** Runs a command of the user's. Rejects with its output if it fails. */
+/** Runs a user-supplied command. Rejects with its output if it fails. */
 export async function execute(name: string, command: Command, names: Names): Promise<void> {
   if (typeof command === 'function') {
     await command(names.host, names.other);
@@ -31,8 +31,9 @@ export async function execute(name: string, command: Command, names: Names): Pro
 }
 
 /**
- * Runs a command line until its shell ends. Programs that it leaves in the background go on, such as a server that it starts: so their output goes
- * to a file, which outlives this process, and Ctrl-C at the terminal doesn't reach them.
+ * Runs a command line until its shell exits. `how` describes a failure, and is null on success. Background programs,
+ * such as a server that it starts, must keep running, so they write to a file that outlives this process, and are
+ * detached from the terminal's Ctrl-C.
  */
 async function run(line: string): Promise<{ readonly how: string | null; readonly output: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'momus-command-'));
@@ -40,7 +41,7 @@ async function run(line: string): Promise<{ readonly how: string | null; readonl
   const descriptor = openSync(file, 'w');
   try {
     const shell = spawn(line, { shell: true, stdio: ['ignore', descriptor, descriptor], detached: true });
-    const timer = setTimeout(() => shell.kill('SIGKILL'), stretched(ENDS_WITHIN));
+    const timer = setTimeout(() => shell.kill('SIGKILL'), stretched(TIMEOUT_MS));
     const [code] = (await once(shell, 'exit').finally(() => clearTimeout(timer))) as [number | null];
     const printed = readFileSync(file, 'utf8').trim().split('\n').slice(-LAST_LINES).join('\n');
     if (code === 0) return { how: null, output: printed };
@@ -54,7 +55,7 @@ async function run(line: string): Promise<{ readonly how: string | null; readonl
   }
 }
 
-/** Says whether a command cuts one host off from another one, and not from all. */
+/** Whether a command applies to a pair of hosts, as opposed to isolating one host from all others. */
 export function isAboutTwo(command: Command): boolean {
   return typeof command === 'function' ? command.length > 1 : /\{other(Address)?\}/.test(command);
 }

@@ -24,7 +24,9 @@ interface FaultTarget extends Pick<HostProvider, 'victims' | 'ready' | 'can'> {
   locate(host: NodeId): void;
 }
 
-/** Injects faults into hosts that already run: by the user's command if there is one, otherwise as the remote world does. */
+/**
+ * Injects faults into existing hosts, with the user's command if there is one, and otherwise as the remote world does.
+ */
 export class FaultInjector {
   private readonly hosts: FaultTarget;
   private readonly onKilled: (host: NodeId) => void;
@@ -53,7 +55,7 @@ export class FaultInjector {
         return this.command(fault.kind === 'process/kill' ? 'kill' : 'losePower', fault.node);
       case 'process/start':
         if (!this.dead.delete(fault.node)) return 'was alive';
-        return this.bringBack(fault.node);
+        return this.restart(fault.node);
       case 'process/pause':
         this.paused.add(fault.node);
         return this.command('pause', fault.node);
@@ -63,7 +65,7 @@ export class FaultInjector {
       case 'network/cut':
         return this.onLinks('cut', cutLinks(fault.grudge));
       case 'network/heal':
-        return this.onLinks('heal', fault.grudge === undefined ? this.cutNow() : cutLinks(fault.grudge));
+        return this.onLinks('heal', fault.grudge === undefined ? this.currentCuts() : cutLinks(fault.grudge));
       case 'network/reset':
         return this.onLinks(
           'reset',
@@ -111,7 +113,7 @@ export class FaultInjector {
     await this.healAll();
   }
 
-  private async bringBack(host: NodeId): Promise<string> {
+  private async restart(host: NodeId): Promise<string> {
     const { hosts } = this;
     const isStarted = hosts.options.start !== undefined || hosts.isRemote(host);
     if (isStarted) await this.command('start', host);
@@ -122,25 +124,25 @@ export class FaultInjector {
 
   private async command(name: CommandName, host: NodeId, other = ''): Promise<string> {
     const { places, options, remotes } = this.hosts;
-    // Functions of the test that stand for a program need no command.
+    // A host without an address runs only functions of the test, so it needs no command.
     if (!places.has(host)) return 'done';
     const addressOf = (one: NodeId) => places.get(one)?.host ?? one;
     const names = { host, address: addressOf(host), other, otherAddress: addressOf(other) };
     const command = options[name];
-    const doing =
+    const execution =
       command === undefined ? remotes!.change(host, name as ServiceChange) : execute(name, command, names);
-    this.busy.add(doing);
-    await doing.finally(() => this.busy.delete(doing));
+    this.busy.add(execution);
+    await execution.finally(() => this.busy.delete(execution));
     return 'done';
   }
 
   private async onLinks(name: 'cut' | 'heal' | 'reset', links: readonly Link[]): Promise<string> {
     const command = this.hosts.options[name]!;
     const between = links.filter((link) => link.every((end) => this.hosts.places.has(end)));
-    const alone = isAboutTwo(command) ? [] : this.cutOff(links);
+    const isolated = isAboutTwo(command) ? [] : this.isolatedBy(links);
     const isPossible = isAboutTwo(command)
       ? between.length > 0
-      : links.every((link) => link.some((end) => alone.includes(end)));
+      : links.every((link) => link.some((end) => isolated.includes(end)));
     if (!isPossible)
       throw new Error(
         isAboutTwo(command)
@@ -151,35 +153,36 @@ export class FaultInjector {
       if (name === 'cut') this.cuts.add(link.join('\n'));
       else this.cuts.delete(link.join('\n'));
     }
-    if (alone.length === 0) for (const [from, to] of between) await this.command(name, to, from);
-    for (const host of alone) await this.command(name, host);
+    if (isolated.length === 0) for (const [from, to] of between) await this.command(name, to, from);
+    for (const host of isolated) await this.command(name, host);
     return 'done';
   }
 
-  /** Gives the hosts that these links cut off from all others, both ways. */
-  private cutOff(links: readonly Link[]): readonly NodeId[] {
+  /** Returns the hosts that these links isolate from all others, in both directions. */
+  private isolatedBy(links: readonly Link[]): readonly NodeId[] {
     const has = (from: NodeId, to: NodeId) => links.some((link) => link[0] === from && link[1] === to);
     const others = (host: NodeId) =>
       this.hosts.places.size > 1 ? this.hosts.victims.filter((other) => other !== host) : [TESTER];
-    const alone = this.hosts.victims.filter((host) =>
+    const isolated = this.hosts.victims.filter((host) =>
       others(host).every((other) => has(host, other) && has(other, host)),
     );
-    // Of two hosts that are cut off from each other, the test has named one: only that is cut off from the test, too.
-    const meant = alone.find((host) => links.every((link) => link.includes(host)));
-    return meant === undefined ? alone : [meant];
+    // With two hosts, both look isolated. The one that the test named is the one that appears in every link, including
+    // the links to the test.
+    const named = isolated.find((host) => links.every((link) => link.includes(host)));
+    return named === undefined ? isolated : [named];
   }
 
-  private cutNow(): Link[] {
+  private currentCuts(): Link[] {
     return [...this.cuts].map((link) => link.split('\n') as unknown as Link);
   }
 }
 
-/** Whether a fault hits the network, the clock or the disk of a host, and not its processes. */
+/** Whether a fault hits a host's network, clock or disk, as opposed to its processes. */
 function isHostFault(fault: Fault): fault is HostFault {
   return !/^(process|members)\//.test(fault.kind) && fault.kind !== 'disk/lose-unsynced';
 }
 
-/** Remote hosts know the test's process as `CLIENTS`. */
+/** Renames the test's host to `CLIENTS`, the name by which remote hosts know it. */
 function forClients(fault: HostFault): HostFault {
   if (!isNetworkFault(fault)) return fault;
   const nameOf = (name: NodeId) => (name === TESTER ? CLIENTS : name);

@@ -7,7 +7,7 @@ import type {
 import type { ServiceChange } from '../../../../remote/reach/remote.ts';
 import type { RemoteHosts } from '../../../../remote/remote-hosts.ts';
 
-/** Commands by the faults that they inject. */
+/** The command that injects each kind of fault. */
 const COMMAND_FOR: Readonly<Partial<Record<FaultKind, CommandName>>> = {
   'process/kill': 'kill',
   'process/start': 'start',
@@ -19,7 +19,7 @@ const COMMAND_FOR: Readonly<Partial<Record<FaultKind, CommandName>>> = {
   'network/reset': 'reset',
 };
 
-/** Commands without which another one could not be undone. */
+/** For each command that must be undone, the command that undoes it. */
 const UNDONE_BY: Readonly<Partial<Record<CommandName, CommandName>>> = { pause: 'resume', cut: 'heal' };
 
 const EXAMPLES: Readonly<Record<CommandName, string>> = {
@@ -33,7 +33,9 @@ const EXAMPLES: Readonly<Record<CommandName, string>> = {
   reset: 'ssh {address} ss --kill state established',
 };
 
-/** Whether the user's commands or the remote hosts can inject such a fault, or why not. */
+/**
+ * Returns true if the user's commands or the remote hosts can inject this kind of fault, or else the reason why not.
+ */
 export function canInject(
   fault: FaultKind,
   options: RunningOptions,
@@ -45,7 +47,7 @@ export function canInject(
   const name = COMMAND_FOR[fault];
   if (name === undefined)
     return "there is no command for it; Momus does it by itself on hosts such as 'ssh://db1.test'";
-  // Many come back by themselves: pods, services of systemd, containers with a restart policy.
+  // Many hosts restart on their own: pods, systemd services, containers with a restart policy.
   if (name === 'start' && options.kill !== undefined) return true;
   for (const needed of [name, UNDONE_BY[name]])
     if (needed !== undefined && options[needed] === undefined)
