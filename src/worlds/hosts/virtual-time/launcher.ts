@@ -3,34 +3,34 @@ import type { Host, Running } from '../../node/machine/host.ts';
 import type { ProgramToRun } from '../../node/process/program.ts';
 import type { StartedPrograms } from '../installed-programs/started-programs.ts';
 
-/** The program that runs where a test named a server: one of this machine, or a description of its emulator. */
+/** The program that runs for a server that a test named: an installed binary, or the description of an emulator. */
 export type StartedServer = ServerBinary | string;
 
 /** Receives the result of a start. */
 export interface StartListener {
-  /** `server`: set where the test named one. */
+  /** Called when the program has started. `server` is set if the test named a server. */
   begun(running: Running, server?: StartedServer): void;
-  /** The program can't be started; `why` also says what to do. */
+  /** Called if the program cannot be started. `why` includes advice. */
   refused(why: string): void;
 }
 
 /** Starts one kind of program on the hosts of a run: `NodeLauncher` or `TracedLauncher`. */
 export interface Launcher {
-  /** Starts a program, or a server by its name. `program`: as the test names it. */
+  /** Starts a program or a named server. `program` is as the test gave it. */
   start(host: Host, program: ProgramToRun, listener: StartListener): void;
 }
 
 /** The inputs from the real machine that every launcher needs. */
 export interface LauncherOptions {
-  /** Directories in which programs are searched. */
+  /** The directories to search for programs. */
   readonly path: readonly string[];
   readonly started: StartedPrograms;
 }
 
-/** Everything that a container gives its programs besides their files. */
+/** The environment, user and working directory that a container gives its programs. */
 export interface Surroundings {
   readonly env: Readonly<Record<string, string>>;
-  /** A name or a number, and a group behind a colon; empty: root. */
+  /** `user` or `user:group`, by name or ID; empty for root. */
   readonly user: string;
   readonly folder: string;
 }

@@ -8,13 +8,13 @@ import type { RefusalListener } from '../../sim/sockets/surroundings.ts';
 /** The machines of a test, with the state of their programs. */
 export interface HostStates {
   all(): Iterable<Host>;
-  /** Says whether programs run there, and whether the test still waits for their start. */
+  /** Whether the host runs programs, and whether the test is still waiting for them to start. */
   stateOf(host: Host): 'idle' | 'starting' | 'running';
 }
 
 interface Refusal {
   readonly why: string;
-  /** The address to use in its place: `api:4000`. */
+  /** The address to use instead, such as `api:4000`. */
   readonly instead?: string;
 }
 
@@ -23,19 +23,19 @@ const REFUSED_SOMEWHERE = /\bECONNREFUSED\b|\bconnection refused\b/i;
 const IS_HTTP = /\bfetch\b|\bhttp/i;
 const UNKNOWN_NAME = /\b(?:ENOTFOUND|EAI_AGAIN) ([\w.-]+)/;
 
-/** Key of the last refusal of all. */
+/** The key of the most recent refusal on any host. */
 const LAST = '';
 
-/** Refusals that are remembered, each by its address. */
-const MOST = 1_000;
+/** Maximum number of remembered refusals. */
+const MAX_REFUSALS = 1_000;
 
 /**
- * Explains errors of the network by what the simulator knows and programs can't: which host listens on which port. Programs see the errors as they
- * are on real machines.
+ * Explains network errors with knowledge that only the simulator has, such as which host listens on which port.
+ * Programs still see the errors that they would on real machines.
  */
 export class NetworkHints {
   private readonly machines: HostStates;
-  /** Refused connections, by `address:port` and by the host that opened them. */
+  /** Refused connections, keyed both by `address:port` and by the connecting host. */
   private readonly refusals = new Map<string, Refusal>();
 
   constructor(machines: HostStates) {
@@ -48,11 +48,11 @@ export class NetworkHints {
       : isLoopback(to.address)
         ? this.refusedHere(from, to.port)
         : { why: this.refusedBy(to.name, to.port) };
-    if (this.refusals.size > MOST) this.refusals.clear();
+    if (this.refusals.size > MAX_REFUSALS) this.refusals.clear();
     for (const key of [`${to.address}:${to.port}`, from, LAST]) this.refusals.set(key, refusal);
   };
 
-  /** Explains an error that was thrown on this host; undefined: it is none that the network knows. */
+  /** Explains an error thrown on `host`. Returns undefined if it is not a recognized network error. */
   explain(error: string, host: NodeId): string | undefined {
     const [, address, port] = REFUSED.exec(error) ?? [];
     if (address !== undefined || REFUSED_SOMEWHERE.test(error))
@@ -61,7 +61,7 @@ export class NetworkHints {
     return name === undefined ? undefined : this.unknown(name);
   }
 
-  /** Says why a connection was refused last: to an address, or from a host; default: of all. */
+  /** Explains the latest refused connection to an address or from a host, or by default the latest of all. */
   whyRefused(key: string = LAST, isHttp = false): string | undefined {
     const { why, instead } = this.refusals.get(key) ?? {};
     return instead === undefined ? why : `${why}: use ${isHttp ? 'http://' : ''}${instead}`;
@@ -86,16 +86,16 @@ export class NetworkHints {
     return host.isUsed ? `nothing runs on ${name} any more` : `nothing was started on ${name}`;
   }
 
-  /** Explains a refusal by the host itself. Most often the test was written as for one machine. */
+  /** Explains a refused connection to localhost. Usually the test was written for a single machine. */
   private refusedHere(from: NodeId, port: number): Refusal {
     const others = this.others().filter(({ name }) => name !== from);
     const listening = others.filter(({ network }) => network.ports.owned().some((one) => one.port === port));
-    const isComing = (host: Host) =>
+    const isStarting = (host: Host) =>
       this.machines.stateOf(host) === 'starting' && host.network.ports.owned().length === 0;
-    const [meant] = listening.length > 0 ? listening : others.filter(isComing);
-    if (meant === undefined)
+    const [intended] = listening.length > 0 ? listening : others.filter(isStarting);
+    if (intended === undefined)
       return { why: `localhost is this host, and nothing listens on its port ${port}` };
-    return { why: 'localhost is this host', instead: `${meant.name}:${port}` };
+    return { why: 'localhost is this host', instead: `${intended.name}:${port}` };
   }
 
   private unknown(name: string): string {

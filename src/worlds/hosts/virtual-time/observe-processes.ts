@@ -5,8 +5,8 @@ import type { Process } from '../../node/process/process.ts';
 import type { ProcessObserver } from '../../node/process/process-end.ts';
 
 /**
- * Connects every simulated process and thread with the run: `provide` gives it the tools of `momus/test`, and its failed assertions and uncaught
- * errors enter the ledger.
+ * Connects every simulated process and thread to the run. `provide` gives it the tools of `momus/test`, and its failed
+ * assertions and uncaught errors enter the ledger.
  */
 export function observeProcesses(
   { ledger, recording }: Pick<TestRun, 'ledger' | 'recording'>,
@@ -15,7 +15,7 @@ export function observeProcesses(
   return {
     onStart: (process) => provide(process, isDescendant(process)),
     onStack(process, error, stack) {
-      // The code of a killed process or function fails because its calls do.
+      // Ignore assertions in a killed process or function, which fail only because its calls do.
       if (!process.alive || !isAssertion(error) || process.cutOff?.()?.()) return;
       // The stack is not stored in the error yet.
       ledger.raise(
@@ -29,7 +29,7 @@ export function observeProcesses(
       if (!isFatal) ledger.raise(error, 'handler', process.host);
       else if (isDescendant(process))
         ledger.raise(error, process.program.thread === undefined ? 'process' : 'thread', process.host);
-      // The end of a program that the test started is an event of the history.
+      // The exit of a program that the test started is recorded in the history instead.
       else if (process.kernel.name !== TESTER) ledger.withdraw(error);
     },
     onGone(process) {

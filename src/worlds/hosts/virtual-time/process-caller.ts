@@ -13,7 +13,7 @@ export interface CallerOptions {
   readonly recording: Recording;
 }
 
-/** A simulated process on this host, as a caller of the tools of a test. */
+/** Wraps a simulated process on `host` as a caller of the test's tools. */
 export function processCaller(
   process: Process,
   host: NodeId,

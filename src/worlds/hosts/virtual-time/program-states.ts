@@ -14,15 +14,18 @@ import { Commands } from './commands.ts';
 import type { StartedServer } from './launcher.ts';
 import { serverText } from './server-text.ts';
 
-/** Time after which a program that has run to its end and doesn't listen counts as started. */
+/** A program that has finished loading but does not listen counts as ready after this time. */
 const LISTENS_WITHIN: Nanos = SECOND;
 
-/** Time after which a program that never comes to its end counts as started, such as a worker that asks for work in a loop. */
+/**
+ * A program that never finishes loading, such as a worker with a top-level polling loop, counts as ready after this
+ * time.
+ */
 const LOADS_WITHIN: Nanos = 5 * SECOND;
 
 export interface ProgramListener
   extends Pick<HostListener, 'observer' | 'onOutput' | 'onLine' | 'onRefused' | 'onKilled'> {
-  /** `isAwaited`: the test was waiting for the program to start, and gets the error. */
+  /** `isAwaited` means that the test was waiting for the program, and receives the error. */
   onEnd(host: Host, running: Running, end: ProcessEnd, isAwaited: boolean): void;
 }
 
@@ -35,9 +38,9 @@ export class ProgramStates {
   private readonly waiting = new Map<Running, Done>();
   /** Programs that have been ready at least once. */
   private readonly wereReady = new WeakSet<Running>();
-  /** Why each program has ended, by host and file; null: it exited with code 0. */
+  /** Why each program ended, keyed by host and file; null for exit code 0. */
   private readonly ends = new Map<NodeId, Map<string, string | null>>();
-  /** Programs that ran where the test named a server. */
+  /** The programs that ran for the servers that the test named. */
   private readonly startedServers = new Map<NodeId, Set<StartedServer>>();
 
   constructor(sim: Simulation, runningOn: (host: Host) => readonly Running[]) {
@@ -45,7 +48,7 @@ export class ProgramStates {
     this.runningOn = runningOn;
   }
 
-  /** Makes the listener for all hosts. It updates the states, and then calls `listener`. */
+  /** Creates the listener for all hosts, which updates the states and then calls `listener`. */
   observe(listener: ProgramListener): HostListener {
     return {
       ...listener,
@@ -53,8 +56,8 @@ export class ProgramStates {
         if (host.name !== TESTER) this.readyWithin(LOADS_WITHIN, running);
       },
       onLoaded: (_, running) => this.readyWithin(LISTENS_WITHIN, running),
-      onListening: (_, running) => this.answer(running, null),
-      onUnready: (_, running, why) => this.answer(running, why),
+      onListening: (_, running) => this.settleStart(running, null),
+      onUnready: (_, running, why) => this.settleStart(running, why),
       onOutput: (host, running, stream, text) => {
         this.commands.print(running, stream, text);
         listener.onOutput(host, running, stream, text);
@@ -65,13 +68,13 @@ export class ProgramStates {
           listener.onEnd(host, running, end, true);
           return;
         }
-        const isAwaited = this.answer(running, nameBefore(running, how(' before it was ready')));
+        const isAwaited = this.settleStart(running, nameBefore(running, how(' before it was ready')));
         this.noteEnd(host, running, end.code === 0 ? null : `has ended with exit code ${end.code}`);
         listener.onEnd(host, running, end, isAwaited);
       },
       onKilled: (host, running) => {
         this.commands.end(running, `was killed with ${host.name}`, null);
-        this.answer(running, null);
+        this.settleStart(running, null);
         this.noteEnd(host, running, 'was killed');
         listener.onKilled(host, running);
       },
@@ -131,14 +134,17 @@ export class ProgramStates {
     return this.ends.has(host.name) || this.startedOn(host).length > 0;
   }
 
-  /** Why nothing runs any more on a host that had programs; null if one still runs, or all have exited with code 0. */
+  /**
+   * Explains why nothing is running on a host that had programs. Null if one is still running or all exited with code
+   * 0.
+   */
   whyDown(host: Host): string | null {
     if (this.startedOn(host).length > 0) return null;
     const [file, why] = [...(this.ends.get(host.name) ?? [])].find(([, why]) => why !== null) ?? [];
     return file === undefined ? null : `${basename(file)} ${why}`;
   }
 
-  /** The programs that run on a host, without commands. */
+  /** The programs running on a host, excluding commands. */
   private startedOn(host: Host): Running[] {
     return this.runningOn(host).filter((one) => !this.commands.has(one));
   }
@@ -158,11 +164,11 @@ export class ProgramStates {
   }
 
   private readyWithin(time: Nanos, running: Running): void {
-    this.sim.at(this.sim.now + time, () => this.answer(running, null));
+    this.sim.at(this.sim.now + time, () => this.settleStart(running, null));
   }
 
-  /** Calls back about the start of a program; false where nothing waits for it. */
-  private answer(running: Running, error: string | null): boolean {
+  /** Reports the result of a program's start. Returns false if nothing was waiting for it. */
+  private settleStart(running: Running, error: string | null): boolean {
     const done = this.waiting.get(running);
     if (error === null) this.wereReady.add(running);
     this.waiting.delete(running);

@@ -14,16 +14,16 @@ import type { Counts } from '../../../core/world/function-tests.ts';
 import type { Process } from '../../node/process/process.ts';
 import { watchAssertions } from './watch-assertions.ts';
 
-/** The file of a test, loaded in its simulated process. */
+/** A test file that is loaded in its simulated process. */
 export interface TestFile {
   readonly declared: readonly Declared[];
-  /** Calls one of its tests; `done` gets what it threw, if it did. */
+  /** Runs one of its tests. `done` receives the error, if it throws. */
   run(test: Declared, given: Counts, done: Parameters<typeof runTest>[4]): void;
 }
 
 const moduleAt = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-/** Modules of ours that are loaded in simulated processes. */
+/** The Momus modules that are loaded inside simulated processes. */
 const FILES = {
   tools: moduleAt('../../../core/function-test/tools/create-tools.js'),
   promises: moduleAt('../../../core/function-test/tools/promises.js'),
@@ -33,7 +33,7 @@ const FILES = {
   runnerImports: moduleAt('../../../core/function-test/test-file/runner-imports.js'),
 } as const;
 
-/** `test` in a program, where it declares nothing. */
+/** The `test` function as a program sees it: a no-op that declares nothing. */
 const IGNORED_TEST: object = new Proxy(() => {}, { get: () => IGNORED_TEST, apply: () => IGNORED_TEST });
 
 /** Provides the modules of Momus that a program of a test can import. */
@@ -42,15 +42,15 @@ export function provideModules({ modules, realm }: Process, backend: Backend, te
   modules.provide('momus/histories', () => histories);
   modules.provide('momus/test', () => {
     const file = realm.process.argv[1];
-    // A test file may start itself as a worker. Its other tests are no part of this run.
+    // A test file may start itself as a worker. Its other tests are not part of this run.
     if (file !== testFile) modules.load(FILES.promises).announcePromises(backend, textOf(file));
     return { ...toolsOf(modules, backend), test: IGNORED_TEST };
   });
 }
 
 /**
- * Provides them for the file of a test, where `momus/test` also declares tests: `onLoad` gets them. Test runners run outside the simulation, so
- * what the file imports of them is replaced.
+ * Like `provideModules`, for a test file, in which `momus/test` also declares tests and passes them to `onLoad`.
+ * Imports of test runners are replaced, because the real runners run outside the simulation.
  */
 export function provideTestModules(
   process: Process,
@@ -84,13 +84,13 @@ export function provideTestModules(
   modules.provide('test', () => runner().createNodeTest(groups()));
 }
 
-/** Reads the source of a program; empty for one that exists only on its simulated machine. */
+/** Reads a program's source. Returns '' if it exists only on its simulated machine. */
 function textOf(file = ''): string {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
 function toolsOf(modules: Process['modules'], backend: Backend): TestTools {
-  // Loaded only once there are connections, since it loads Node's library for them.
+  // Loaded lazily, because it loads Node's networking modules.
   const connections = (): Connections => modules.load(FILES.connections);
   return modules.load(FILES.tools).createTools(backend, {
     keepApart: (here) => connections().keepApart(here),
@@ -98,7 +98,7 @@ function toolsOf(modules: Process['modules'], backend: Backend): TestTools {
   } satisfies Connections);
 }
 
-/** Loads dependencies of a package of the user's, in the simulated process. */
+/** Returns a loader for the dependencies of one of the user's packages, inside the simulated process. */
 function packagesOf(name: string, { realm }: Process, file: string): (dependency: string) => unknown {
   const { createRequire: within } = realm.requireBuiltin('internal/modules/cjs/loader').Module;
   const beside = createRequire(file).resolve(`${name}/package.json`);

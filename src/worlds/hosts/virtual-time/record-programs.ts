@@ -18,7 +18,7 @@ export interface RecordOptions {
   readonly tester: TesterProcess;
 }
 
-/** Makes a listener that records the output, the messages and the ends of programs in a run. */
+/** Creates a listener that records the output, messages and exits of a run's programs. */
 export function recordPrograms(run: TestRun, { sim, states, hints, tester }: RecordOptions): ProgramListener {
   const { recording, ledger, outputs } = run;
   const recorder = messageRecorder(recording, ledger, sim.semantics);
@@ -57,7 +57,10 @@ interface FailedProgram {
   readonly isAwaited: boolean;
 }
 
-/** The disk fault that excuses an exit. Stopping is a legitimate reaction to a failing disk, unlike an unrelated exception. */
+/**
+ * Returns the disk fault that excuses an exit, if any. Stopping is a legitimate reaction to a failing disk; an
+ * unrelated exception is not.
+ */
 function diskFaultOf(
   { node, end: { error } }: Pick<FailedProgram, 'node' | 'end'>,
   run: TestRun,
@@ -65,7 +68,7 @@ function diskFaultOf(
   return error === undefined || isDiskError(error) ? run.ledger.diskFaults.of(node) : undefined;
 }
 
-/** The history event for a program that exited with an error. */
+/** Builds the history event for a program that exited with an error. */
 function crashOf(
   { node, file, end, isAwaited }: FailedProgram,
   run: TestRun,
@@ -83,7 +86,7 @@ function crashOf(
     return hint === undefined ? {} : { hint };
   };
   if (error === undefined) {
-    // Its output is all that there is to say why.
+    // Without an exception, the output is the only evidence of the cause.
     const log = printed?.log ?? run.outputs.lastLines()[node] ?? [];
     const why = printed?.error ?? `ended with exit code ${code}`;
     const value = { process, code, log, ...expected, ...hintFor(why) };

@@ -24,7 +24,7 @@ async function loadTracer(): Promise<void> {
       : { unsupported: support };
 }
 
-/** Runs a test with one seed. Only in a thread that sees Node's internals. */
+/** Runs a test with one seed. The calling thread must have access to Node's internals. */
 export async function runInVirtualTime(task: Task): Promise<TestResult> {
   const asked = task.world === 'virtual' ? 'all' : task.traced;
   // A command at a halt may need the tracer, and cannot wait for another attempt.
@@ -38,8 +38,9 @@ export async function runInVirtualTime(task: Task): Promise<TestResult> {
 }
 
 /**
- * Runs a test in the `auto` world. That a Node.js program needs tracing shows only when it uses a feature that the simulator lacks. The attempt is
- * then discarded, and the run restarts with that program traced. So a run depends on its seed alone, and not on what other runs have found out.
+ * Runs a test in the `auto` world. A Node.js program is found to need tracing only when it uses a feature that the
+ * simulator lacks. The attempt is then discarded, and the run restarts with that program traced. A run therefore
+ * depends only on its seed, not on what other runs have discovered.
  */
 async function runTracingAsNeeded(task: Task): Promise<TestResult> {
   const { onHappening } = task;
@@ -54,7 +55,7 @@ async function runTracingAsNeeded(task: Task): Promise<TestResult> {
       isDiscarded = true;
       run?.end();
     };
-    // Trace events are passed on once it is certain that this attempt counts.
+    // Buffer trace events until it is certain that this attempt counts.
     const held: Happening[] = [];
     const result = await attempt(
       { ...task, hooks, ...(onHappening && { onHappening: (happening) => void held.push(happening) }) },
@@ -102,7 +103,10 @@ async function attempt(
     : { ...result, traced: [...tracing.names].sort() };
 }
 
-/** Reads which tests a file declares; none is run. Rejects with a `UsageError` if it can't be loaded. `variables`: those of a recorded run. */
+/**
+ * Lists the tests that a file declares, without running them. `variables` is the environment of a recorded run. Rejects
+ * with a `UsageError` if the file cannot be loaded.
+ */
 export async function declaredIn(
   file: string,
   variables?: TestTask['variables'],

@@ -5,11 +5,13 @@ import type { TracedRun } from '../../traced/snapshot/traced-run.ts';
 
 /** Gives snapshots access to the first attempt at a run of a function test. */
 export interface SnapshotHooks {
-  /** Replaces the run's root stream. */
+  /** Replaces the run's root random stream. */
   readonly random?: RandomStream;
   /** Called before the run starts. */
   attach(run: TestRun, sim: Simulation): void;
-  /** Called before a host gets its kernel and files. That changes caches on disk, so the copy of a snapshot cannot do it. */
+  /**
+   * Called before a host gets its kernel and files. That changes caches on disk, so a copy of a snapshot cannot do it.
+   */
   onTracedHost(traced: TracedRun, hasImage: boolean): void;
   /** Called before work that rules out snapshots, such as a repetition of the run from time zero. */
   onUnsupported(): void;

@@ -6,23 +6,23 @@ import type { Process } from '../../node/process/process.ts';
 import type { Untyped } from '../../node/realm/internals.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 
-/** A test that has taken too long goes on for so long, to find the line at which it waits. */
-const WATCHED_FOR: Nanos = 10 * SECOND;
+/** How long a timed-out test keeps running, so that Momus can find the line at which it waits. */
+const WATCH_DURATION: Nanos = 10 * SECOND;
 
-/** How often it is checked whether anything is left for which a test may wait. */
-const CHECK_EVERY: Nanos = MINUTE;
+/** Interval for checking whether a test still has anything to wait for. */
+const CHECK_INTERVAL: Nanos = MINUTE;
 
 const NOTHING_LEFT = 'the test waits for ever: no timer, request or connection is left that could end that';
 
-/** Ends a test that would never end by itself, and finds the line at which it waits. */
+/** Ends a test that would never finish, and finds the line at which it waits. */
 export class StuckTest {
-  /** Whether a test was ended, so that another run may find its line. */
+  /** Whether the test was ended, in which case a second run may find its line. */
   isEnded = false;
-  /** The failure of a test that ends by itself after its time limit; null: it isn't late. */
+  /** The failure of a test that finishes after its time limit; null until the limit has passed. */
   late: TestFailure | null = null;
   private readonly sim: Simulation;
   private readonly end: (failure: TestFailure) => void;
-  /** Finds the line at which the test waits, as far as it is known. */
+  /** Returns the line at which the test waits, if known. */
   private findPlace: (() => Place | undefined) | undefined;
 
   constructor(sim: Simulation, end: (failure: TestFailure) => void) {
@@ -30,7 +30,7 @@ export class StuckTest {
     this.end = end;
   }
 
-  /** Notes from now on where the test begins to wait. That takes time, so it is done only where a test does not end. */
+  /** Starts recording where the test awaits. This is slow, so it is used only for tests that do not finish. */
   watch(process: Process): void {
     const lines = new AwaitedLines();
     const before = process.promiseHooks ?? [];
@@ -45,24 +45,24 @@ export class StuckTest {
     this.findPlace = () => process.enter(() => lines.last());
   }
 
-  /** Ends a test that has taken too long, once its line is known, or after a while. */
+  /** Ends a test that has timed out, after watching it for a while to find the line at which it waits. */
   endSoon(process: Process, error: string): void {
     this.late = { error, at: null, stack: [] };
     if (this.findPlace === undefined) this.watch(process);
-    this.sim.at(this.sim.now + WATCHED_FOR, () =>
+    this.sim.at(this.sim.now + WATCH_DURATION, () =>
       this.endNow(`${error}: it waits for something that never comes`),
     );
   }
 
   /**
-   * Ends a test once nothing is left for which it may wait, twice in a row: faults may still be about to end what it waits for. `stays` keeps
-   * its process alive, and stands for nothing else.
+   * Ends a test that has nothing to wait for at two consecutive checks. One is not enough, because a fault may be about
+   * to wake it. `stays` is the handle that only keeps the process alive, and is ignored.
    */
-  endWithoutHope(process: Process, stays: Handle, wasHopeless = false): void {
-    this.sim.at(this.sim.now + CHECK_EVERY, () => {
-      const isHopeless = hasNothingLeft(process, stays);
-      if (isHopeless && wasHopeless) this.endNow(NOTHING_LEFT);
-      else this.endWithoutHope(process, stays, isHopeless);
+  endWithoutHope(process: Process, stays: Handle, wasIdle = false): void {
+    this.sim.at(this.sim.now + CHECK_INTERVAL, () => {
+      const isIdle = hasNothingLeft(process, stays);
+      if (isIdle && wasIdle) this.endNow(NOTHING_LEFT);
+      else this.endWithoutHope(process, stays, isIdle);
     });
   }
 
@@ -73,8 +73,8 @@ export class StuckTest {
   }
 }
 
-function hasNothingLeft({ alive, handles, loop, isPending }: Process, but: Handle): boolean {
+function hasNothingLeft({ alive, handles, loop, isPending }: Process, except: Handle): boolean {
   return (
-    alive && !isPending && !loop.isWaiting && [...handles].every((one) => one === but || !one.keepsAlive)
+    alive && !isPending && !loop.isWaiting && [...handles].every((one) => one === except || !one.keepsAlive)
   );
 }

@@ -15,7 +15,7 @@ export class TesterProcess {
   /** Set once the process has started. */
   process!: Process;
   testFile!: TestFile;
-  /** Whether the test ignores how transactions affect each other. */
+  /** Whether the test accepts that the emulated database runs transactions serially. */
   allowsSerialTransactions = false;
   private readonly run: TestRun;
   private readonly sim: Simulation;
@@ -50,7 +50,7 @@ export class TesterProcess {
     });
   }
 
-  /** Calls the test's function. `isWatched`: record the lines at which it waits, from the start. */
+  /** Calls the test's function. If `isWatched`, records the lines at which it waits from the start. */
   callTest(isWatched: boolean): void {
     const { testFile, process, run, stuck } = this;
     const { file, test, parameters = {} } = run.task;

@@ -13,7 +13,7 @@ import { afterFirstStart, type KeptStart } from '../traced/first-start.ts';
 import { readyWithin } from './readiness.ts';
 import { programOf } from './service-program.ts';
 
-/** A service that has not run yet, among the machines of its run. */
+/** A service that has not run yet, with the context of its run. */
 export interface NewService {
   readonly name: NodeId;
   readonly planned: PlannedService;
@@ -22,26 +22,27 @@ export interface NewService {
   /** All machines of the run, in the order in which they joined the network. */
   readonly machines: readonly NodeId[];
   readonly names: ReadonlyMap<string, readonly Meaning[]>;
-  /** The date when the run begins, ms since 1970. */
+  /** Start date of the run, in ms since the epoch. */
   readonly date: number;
-  /** Default: the newest. */
+  /** Default: the newest semantics. */
   readonly semantics?: Semantics;
 }
 
 /**
- * Lets a database begin with the volume that its first start makes, as after an earlier `docker compose up`. That is so for images that say where their data lie, if all the volumes of the service begin empty. It must do without
- * the other services at its first start: one that sends them anything then begins with empty volumes in each run.
+ * Gives a database the volumes that its first start produces, as after an earlier `docker compose up`. This applies to
+ * images that declare a data directory, if all of the service's volumes start empty. The first start runs without the
+ * other services; a service that contacts them during it starts with empty volumes in every run.
  */
 export function volumesAfterStart(service: NewService): KeptStart {
   const { planned, root, surroundings, name, names, machines, semantics = NEWEST } = service;
   const { container, isJob, published } = planned;
   const folders = root.mounts.filter(isEmptyVolume).map(({ target }) => target);
   const hasData = folders.some((folder) => container.dataFolders.includes(folder));
-  // The whole machine (`/`) changes all the time.
+  // Shared volumes and a mount of `/` cannot be cached, because they keep changing.
   const hasOther = root.mounts.some(({ kind, source }) => kind === 'shared' || source === '/');
-  // With published ports the other services are at its own `localhost`.
+  // With published ports, the service reaches other services on its own `localhost`.
   if (!hasData || isJob || hasOther || published.length > 0) return { root, output: [] };
-  const brought = root.mounts.filter(({ source }) => source !== null);
+  const withSource = root.mounts.filter(({ source }) => source !== null);
   const { command, health, mounts, service: settings } = container;
   const timing = semantics.legacyCompose
     ? {}
@@ -50,16 +51,20 @@ export function volumesAfterStart(service: NewService): KeptStart {
         stopSignal: container.stopSignal,
         stopsWithin: settings.stopGracePeriod,
       };
-  let hasAsked = false;
+  let hasContactedOthers = false;
   return afterFirstStart({
-    ...{ root, folders, name, neighbours: machines },
+    root,
+    folders,
+    name,
+    neighbours: machines,
     ...timing,
-    // Its clock never goes back.
+    // An hour earlier, so that the service's clock never goes back.
     date: service.date - HOUR / 1e6,
-    // Files of the compose file itself are new in each run, and have owners; `mounts` has their texts.
-    given: brought.flatMap(({ kind, source, owners }) => (kind === 'disk' && !owners ? source! : [])),
+    // Skip files generated from the Compose file (which have `owners`). They are new in each run, and `mounts` has
+    // their text.
+    given: withSource.flatMap(({ kind, source, owners }) => (kind === 'disk' && !owners ? source! : [])),
     how: [
-      // The folder of an image has its digest as its name.
+      // An image's directory is named after its digest.
       ...[root.folder, root.hostname, root.readOnly, root.groups, settings.ulimits, settings.sysctls],
       ...[mounts.map(({ place: _, ...mount }) => mount), command, surroundings, health, settings.ports],
       ...[settings.hasInput, [...names], timing, planned.isAwaited],
@@ -69,14 +74,14 @@ export function volumesAfterStart(service: NewService): KeptStart {
       machine.files.replace('/etc/hosts', lan.names.hostsFile(name));
       lan.listener = {
         sent(from, to) {
-          hasAsked ||= from !== to;
+          hasContactedOthers ||= from !== to;
           return 0;
         },
         received() {},
       };
     },
     program: (machine) => programOf(planned, { machine, root, surroundings, semantics }, () => {}),
-    isLost: ({ files }) => hasAsked || !brought.every((mount) => isUntouched(files, mount)),
+    isLost: ({ files }) => hasContactedOthers || !withSource.every((mount) => isUntouched(files, mount)),
   });
 }
 
@@ -84,7 +89,7 @@ function isEmptyVolume({ kind, source, readOnly }: RootMount): boolean {
   return kind === 'disk' && source === null && !readOnly;
 }
 
-/** Whether a machine has changed nothing about a file or folder of the user's: that would be lost. */
+/** Whether a machine left a bind mount unchanged. Changes to it would not be cached. */
 function isUntouched(files: MachineFiles, { target, source, readOnly }: RootMount): boolean {
   const isSame = (path: string, original: string): boolean =>
     files.realTarget(path) === original &&

@@ -37,7 +37,7 @@ export class NodeLauncher implements Launcher {
     const file = fileAt(found.file);
     if (file !== null) started.add(file);
     else {
-      // It is started all the same, since the test may have written it to the host's disk.
+      // Start it anyway, since the test may have written it to the host's disk.
       const why = commandFor(program.file, [], program.cwd, path);
       const error = `Cannot find module '${found.file}'`;
       started.cannotStart(
@@ -59,7 +59,7 @@ export class NodeLauncher implements Launcher {
       args.length > 0 && service.takesArguments !== true
         ? `${service.name} takes no arguments here; got ${args.join(' ')}`
         : missingFor(service, folder);
-    // Its files may be made by other simulated programs, which can't run while the test is at work.
+    // Installing may run other simulated programs, which is not possible while the test's code is running.
     this.sim.at(this.sim.now, () => {
       if (mistake !== null) listener.refused(mistake);
       else

@@ -6,7 +6,7 @@ import { NODE } from '../../../node/process/process-fields.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { fileAt, pathOfTests } from '../../installed-programs/test-path.ts';
 
-/** Commands that run a Node program, as scripts of a project do. */
+/** Commands that may run a Node.js program, as a project's scripts do. */
 const RUNS_NODE = /^(npm|npx|pnpm|yarn|tsx|ts-node|ts-node-esm|sh|bash)$/;
 
 /** Files of the real machine. */
@@ -16,7 +16,10 @@ const FILES: CommandFiles = {
   realPath: (path) => realpathSync(path),
 };
 
-/** Finds the program for `start('server.js')`, `start('node', 'server.js')` or `start('npm', 'start')`. A text says why the simulator can't run it. */
+/**
+ * Resolves the program for `start('server.js')`, `start('node', 'server.js')` or `start('npm', 'start')`. Returns an
+ * error message if the simulator cannot run it.
+ */
 export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
   const { file: name, args, cwd, env } = program;
   const file = resolve(cwd, name);
@@ -32,16 +35,16 @@ export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
   return `${[name, ...args].join(' ')} runs no Node program, and the simulator runs only those; other programs must be traced (on Linux, unless the world is sim)`;
 }
 
-/** Finds the command of an npm package, such as one in `node_modules/.bin`, if it is a Node program; null otherwise. */
+/** Resolves a command in `node_modules/.bin`. Returns null unless it is a Node.js program. */
 export function packageProgram(program: ProgramToRun, path: readonly string[]): ProgramToRun | string | null {
   const found =
     program.file.includes('/') || RUNS_NODE.test(program.file) ? null : inFolders(program.file, path);
-  if (found === null || !found.includes('/node_modules/.bin/') || !/^#!.*\bnode\b/.test(beginningOf(found)))
+  if (found === null || !found.includes('/node_modules/.bin/') || !/^#!.*\bnode\b/.test(firstLineOf(found)))
     return null;
   return nodeProgram({ ...program, file: realpathSync(found) });
 }
 
-/** The program that `node` runs with these arguments. A text says what the simulator can't honour. */
+/** Resolves the program that `node` runs with these arguments. Returns an error message for unsupported flags. */
 function withFlags(program: ProgramToRun, args: readonly string[]): ProgramToRun | string {
   const command = nodeCommand(args, program.env);
   return typeof command === 'string'
@@ -49,17 +52,20 @@ function withFlags(program: ProgramToRun, args: readonly string[]): ProgramToRun
     : { ...program, ...command, file: resolve(program.cwd, command.file) };
 }
 
-/** Says whether this machine has such a program, but none for Node: a binary, a script in another language, or a command. */
+/**
+ * Whether the name refers to a program that is not for Node.js: a binary, a script in another language, or a command on
+ * the PATH.
+ */
 function isOther(name: string, path: string, cwd: string): boolean {
   const file = fileAt(path);
   if (file === null) return !name.includes('/') && inFolders(name, pathOfTests(cwd)) !== null;
-  const begin = beginningOf(file);
+  const begin = firstLineOf(file);
   return (
     begin.startsWith('\x7fELF') || (begin.startsWith('#!') && !/\b(node|tsx|ts-node|bun|deno)\b/.test(begin))
   );
 }
 
-function beginningOf(path: string): string {
+function firstLineOf(path: string): string {
   const bytes = Buffer.alloc(80);
   const file = openSync(path, 'r');
   const length = readSync(file, bytes);

@@ -19,63 +19,70 @@ import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Printed, TracedProgram } from '../../../traced/traced-host.ts';
 import { programInRoot } from './program-in-root.ts';
 
-/** Virtual time that a program has until it listens, then to settle, and to end when it is asked to. */
-const LISTENS_WITHIN = 120 * SECOND;
-const SETTLES = SECOND;
-const ENDS_WITHIN = 60 * SECOND;
+/** Virtual time allowed for a program to start listening, then to settle, and to exit after the stop signal. */
+const READY_TIMEOUT = 120 * SECOND;
+const SETTLE_TIME = SECOND;
+const STOP_TIMEOUT = 60 * SECOND;
 
 const SIGTERM = 15;
 
-/** Names in the folder of a kept start: those of its folders are numbers. The lists of owners are written last: without them a program made nothing that could be kept. */
+/**
+ * File names in the directory of a cached start, whose data directories are numbered. The owner lists are written last;
+ * if they are missing, the program produced nothing that could be cached.
+ */
 const OWNERS = 'owners';
 const OUTPUT = 'output';
 
-/** Beginning of the names of kept starts, and how many are kept. */
+/** The name prefix of cached starts, and how many are kept. */
 const PREFIX = 'start-';
 const MAX_KEPT = 16;
 
-/** The code of Momus, as it is packed or in its sources: another build may run programs otherwise. */
+/**
+ * Momus's own code, packed or as sources. It is part of the cache key, because another build may run programs
+ * differently.
+ */
 const OWN_CODE = ['../../../../packed/', '../../../../']
   .map((path) => fileURLToPath(new URL(path, import.meta.url)))
   .find(existsSync)!;
 
-/** The first start of a program, on a machine that is alone. */
+/** Describes the first start of a program, on a machine of its own. */
 export interface FirstStart extends Omit<AloneOptions, 'root'> {
   readonly root: MachineRoot;
-  /** Folders there in which the program finds what its first start makes. */
+  /** The directories whose contents the first start creates. */
   readonly folders: readonly string[];
-  /** Files of the real disk that it may read or run, and that may change. */
+  /** Real files that the program may read or run, and that can change between runs. */
   readonly given: readonly string[];
-  /** All else that decides what it does, the root included, as JSON data. */
+  /** Everything else that determines its behaviour, including the root, as JSON data for the cache key. */
   readonly how: unknown;
   /** How long the program may take to become ready. */
   readonly readyWithin?: Nanos;
   /** The signal that asks it to stop, and how long it may then take. */
   readonly stopSignal?: number;
   readonly stopsWithin?: Nanos | null;
-  /** Called before it starts. */
+  /** Called before the program starts. */
   prepare?(machine: VirtualKernel, lan: Lan): void;
-  /** A text says why it can't run. */
+  /** Returns the program, or an error message if it cannot run. */
   program(machine: VirtualKernel): TracedProgram | string;
-  /** Whether nothing is to be kept, though the program has ended well. */
+  /** Whether the result must not be cached, even though the program ended successfully. */
   isLost?(machine: VirtualKernel): boolean;
 }
 
 export interface KeptStart {
-  /** The root as the program finds it at all later starts. */
+  /** The root that the program sees at all later starts. */
   readonly root: MachineRoot;
   /** Output of its first start. */
   readonly output: readonly Printed[];
 }
 
 /**
- * Gives folders of an image the content that the first start of a program makes there, such as a new database. That takes long, so it is done once, always in the same way: the program runs until
- * others could count on it, and is asked to end, or ends by itself without an error. Else the folders stay as they are in the image.
+ * Fills directories of an image with what a program's first start creates, such as a new database. This is slow, so it
+ * is done once, deterministically, and cached. The program runs until it is ready and is then asked to stop, or it
+ * exits successfully on its own. If it fails, the directories stay as in the image.
  */
 export function afterFirstStart(first: FirstStart): KeptStart {
   const { root, folders, given, how, date, name, neighbours } = first;
   const versions = [...given, OWN_CODE].map((path) => {
-    // It may be a link, behind which the file changes.
+    // Resolve symlinks, whose target may change.
     const real = existsSync(path) ? realpathSync(path) : path;
     return [lookAt(real)?.ino, lastChange(real)];
   });
@@ -97,7 +104,7 @@ export function afterFirstStart(first: FirstStart): KeptStart {
   };
 }
 
-/** Does so for a program of an image that says nothing of its programs. `name`: that of its host. */
+/** Calls `afterFirstStart` for a program in an image without a configuration. `name` is its host's name. */
 export function withFirstStart(
   name: string,
   root: MachineRoot,
@@ -107,20 +114,24 @@ export function withFirstStart(
   const { file, args, env } = program;
   const sources = root.mounts.flatMap(({ source }: RootMount) => source ?? []);
   return afterFirstStart({
-    ...{ name, root, folders, given: [root.folder, ...sources], how: [root, file, args, env] },
+    name,
+    root,
+    folders,
+    given: [root.folder, ...sources],
+    how: [root, file, args, env],
     program: ({ files }) => programInRoot(program, files, root),
   }).root;
 }
 
-/** When a file, or anything in a folder, was changed last. Other than the time of its content, nobody can set that back. */
+/** Returns the latest ctime of a file or directory tree. Unlike the mtime, it cannot be set back. */
 function lastChange(path: string): number {
-  const about = lookAt(path);
-  if (about === null) return 0;
-  const inside = about.isDirectory() ? namesIn(path).map((name) => lastChange(join(path, name))) : [];
-  return inside.reduce((latest, time) => Math.max(latest, time), about.ctimeMs);
+  const stats = lookAt(path);
+  if (stats === null) return 0;
+  const inside = stats.isDirectory() ? namesIn(path).map((name) => lastChange(join(path, name))) : [];
+  return inside.reduce((latest, time) => Math.max(latest, time), stats.ctimeMs);
 }
 
-/** Nothing of a folder that only its owner may read: programs see nothing of it, either. */
+/** Lists a directory. An unreadable one counts as empty, since programs cannot read it either. */
 function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder);
@@ -136,7 +147,7 @@ function make(first: FirstStart, into: string): void {
     first.prepare?.(machine, lan);
     const program = first.program(machine);
     const output: Printed[] = [];
-    if (typeof program === 'string' || !endsWell(program, machine, { sim, output }, first)) return;
+    if (typeof program === 'string' || !endsCleanly(program, machine, { sim, output }, first)) return;
     if (first.isLost?.(machine)) return;
     writeFileSync(join(into, OUTPUT), JSON.stringify(output));
     for (const [i, folder] of first.folders.entries()) keep(machine, folder, into, i);
@@ -147,12 +158,12 @@ function make(first: FirstStart, into: string): void {
   }
 }
 
-/** Runs a program until others could count on it, and then to its end. */
-function endsWell(
+/** Runs a program until it is ready, and then stops it. Returns whether it ended cleanly. */
+function endsCleanly(
   { command, env, user, cwd, input, isFirst = false, ready }: TracedProgram,
   machine: VirtualKernel,
   { sim, output }: { readonly sim: { readonly now: number; step(): boolean }; readonly output: Printed[] },
-  { readyWithin = LISTENS_WITHIN, stopSignal = SIGTERM, stopsWithin }: FirstStart,
+  { readyWithin = READY_TIMEOUT, stopSignal = SIGTERM, stopsWithin }: FirstStart,
 ): boolean {
   const { files } = machine;
   let isReady = false;
@@ -161,14 +172,17 @@ function endsWell(
   const watch =
     typeof ready === 'function'
       ? new ReadinessWatch(ready, {
-          ...{ machine, isGone: () => isReady || hasEnded(), onFailure() {} },
+          machine,
+          isGone: () => isReady || hasEnded(),
+          onFailure() {},
           onReady() {
             isReady = true;
           },
         })
       : null;
   const job: Job = {
-    ...{ name: command[0], isFirst },
+    name: command[0],
+    isFirst,
     ...(input && { input: new AskedInput(input) }),
     onOutput: (stream, text) => void output.push([stream, text]),
     onListening() {
@@ -179,33 +193,33 @@ function endsWell(
       code = how;
     },
   };
-  const passUntil = (end: number, isOver: () => boolean) => {
+  const runUntil = (end: number, isOver: () => boolean) => {
     while (!isOver() && sim.now < end && sim.step()) THREAD.signs[EVENTS]!++;
   };
   machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
   watch?.begin();
-  passUntil(sim.now + readyWithin, () => isReady || hasEnded());
+  runUntil(sim.now + readyWithin, () => isReady || hasEnded());
   if (hasEnded()) return code === 0;
   if (!isReady) return false;
-  passUntil(sim.now + SETTLES, hasEnded);
+  runUntil(sim.now + SETTLE_TIME, hasEnded);
   job.process?.signals.receive(signalFrom(null, stopSignal));
-  passUntil(sim.now + (stopsWithin ?? ENDS_WITHIN), hasEnded);
+  runUntil(sim.now + (stopsWithin ?? STOP_TIMEOUT), hasEnded);
   return code === 0 || code === 128 + stopSignal;
 }
 
-/** Copies a folder of a machine, and lists its owners. */
+/** Copies a directory out of a machine, and records its file owners. */
 function keep({ files }: VirtualKernel, folder: string, into: string, i: number): void {
-  // All that is in it becomes the machine's own.
+  // Copy its contents up into the machine's own layer first.
   files.change(folder, 'moved');
   const real = files.realTarget(folder);
   if (lookAt(real) === null) return;
   copyFolder(real, join(into, String(i)));
   const lines: string[] = [];
   const note = (path: string) => {
-    const about = lstatSync(join(real, path));
-    const { user, group, mode } = files.owners!.of(about);
+    const stats = lstatSync(join(real, path));
+    const { user, group, mode } = files.owners!.of(stats);
     lines.push(`${JSON.stringify([`/${path}`, user, group, mode])}\n`);
-    if (about.isDirectory()) for (const name of readdirSync(join(real, path)).sort()) note(join(path, name));
+    if (stats.isDirectory()) for (const name of readdirSync(join(real, path)).sort()) note(join(path, name));
   };
   note('');
   writeFileSync(join(into, `${OWNERS}${i}`), lines.join(''));

@@ -9,15 +9,18 @@ import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
 import type { Surroundings } from '../launcher.ts';
 
-/** Folders in which programs of an image are looked for, as in a container whose image says nothing else. */
+/** The default PATH of a container. */
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 const EXECUTABLE = 0o111;
 
-/** Bytes at the beginning of a program that distinguish its version: they hold the number that it got when it was built. */
-const DISTINCT = 1 << 12;
+/** Bytes at the start of a program that identify its version, because they contain its build ID. */
+const HASHED_BYTES = 1 << 12;
 
-/** Finds a program in the image that a host has as its root; without `surroundings` it runs as root of an image that says nothing of its programs. A text says why there is none. */
+/**
+ * Finds a program in the image that is a host's root. Without `surroundings`, it runs as root with a default
+ * environment. Returns an error message if there is no such program.
+ */
 export function programInRoot(
   { file, args, env }: Pick<ProgramToRun, 'file' | 'args' | 'env'>,
   files: MachineFiles,
@@ -31,11 +34,11 @@ export function programInRoot(
     ? [posix.resolve(cwd, file)]
     : all.PATH.split(':').map((place) => posix.join('/', place, file));
   const found = places.find((place) => {
-    const about = lookAt(files.realTarget(place));
-    return about?.isFile() && (about.mode & EXECUTABLE) !== 0;
+    const stats = lookAt(files.realTarget(place));
+    return stats?.isFile() && (stats.mode & EXECUTABLE) !== 0;
   });
   if (found === undefined) {
-    // Where the image of a service lies differs between machines, and the history has this text.
+    // This message enters the history, so it omits the path of a service's image, which differs between machines.
     const where = surroundings === undefined ? `${folder}, which is the root of the host` : 'its image';
     return file.includes('/')
       ? `there is no program ${places[0]} in ${where}`
@@ -44,12 +47,12 @@ export function programInRoot(
   return { file: found, args, cwd, user, env: all, command: [found, ...args] };
 }
 
-/** Names a program of an image, so that a replay can say when it is another one. */
+/** Returns a program's path with a short hash, so that a replay can detect a different binary. */
 export function programText({ file }: Pick<TracedProgram, 'file'>, files: MachineFiles): string {
   const real = files.realTarget(file);
   const opened = openSync(real, 'r');
-  const bytes = Buffer.alloc(DISTINCT);
-  const length = readSync(opened, bytes, 0, DISTINCT, 0);
+  const bytes = Buffer.alloc(HASHED_BYTES);
+  const length = readSync(opened, bytes, 0, HASHED_BYTES, 0);
   closeSync(opened);
   const hash = createHash('sha256')
     .update(`${lookAt(real)?.size} `)

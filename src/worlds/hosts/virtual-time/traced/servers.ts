@@ -11,7 +11,7 @@ export const FAST_START: Readonly<Record<string, readonly string[]>> = {
   postgres: [
     // PostgreSQL probes the limit of open files by opening them one by one.
     ...['-c', 'max_files_per_process=100'],
-    // Its default. With `mmap` it first writes every page of shared memory.
+    // This is its default. With `mmap`, it would first write every page of shared memory.
     ...['-c', 'dynamic_shared_memory_type=posix'],
   ],
 };

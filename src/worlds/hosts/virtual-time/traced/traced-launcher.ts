@@ -21,7 +21,10 @@ import { programFor } from './program-for.ts';
 import { programInRoot, programText } from './program-in-root.ts';
 import { withoutMessages } from './without-messages.ts';
 
-/** Folder of the nodes of built-in systems, which are written for the simulator and run there in this world, too. */
+/**
+ * The directory of the node programs of built-in systems. They are written for the simulator, and are simulated even
+ * here.
+ */
 const OWN = fileURLToPath(new URL('../../../../run/', import.meta.url));
 
 /** An image that a test has given a host as its root directory. */
@@ -32,7 +35,7 @@ export interface HostRoot {
 }
 
 export interface TracedOptions extends LauncherOptions {
-  /** The date at which the run begins, ms since 1970. */
+  /** Start date of the run, in ms since the epoch. */
   readonly date: number;
   readonly listener: HostListener;
   readonly recording: Recording;
@@ -63,7 +66,7 @@ export class TracedLauncher implements Launcher, TracedRun {
     return [...this.tracedHosts.values()].flatMap(({ machines }) => machines);
   }
 
-  /** Lets traced programs resolve the names of all hosts. To be called after a host was added. */
+  /** Lets traced programs resolve the names of all hosts. Call it after adding a host. */
   updateHostsFiles(): void {
     for (const [{ name, network }, traced] of this.tracedHosts)
       traced.nameHosts(network.names.hostsFile(name));
@@ -75,7 +78,7 @@ export class TracedLauncher implements Launcher, TracedRun {
       return;
     }
     const program = asked.input === undefined ? asked : this.withDatabase(host, asked);
-    // To make its files may take a while in real time: not while the test is at work.
+    // Preparing its files can take real time, so do it after the test's code has yielded.
     this.sim.at(this.sim.now, () => {
       this.prepareRoot(host, program);
       const traced = this.tracedHostOf(host);
@@ -97,16 +100,19 @@ export class TracedLauncher implements Launcher, TracedRun {
     });
   }
 
-  /** Lets `psql` and the like find the PostgreSQL of the host as its owner when a user calls them there. */
+  /**
+   * Sets the variables with which `psql` and similar clients connect to the host's PostgreSQL as its owner, for a
+   * user's interactive commands.
+   */
   private withDatabase(host: Host, program: ProgramToRun): ProgramToRun {
-    // The names of the official image.
+    // These are the variables of the official image.
     const { POSTGRES_USER: owner = 'postgres', ...own } = this.surroundings.get(host)?.env ?? {};
     const { POSTGRES_DB: database = owner, POSTGRES_PASSWORD: password = '' } = own;
     const client = { PGHOST: 'localhost', PGUSER: owner, PGDATABASE: database, PGPASSWORD: password };
     return { ...program, env: { ...client, ...program.env } };
   }
 
-  /** Gives a host on which nothing has run yet the file system of a container. */
+  /** Gives an unused host the file system of a container. */
   makeContainer(host: Host, root: MachineRoot, surroundings: Surroundings): TracedHost {
     this.surroundings.set(host, surroundings);
     this.roots.set(host, root);
@@ -117,12 +123,12 @@ export class TracedLauncher implements Launcher, TracedRun {
     return this.surroundings.has(host);
   }
 
-  /** Repeats the readiness check of a program; false if it has none. */
+  /** Repeats a program's readiness check. Returns false if it has none. */
   lookAgain(host: Host, running: Running): boolean {
     return this.tracedHosts.get(host)?.lookAgain(running) ?? false;
   }
 
-  /** Gives these test commands control over their hosts. */
+  /** Creates the suite through which these test commands control their hosts. */
   suiteOf(commands: readonly TestCommand[]): TestSuite {
     const { tracedHosts } = this;
     return {
@@ -138,7 +144,7 @@ export class TracedLauncher implements Launcher, TracedRun {
     return this.tracedHosts.get(host)?.running ?? [];
   }
 
-  /** Ends all programs, and removes their files. */
+  /** Kills all programs and removes their files. */
   close(): void {
     for (const traced of this.tracedHosts.values()) traced.close();
     this.leaveCore();
@@ -170,7 +176,7 @@ export class TracedLauncher implements Launcher, TracedRun {
       date: options.date,
       ...options.scheduling,
       root: this.rootOf(host),
-      // Files in the folder of the run were made by its own programs.
+      // Skip files in the run's directory, which its own programs created.
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
     };

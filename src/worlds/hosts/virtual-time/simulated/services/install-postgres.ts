@@ -15,10 +15,10 @@ import { runAlone } from './run-alone.ts';
 const PACKAGE = '@electric-sql/pglite';
 const DATA = '/var/lib/postgresql/data';
 
-/** Files of new databases, by the folders of the real disk in which they are kept. */
+/** The files of initialized databases, keyed by the real directory in which they are cached. */
 const made = new Map<string, HostFolder>();
 
-/** Puts PostgreSQL on a machine, with a new database if it has none. Reads the real disk. */
+/** Installs PostgreSQL on a machine, with a new database, unless it is already there. Reads the real disk. */
 export function installPostgres(host: Host, folder: string): ProgramToRun {
   if (glance(host.files.root, programOf('postgres')) === null) {
     placeProgram(host, 'postgres');
@@ -32,8 +32,8 @@ function programIn(folder: string, ...args: string[]): ProgramToRun {
 }
 
 /**
- * Gives the files of a new database. To make them takes seconds, so it is done once for each version of the package, always in the same way, and
- * they are kept where other tools have their caches, too.
+ * Returns the files of a freshly initialized database. Initializing takes seconds, so it is done deterministically once
+ * per version of the package, and cached in `node_modules/.cache` if that is writable.
  */
 function newDatabase(folder: string): HostFolder {
   const main = createRequire(join(folder, 'test')).resolve(PACKAGE);

@@ -10,7 +10,7 @@ const PROGRAMS = {
 
 type Program = keyof typeof PROGRAMS;
 
-/** Gives the path of a service's program on its machine. */
+/** Returns the path of a service's program on its machine. */
 export function programOf(service: Program): string {
   return `/usr/local/bin/${service}.mjs`;
 }

@@ -10,8 +10,8 @@ const DATE = Date.UTC(2026, 0, 1);
 const NAME = 'alone';
 
 /**
- * Runs programs on a machine that is alone in a world of its own, at once and always in the same way, until all have ended. Throws if
- * one fails. Returns the machine.
+ * Runs programs to completion on a single machine in a separate simulation, synchronously and deterministically.
+ * Returns the machine. Throws if a program fails.
  */
 export function runAlone(folders: readonly HostFolder[], begin: (host: Host) => void): Host {
   const random = randomOf(1);

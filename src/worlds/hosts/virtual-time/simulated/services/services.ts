@@ -8,16 +8,16 @@ import { SERVER_PROGRAMS } from '../../../installed-programs/servers.ts';
 import { installPostgres } from './install-postgres.ts';
 import { placeProgram, programOf } from './place-program.ts';
 
-/** A server that a test starts by its name. */
+/** An emulated server that a test starts by name. */
 export interface Service {
   readonly name: string;
-  /** Its name for people, and the most important thing that it can't show. */
+  /** Its display name, with its most important limitation. */
   readonly about: string;
-  /** Packages that it consists of, each with the oldest version that works; they are installed beside the user's test. */
+  /** The npm packages that it needs, each with its oldest supported version. They are resolved from the user's test. */
   readonly packages: Readonly<Record<string, string>>;
-  /** Puts it on a machine, if it isn't there yet, and says how to start it. `folder`: the test's. */
+  /** Installs it on a machine if needed, and returns the program to start. `folder` is the test's directory. */
   install(host: Host, folder: string): ProgramToRun;
-  /** Set where it understands arguments. */
+  /** Whether it accepts command-line arguments. */
   readonly takesArguments?: boolean;
 }
 
@@ -52,7 +52,7 @@ export function serviceCalled(name: string): Service | undefined {
   return own(SERVICES, name);
 }
 
-/** Says what the user has to install before the service can be started; null: nothing. */
+/** Returns a message about the packages that the user must install for a service, or null if none are missing. */
 export function missingFor({ name, packages }: Service, folder: string): string | null {
   const file = join(folder, 'test');
   const { resolve } = createRequire(file);

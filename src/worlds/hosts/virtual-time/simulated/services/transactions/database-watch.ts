@@ -5,10 +5,10 @@ import { Overlaps } from './overlaps.ts';
 
 /** Receives reports from the program of a simulated database. */
 export interface DatabaseReports {
-  /** A client waits for another one's transaction. */
+  /** Called when a client has to wait for another client's transaction. */
   onWait(): void;
   onStatement(client: number, sql: string): void;
-  /** A client has all its answers and no transaction open, or is gone. */
+  /** Called when a client has received all responses and has no open transaction, or has disconnected. */
   onIdle(client: number): void;
 }
 
@@ -16,30 +16,30 @@ export interface DatabaseReports {
 export class DatabaseWatch {
   private readonly observe: (observation: Observation) => void;
   private readonly databases = new Map<NodeId, Overlaps>();
-  private readonly shown = new Set<string>();
+  private readonly reported = new Set<string>();
 
   constructor(observe: (observation: Observation) => void) {
     this.observe = observe;
   }
 
-  /** Creates the receiver for a database that starts on this machine, perhaps again. */
+  /** Creates the receiver for a database that starts or restarts on this machine. */
   reportsOf(node: NodeId): DatabaseReports {
     const overlaps =
-      this.databases.get(node) ?? new Overlaps((table) => this.show(KEPT_APART, node, { table }));
+      this.databases.get(node) ?? new Overlaps((table) => this.reportOnce(KEPT_APART, node, { table }));
     this.databases.set(node, overlaps);
     overlaps.endAll();
     return {
-      onWait: () => this.show(TOOK_TURNS, node, null),
+      onWait: () => this.reportOnce(TOOK_TURNS, node, null),
       onStatement: (client, sql) => overlaps.ask(client, sql),
       onIdle: (client) => overlaps.end(client),
     };
   }
 
-  /** Records the first event of each kind. */
-  private show(f: string, node: NodeId, value: unknown): void {
+  /** Records the first event of each kind per node. */
+  private reportOnce(f: string, node: NodeId, value: unknown): void {
     const what = `${f} ${node}`;
-    if (this.shown.has(what)) return;
-    this.shown.add(what);
+    if (this.reported.has(what)) return;
+    this.reported.add(what);
     this.observe({ f, node, value });
   }
 }

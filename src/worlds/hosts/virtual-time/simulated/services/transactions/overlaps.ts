@@ -2,31 +2,32 @@ import { Schema } from './schema.ts';
 import { type Access, ANY, accessOf } from './statement.ts';
 import { statementsIn } from './words.ts';
 
-/** The statements of a client from its first one until it has no transaction open any more. */
+/** A client's statements from the first one until it next has no open transaction. */
 interface Unit {
   readonly accesses: Access[];
-  /** Units that were under way at some time while this one was. */
+  /** The units that overlapped this one in time. */
   readonly others: Set<Unit>;
   isSerializable: boolean;
   isOver: boolean;
 }
 
 /**
- * Finds transactions that would conflict in a database which runs them at the same time. All anomalies between transactions begin with one that has
- * read what another one changes before the first is over (Adya 1999, section 4.2: an anti-dependency), and that does more than read it. Tables are
- * compared, not rows, so some are found that would not conflict.
+ * Finds transactions that could conflict in a database that ran them concurrently. Every isolation anomaly involves an
+ * anti-dependency (Adya 1999, section 4.2): one transaction reads data that a concurrent one changes, and also does
+ * more than that read. The check compares tables rather than rows, so it may report transactions that would not
+ * conflict.
  */
 export class Overlaps {
   private readonly schema = new Schema();
   private readonly open = new Map<number, Unit>();
   private readonly onFound: (table: string) => void;
 
-  /** `onFound` gets the table that one transaction reads and another one changes. */
+  /** `onFound` receives the table that one transaction reads and another changes. */
   constructor(onFound: (table: string) => void) {
     this.onFound = onFound;
   }
 
-  /** Notes a statement of a client, which may have to wait for others. */
+  /** Records a client's statement when it is sent, before any wait for other clients. */
   ask(client: number, sql: string): void {
     const unit = this.open.get(client) ?? this.begin(client);
     for (const words of statementsIn(sql)) {
@@ -37,7 +38,7 @@ export class Overlaps {
     }
   }
 
-  /** Ends the unit of a client, which has its answers and no transaction open. */
+  /** Ends a client's unit, once it has received all responses and has no open transaction. */
   end(client: number): void {
     const unit = this.open.get(client);
     if (unit === undefined) return;
@@ -48,12 +49,12 @@ export class Overlaps {
       // The two are never compared again.
       other.others.delete(unit);
       unit.others.delete(other);
-      const table = endangered(unit, other) ?? endangered(other, unit);
+      const table = conflictingTable(unit, other) ?? conflictingTable(other, unit);
       if (table !== undefined) this.onFound(table);
     }
   }
 
-  /** Forgets all open units, since the database has ended. */
+  /** Discards all open units after the database has stopped. */
   endAll(): void {
     this.open.clear();
   }
@@ -67,8 +68,8 @@ export class Overlaps {
   }
 }
 
-/** Finds a table that the first unit has read, besides doing something more, and the second changes. */
-function endangered(reader: Unit, writer: Unit): string | undefined {
+/** Returns a table that `reader` reads and `writer` changes, unless that read is all that `reader` does. */
+function conflictingTable(reader: Unit, writer: Unit): string | undefined {
   if (reader.isSerializable && writer.isSerializable) return undefined;
   const { accesses } = reader;
   if (accesses.length < 2 && !accesses.some(({ writes }) => writes.size > 0)) return undefined;

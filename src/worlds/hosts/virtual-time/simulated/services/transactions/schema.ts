@@ -1,19 +1,19 @@
 import { nameAt, unquoted } from './words.ts';
 
-/** Words of SQL by which a function may touch tables. */
+/** The SQL keywords with which a function can access tables. */
 const TOUCHES = /\b(select|insert|update|delete|merge|perform|execute|call|truncate)\b/;
 
-/** The schema of a database as far as it decides which tables a statement touches, learned from the statements that define it. */
+/** The parts of a database's schema that determine which tables a statement touches, learned from DDL statements. */
 export class Schema {
-  /** Columns that are unique by themselves, by their tables. */
+  /** The single-column unique keys of each table. */
   private readonly keys = new Map<string, Set<string>>();
-  /** Functions and views, which may touch any table. */
+  /** Functions and views that may touch any table. */
   private readonly hiding = new Set<string>();
-  /** Tables whose changes call such functions. */
+  /** Tables with triggers that call such functions, or with rules. */
   private readonly triggering = new Set<string>();
   private hasCascades = false;
 
-  /** Learns from a statement that defines something. */
+  /** Updates the schema from a CREATE or ALTER statement. */
   learn(words: readonly string[]): void {
     if (words[0] !== 'create' && words[0] !== 'alter') return;
     const kind = words.findIndex((word) => /^(table|index|view|function|procedure|trigger|rule)$/.test(word));
@@ -38,13 +38,13 @@ export class Schema {
       case 'rule':
         if (isHiding || words[kind] === 'rule') this.triggering.add(on);
         break;
-      // A function whose body is a text, or stands there by itself.
+      // A function or procedure. Unless its body is dollar-quoted, it cannot be inspected and may touch any table.
       default:
         if (isHiding || !words.some((word) => word.startsWith('$'))) this.hiding.add(defined.name);
     }
   }
 
-  /** Says whether there is at most one row with a value in this column. */
+  /** Whether a column is a unique key of the table. */
   isKey(table: string, column: string): boolean {
     return this.keys.get(table)?.has(column) === true;
   }
@@ -53,7 +53,7 @@ export class Schema {
     return this.hiding.has(name);
   }
 
-  /** Says whether a change of the table may change others. */
+  /** Whether changing the table may change other tables, through triggers or cascades. */
   spreads(table: string, isDeletion: boolean): boolean {
     return this.triggering.has(table) || (isDeletion && this.hasCascades);
   }
@@ -68,7 +68,7 @@ export class Schema {
     }
   }
 
-  /** `open`: the bracket around the columns. */
+  /** `open` is the index of the parenthesis that opens the column list. */
   private learnKey(table: string, words: readonly string[], open: number): void {
     const column = nameAt(words, open + 1);
     if (column !== undefined && words[column.end] === ')') this.addKey(table, column.name);
@@ -79,14 +79,14 @@ export class Schema {
   }
 }
 
-/** Finds the first word that is none of these. */
+/** Returns the index of the first word from `at` on that is not in `skipped`. */
 function after(words: readonly string[], at: number, skipped: readonly string[]): number {
   let i = at;
   while (skipped.includes(words[i] ?? '')) i++;
   return i;
 }
 
-/** Finds the beginning of the definition of a column to which the word at `at` belongs. */
+/** Returns the index at which the column definition that contains the word at `at` starts. */
 function beginOfColumn(words: readonly string[], at: number): number {
   let depth = 0;
   for (let i = at; i > 0; i--) {

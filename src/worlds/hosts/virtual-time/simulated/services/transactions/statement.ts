@@ -1,21 +1,21 @@
 import type { Schema } from './schema.ts';
 import { nameAt, unquoted, VALUE } from './words.ts';
 
-/** Stands for all tables. */
+/** A wildcard for all tables. */
 export const ANY = '*';
 
 /** The tables that a statement touches. */
 export interface Access {
-  /** Tables whose rows others may change while its transaction still goes on. */
+  /** The tables that it reads without a lock, so that others may change the rows before its transaction ends. */
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
 }
 
-/** Statements about sessions and transactions themselves. */
+/** Statements that control sessions and transactions. */
 const TOUCHES_NOTHING =
   /^(begin|start|commit|end|rollback|abort|savepoint|release|set|reset|show|discard|listen|unlisten|notify|deallocate)$/;
 
-/** Finds the tables that a statement touches, by its text; undefined: it never touches any. */
+/** Infers from its text the tables that a statement touches. Returns undefined for a control statement. */
 export function accessOf(words: readonly string[], schema: Schema): Access | undefined {
   if (TOUCHES_NOTHING.test(words[0]!)) return undefined;
   const writes = new Set(words.flatMap((_, i) => (isBeforeTarget(words, i) ? namesAt(words, i + 1) : [])));
@@ -26,15 +26,15 @@ export function accessOf(words: readonly string[], schema: Schema): Access | und
     return { reads: new Set([ANY]), writes: new Set([ANY]) };
   if ([...writes].some((table) => schema.spreads(table, isDeletion))) writes.add(ANY);
   const skipping = words.indexOf('locked') - 1;
-  // A query that skips rows which others have locked, as queues in tables do, conflicts with none.
-  const ofQueue = words[skipping] === 'skip' ? words.lastIndexOf('from', skipping) : -1;
+  // A SKIP LOCKED query, as job queues use, conflicts with nothing.
+  const queueSource = words[skipping] === 'skip' ? words.lastIndexOf('from', skipping) : -1;
   const reads = words.flatMap((_, i) =>
-    isBeforeSource(words, i) && i !== ofQueue ? namesAt(words, i + 1) : [],
+    isBeforeSource(words, i) && i !== queueSource ? namesAt(words, i + 1) : [],
   );
   return { reads: new Set(locksItsRow(words, reads, schema) ? [] : reads), writes };
 }
 
-/** Says whether this word stands before the name of a table that the statement changes. */
+/** Whether the word at `at` precedes the name of a table that the statement changes. */
 function isBeforeTarget(words: readonly string[], at: number): boolean {
   const before = words[at - 1] ?? '';
   switch (words[at]) {
@@ -50,13 +50,13 @@ function isBeforeTarget(words: readonly string[], at: number): boolean {
   }
 }
 
-/** Says whether this word stands before the names of tables that the statement reads. */
+/** Whether the word at `at` precedes the names of tables that the statement reads. */
 function isBeforeSource(words: readonly string[], at: number): boolean {
   const word = words[at]!;
   return /^(from|join|using)$/.test(word) ? words[at - 1] !== 'delete' : word === 'table' && at === 0;
 }
 
-/** Reads the names of tables in the list that begins here, each perhaps with an alias after it. */
+/** Parses the list of table names that starts at `begin`. Each name may have an alias. */
 function namesAt(words: readonly string[], begin: number): string[] {
   let at = begin;
   while (/^(only|table|if|not|exists)$/.test(words[at] ?? '')) at++;
@@ -68,8 +68,8 @@ function namesAt(words: readonly string[], begin: number): string[] {
 }
 
 /**
- * Recognizes `SELECT ... WHERE id = $1 FOR UPDATE` by a unique column: nobody can change that row before the transaction ends. Other locks don't
- * prevent that rows are added, or changed so that they would have been found too.
+ * Recognizes `SELECT ... WHERE id = $1 FOR UPDATE` on a unique column, which protects that row until the transaction
+ * ends. Other locks do not prevent phantoms: rows that are added or changed to match the query.
  */
 function locksItsRow(words: readonly string[], reads: readonly string[], schema: Schema): boolean {
   const lock = words.findIndex((word, i) => word === 'for' && /^(update|no)$/.test(words[i + 1] ?? ''));

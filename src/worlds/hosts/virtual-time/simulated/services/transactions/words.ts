@@ -1,13 +1,13 @@
-/** Tokens of SQL. The group is the `$tag$` around the body of a function. */
+/** Matches SQL tokens. The capture group is the `$tag$` around a function body. */
 const TOKENS =
   /--[^\n]*|\/\*[\s\S]*?\*\/|\be?'(?:[^']|'')*'|'(?:[^']|'')*'|(\$\w*\$)[\s\S]*?\1|"(?:[^"]|"")*"|\$?\d[\w.]*|[a-z_\u0080-\uffff][\w$\u0080-\uffff]*|\S/gi;
 
-/** Stands for a number, a text or a parameter. */
+/** The placeholder for a number, string or parameter. */
 export const VALUE = '?';
 
 /**
- * Splits SQL into its statements, each a list of words: names and key words in lower case, names in quotes with them, punctuation one by one. Bodies of
- * functions are one word.
+ * Splits SQL into statements, each a list of words. Names and keywords are lower-cased, quoted names keep their quotes,
+ * each punctuation character is a word, and so is a whole function body.
  */
 export function statementsIn(sql: string): string[][] {
   const statements: string[][] = [[]];
@@ -24,7 +24,10 @@ function wordOf(token: string): string {
   return /^\$?\d|'$/.test(token) ? VALUE : token.toLowerCase();
 }
 
-/** Reads the name that begins at a word, without its schema, and finds where it ends; undefined: there is none. */
+/**
+ * Parses the name at index `at`, dropping its schema. Returns it with the index after it, or undefined if there is no
+ * name.
+ */
 export function nameAt(words: readonly string[], at: number): { name: string; end: number } | undefined {
   let end = at;
   while (words[end + 1] === '.') end += 2;
