@@ -1,9 +1,11 @@
 /**
- * The shell that changes a host, and undoes it all once its input ends, whatever ended that: the run, a SIGKILL of Momus, a broken connection. A
- * connection that breaks without a word counts as ended after a quarter of a minute. What a keeper left that was itself killed, the next one undoes.
+ * The shell script that applies changes to a host and undoes them all when its input closes, whether because the run
+ * ended, Momus was killed or the connection broke. A silent connection counts as closed after about 15 s. If the keeper
+ * itself is killed, the next one undoes its changes.
  *
- * A line of input is a script; it may call `later NAME SCRIPT`, before it changes anything, to say how to undo that, and `never NAME` once it is undone.
- * The answer is what it printed, each line after a blank, and a line `=CODE`. An empty line is a sign of life. What can't be undone stands in its error output.
+ * Each input line is a script. Before changing anything, a script calls `later NAME SCRIPT` to register the undo step,
+ * and `never NAME` removes the step again. The response is the script's output, with each line prefixed by a space, and
+ * then a line `=CODE`. An empty input line is a heartbeat. Failed undo steps are reported on stderr.
  */
 export const KEEPER = String.raw`
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
@@ -65,7 +67,7 @@ done
 undo "$here"
 `;
 
-/** A script as a line of the keeper's input. */
+/** Encodes a script as one line of the keeper's input. */
 export function asLine(script: string): string {
   return script.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 }

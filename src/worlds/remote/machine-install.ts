@@ -4,8 +4,8 @@ import { fail, lineOf } from './reach/shell.ts';
 import type { RemoteHost } from './remote-host.ts';
 
 /**
- * Installs the packages in `$@`, and prints the services of theirs that it has disabled. The two variables keep systemd and System V from starting any. The output goes
- * to a file, so that dpkg comes to its end though the connection breaks.
+ * Installs the packages in `$@`, and prints the services that it has disabled. SYSTEMD_OFFLINE and RUNLEVEL keep
+ * systemd and System V from starting them. Output goes to a file, so that dpkg finishes even if the connection breaks.
  */
 const INSTALL = String.raw`
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
@@ -30,8 +30,8 @@ rm "$log"
 exit "$code"`;
 
 /**
- * Installs Debian packages on a machine for good, but starts none of the servers that they bring, neither now nor with the machine. Gives the names of those that
- * Debian would have enabled. Throws a `UsageError` where it can't.
+ * Permanently installs Debian packages on a machine, without starting or enabling their services. Returns the services
+ * that Debian would have enabled. Throws a `UsageError` on failure.
  */
 export async function installOn({ remote }: RemoteHost, packages: readonly string[]): Promise<string[]> {
   const [program, ...args] = remote.shell(`set -- ${lineOf(packages)}${INSTALL}`);

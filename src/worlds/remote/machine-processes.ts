@@ -6,13 +6,14 @@ import type { CommandResult, NodeCommands, ServerCommand } from '../servers/comm
 import { lineOf, quoted } from './reach/shell.ts';
 import type { RemoteHost } from './remote-host.ts';
 
-/** How long a command may take there, ms: what sets up a database takes its time. */
-const COMMAND_WITHIN = 180_000;
+/** Timeout for a remote command. Initializing a database can be slow. */
+const COMMAND_TIMEOUT_MS = 180_000;
 
 /**
- * Functions of a shell for all processes of the run on a host. Each server has a namespace of process numbers, so that nothing that it starts can leave. `unshare` stands outside of it,
- * and its number names a file; for a moment it has no namespace yet but that of the host, whose processes are never touched. The name of the run in its command line shows that the
- * number has not passed to another process.
+ * Shell functions that find and signal the run's processes on a host. Each server has its own PID namespace, which its
+ * descendants cannot leave. The `unshare` process stays outside it, and its PID is the name of a file in `servers`.
+ * Until it has created the namespace, it shows the host's, whose processes must never be signalled. The run's name in
+ * its command line proves that the PID has not been reused.
  */
 const processesOf = (run: string) => `
 servers() {
@@ -43,17 +44,20 @@ abandon() {
 end() { while [ -n "$(servers)" ]; do signal KILL; sleep 0.02; done; }
 `;
 
-/** Stops until there is nothing new: processes are born between two looks. */
+/** Sends SIGSTOP until no new processes appear, since processes can fork between scans. */
 const FREEZE = `begun; before=none; while members=$(members); [ "$members" != "$before" ]; do [ -z "$members" ] || kill -STOP $members; before=$members; done`;
 
-/** A server of a dry run, which is never started and never ends. */
+/** The placeholder for a server in a dry run, which never starts and never exits. */
 const ENDLESS: ServerCommand = Object.assign(new Promise<CommandResult>(() => {}), {
   exitCode: null,
   signalCode: null,
   kill: () => true,
 });
 
-/** Servers of a run on a machine that is reached by ssh, each held by a connection of its own, which brings its output. */
+/**
+ * Returns the commands for a run's servers on an ssh machine. Each server has its own connection, which carries its
+ * output.
+ */
 export function machineProcesses(
   { session, remote }: RemoteHost,
   site: NodeSite,
@@ -76,12 +80,12 @@ export function machineProcesses(
   };
   const startScript = ({ command, env, folder = site.home }: ServerProcess) =>
     [
-      // There is no such folder any more once everything has been undone.
+      // This fails once the keeper has undone the run and removed the directory.
       `: >${here}/servers/$$ || exit`,
       `cd ${quoted(folder)} || exit`,
       `exec unshare --pid --fork --kill-child --mount-proc sh -c ${quoted(`${there(command, env)}; exit $?`)}`,
     ].join('\n');
-  // A group of processes of its own, whose number names a file, so that it can be ended with the run.
+  // Runs in its own process group, whose ID is recorded as a file name, so that it can be killed with the run.
   const runScript = (line: string) =>
     `exec setsid --wait sh -c ${quoted(`: >${here}/commands/$$ && cd ${quoted(site.home)} && ${line}; code=$?; rm -f ${here}/commands/$$; exit $code`)}`;
   return {
@@ -96,7 +100,7 @@ export function machineProcesses(
     },
     run(command, { user, env, input }) {
       const [program, ...args] = remote.shell(runScript(there(command, env, user)));
-      const timeout = stretched(COMMAND_WITHIN);
+      const timeout = stretched(COMMAND_TIMEOUT_MS);
       return execa(program, args, {
         cleanup: false,
         reject: false,
@@ -117,7 +121,7 @@ export function machineProcesses(
   };
 }
 
-/** Has a host end the servers and commands of a run, and delete what they wrote, once the run is over. */
+/** Returns a script that registers the undo step that kills a run's servers and commands and deletes their files. */
 export function endServersLater(run: string, folder: string): string {
   return [
     'mkdir -p "$here/servers" "$here/commands"',

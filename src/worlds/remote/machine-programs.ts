@@ -12,16 +12,17 @@ import {
 import { lineOf } from './reach/shell.ts';
 import type { Session } from './session.ts';
 
-/** Programs of a system on a machine. */
+/** The result of searching a machine for a system's programs. */
 export interface MachinePrograms {
   readonly missing: readonly ServerBinary[];
-  /** The PATH with which the others are found there. */
+  /** The PATH under which the programs that are present are found. */
   readonly path: string;
 }
 
 /**
- * Functions of a shell. `look NAME BESIDE...` prints a line: for a program and each that must stand beside it the file and its namesake in the machine's own folders, or `missing`. Only
- * some programs of a package may have links in those folders.
+ * Shell functions. `look NAME COMPANION...` prints `missing`, or `found` followed by two fields per program: its file,
+ * and the file of the same name in the system directories. It also tries a symlink's target directory, because only
+ * some programs of a package may be linked.
  */
 const LOOK = String.raw`
 first() { name=$1; shift; for folder; do [ -f "$folder/$name" ] && [ -x "$folder/$name" ] && echo "$folder/$name" && return; done; }
@@ -39,7 +40,7 @@ look() {
   echo missing
 }`;
 
-/** Looks for what a system requires on a machine. */
+/** Searches a machine for a system's required programs. */
 export async function findPrograms(
   session: Session,
   requires: readonly ServerBinary[] = [],
@@ -52,12 +53,12 @@ export async function findPrograms(
     for (let i = 0; i < files.length; i += 2) namesakes.set(files[i]!, files[i + 1] || null);
   const isMissing = (binary: string) =>
     lines[requires.findIndex((one) => one.binary === binary)]?.[0] === 'missing';
-  // A program that isn't the distribution's has brought its own libraries.
-  const isBrought = ({ binary, neededBy }: ServerBinary) =>
+  // A program from outside the distribution bundles its own libraries.
+  const isBundled = ({ binary, neededBy }: ServerBinary) =>
     isAbsolute(binary) &&
     [...namesakes.keys()].some((file) => file.endsWith(`/${neededBy}`) && !isOfDistribution(file));
   return {
-    missing: requires.filter((required) => isMissing(required.binary) && !isBrought(required)),
+    missing: requires.filter((required) => isMissing(required.binary) && !isBundled(required)),
     path: pathTo([...namesakes.keys()], (file) => namesakes.get(file) ?? null),
   };
 }

@@ -2,7 +2,10 @@ import { dirname, join } from 'node:path';
 import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { quoted } from './reach/shell.ts';
 
-/** Makes the folders of a node on its host, with these files in its home; all belong to the user of the deployment. */
+/**
+ * Returns a script that creates a node's directories and writes `files` into its home, all owned by the deployment's
+ * user.
+ */
 export function makeSite(
   { data, home }: NodeSite,
   { user = 'root' }: Pick<ProcessDeployment, 'user'>,

@@ -3,7 +3,7 @@ import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import type { Remote } from './reach/remote.ts';
 import { fail } from './reach/shell.ts';
 
-/** Conditions for faults on a host (tools, rights, parts of the kernel), and the faults that need each. */
+/** The capabilities that a host may have (tools, privileges, kernel features), each with the faults that need it. */
 export const MEANS = {
   network: 'partitions, lost packets',
   netem: 'late, reordered, duplicated packets',
@@ -15,7 +15,7 @@ export const MEANS = {
 } as const;
 export type Means = keyof typeof MEANS;
 
-/** The programs that they take on a host. */
+/** The program that each capability needs on the host. */
 export const TOOLS = {
   network: { binary: 'nft', package: 'nftables' },
   netem: { binary: 'tc', package: 'iproute2' },
@@ -24,25 +24,28 @@ export const TOOLS = {
   disk: { binary: 'fallocate', package: 'util-linux' },
 } as const satisfies Partial<Record<Means, ServerBinary>>;
 
-/** A command that says so, and fails, where the program for a means is missing. */
+/** Returns a command that prints a message and fails if a capability's program is missing. */
 function needs(means: keyof typeof TOOLS): string {
   const { binary, package: name } = TOOLS[means];
   return `{ command -v ${binary} >/dev/null || ! echo "${means} ${binary} is missing there (Debian: apt install ${name})"; }`;
 }
 
-/** Address and abilities of a host. */
+/** A host's address and capabilities. */
 export interface Traits {
-  /** The IP address by which the other hosts know it. */
+  /** The IP address at which the other hosts reach it. */
   readonly address: string;
-  /** The ssh connection that leads there, as the host sees it; absent where none does. */
+  /** The ssh connection to the host, as the host sees it. Absent for other transports. */
   readonly entrance?: { readonly client: string; readonly port: string } | undefined;
-  /** The address from which this machine reaches it, as clients do; absent where that is unknown. */
+  /** The source address of clients on this machine, as the host sees it. Absent if unknown. */
   readonly client?: string | undefined;
-  /** Why there are no such faults. */
+  /** The reason for each missing capability. */
   readonly lacks: Readonly<Partial<Record<Means, string>>>;
 }
 
-/** Each line of output is the name of a means and what is missing. Nothing is changed that lasts: a table is made and removed again, a qdisc in an empty network. */
+/**
+ * Probes the network capabilities. Each output line has the name of a capability and why it is missing. It leaves no
+ * changes: a table is created and removed, and the qdisc is tested in an empty network namespace.
+ */
 const NETWORK = `
 tried() { means=$1; shift; said=$("$@" 2>&1) || echo "$means $(printf %s "$said" | head -n 1)"; }
 ${needs('network')} && tried network nft 'add table inet momus_probe; delete table inet momus_probe'
@@ -53,7 +56,7 @@ for device in $(ip -o route show default 2>/dev/null | sed 's/.* dev \\([^ ]*\\)
 done
 :`;
 
-/** Number of the namespace of processes that are in no container, the same in every Linux (PROC_PID_INIT_INO). */
+/** The inode of the initial PID namespace, which is the same on every Linux (PROC_PID_INIT_INO). */
 const FIRST_PID_NAMESPACE = 0xefff_fffc;
 
 const MACHINE = `
@@ -67,7 +70,10 @@ rights=$(sed -n 's/^CapEff:.//p' /proc/self/status)
 ${needs('disk')}
 :`;
 
-/** Fails where another host of the run, whose folder then lies beside, is the same machine: a fault of one would be one of both. */
+/**
+ * Fails if another host of the run is the same machine, since a fault on one would hit both. That host's directory
+ * would be next to this one.
+ */
 const ONLY_HERE = `
 : >"$here/machine"
 name=${'$'}{here##*/}
@@ -75,14 +81,14 @@ for other in "${'$'}{here%/*}/${'$'}{name%%-*}"-*/machine; do
   [ "$other" = "$here/machine" ] || ${fail('another host of the test is the same machine: name it once')}
 done`;
 
-/** A script whose output `traitsIn` reads. */
+/** Returns the probe script, whose output `traitsIn` parses. */
 export function probeScript(remote: Remote): string {
   const { address, isMachine, unfitService, irreversibleKill } = remote;
   return [
     `(${address}) || exit`,
     'set -- $SSH_CONNECTION',
     'echo "$1 $4"',
-    // Where its network is out of reach, its programs can still be hit.
+    // If its network is inaccessible, process faults still work.
     `if said=$( (${remote.inNetwork(NETWORK)}) 2>&1); then echo "$said"; else for means in network netem reset; do echo "$means $(echo "$said" | tail -n 1)"; done; fi`,
     ...(unfitService === undefined ? [] : [`(${unfitService}) 2>&1 | sed 's/^/service /'`]),
     ...(irreversibleKill === undefined ? [] : [`(${refuseIrreversibleKill(remote)}) | sed 's/^/kill /'`]),
@@ -110,13 +116,13 @@ export function traitsIn(printed: string, remote: Remote): Traits {
   }
   return {
     address: addressIn(address, remote),
-    // A shell on this machine may have been reached by ssh, too.
+    // Ignore SSH_CONNECTION in a local shell, which may have inherited it from the user's own login.
     entrance: isMachine === true && client && port ? { client, port } : undefined,
     lacks,
   };
 }
 
-/** The address that a host has printed, for rules of a firewall. */
+/** Validates the IP address that a host printed, before it is used in firewall rules. */
 export function addressIn(printed: string, { url }: Remote): string {
   const address = printed.trim();
   if (isIP(address) === 0)

@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 
-/** Networks that the Internet doesn't reach: RFC 1918, 6598, 3927, 4193, 4291. */
+/** Private and loopback networks (RFC 1918, 6598, 3927, 4193, 4291). */
 const PRIVATE = new BlockList();
 for (const [net, prefix] of [
   ['10.0.0.0', 8],
@@ -19,7 +19,8 @@ for (const [net, prefix] of [
   PRIVATE.addSubnet(net, prefix, 'ipv6');
 
 /**
- * Why a host may be one on which others rely; undefined where nothing shows it. `names`: the words under which it is known, its address among them.
+ * Returns a reason to suspect that a host is in production, or undefined. `names` are its host names, addresses and
+ * other identifiers.
  */
 export function productionSign(names: readonly string[]): string | undefined {
   for (const name of names) {

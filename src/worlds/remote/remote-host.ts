@@ -9,7 +9,7 @@ import { quoted } from './reach/shell.ts';
 import type { RemoteRun } from './remote-run.ts';
 import { drySession, openSession, type Session } from './session.ts';
 
-/** A host on which Momus may inject faults: it is connected, and undoes everything once it is not. */
+/** A connected host on which Momus can inject faults. All changes are undone when the connection ends. */
 export class RemoteHost {
   readonly id: NodeId;
   readonly remote: Remote;
@@ -23,9 +23,12 @@ export class RemoteHost {
     this.traits = traits;
   }
 
-  /** Connects, and finds out what the host can do. Throws a `UsageError` where it can't be reached, or looks like production and `run` does not permit that. */
+  /**
+   * Connects to a host and probes its capabilities. Throws a `UsageError` if it is unreachable, or looks like
+   * production and `run` does not allow that.
+   */
   static async open(id: NodeId, remote: Remote, run: RemoteRun): Promise<RemoteHost> {
-    if (!run.mayBeProduction) refuse(id, remote, await namesOf(remote));
+    if (!run.mayBeProduction) refuseProduction(id, remote, await namesOf(remote));
     if (run.isDry) {
       const { hostname, pathname } = new URL(remote.url);
       const address = remote.isMachine === true ? hostname : pathname.slice(1) || hostname;
@@ -36,7 +39,7 @@ export class RemoteHost {
         lacks: {},
       });
     }
-    // Containers of one machine have their shells side by side.
+    // Include the host's ID, because the keepers of containers all run on one machine.
     const name = `${run.name}-${id.replace(/[^\w-]/g, (sign) => `_${sign.codePointAt(0)}_`)}`;
     const session = await openSession(remote, name).catch((cause) => {
       throw new UsageError(`${id}: ${cause.message}`, { cause });
@@ -44,7 +47,7 @@ export class RemoteHost {
     try {
       const found = traitsIn(await session.run(probeScript(remote)), remote);
       const traits = { ...found, client: await clientOf(remote, found) };
-      if (!run.mayBeProduction) refuse(id, remote, [traits.address]);
+      if (!run.mayBeProduction) refuseProduction(id, remote, [traits.address]);
       return new RemoteHost(id, remote, session, traits);
     } catch (cause) {
       await session.close();
@@ -54,7 +57,7 @@ export class RemoteHost {
     }
   }
 
-  /** Changes all programs of the host at once. */
+  /** Applies an action to all programs of the host. */
   async change(change: ServiceChange): Promise<void> {
     const undo = UNDONE_BY[change];
     const later = undo === undefined ? '' : `later ${undo} ${quoted(this.script(undo))}\n`;
@@ -75,28 +78,31 @@ export class RemoteHost {
 
 const UNDONE_BY: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = { kill: 'start', pause: 'resume' };
 
-/** Repairs that are no longer due after a change: killed programs are not paused any more. */
+/** The undo step that each action makes unnecessary. For example, killed programs need no resume. */
 const UNDOES: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = {
   start: 'start',
   resume: 'resume',
   kill: 'resume',
 };
 
-/** The connection of a dry run, which has none. */
+/** A placeholder for the ssh connection in a dry run. */
 const DRY_ENTRANCE = { client: 'this-machine', port: '22' };
 
-/** The address that connections of clients come from: that of the ssh connection, unless others reach the host at another address. */
+/**
+ * Returns the source address of clients: that of the ssh connection, unless the host is reached at an explicit
+ * `address`.
+ */
 async function clientOf({ url }: Remote, { address, entrance }: Traits): Promise<string | undefined> {
   if (entrance !== undefined && !new URL(url).searchParams.has('address')) return entrance.client;
   const { stdout = '' } = await execa('ip', ['-o', 'route', 'get', address], { reject: false });
   return / src (\S+)/.exec(stdout)?.[1];
 }
 
-/** The words under which this machine knows a host. */
+/** Collects the names and addresses by which this machine knows a host. */
 async function namesOf({ url, names, isMachine }: Remote): Promise<string[]> {
   const { stdout } = await execa('sh', ['-c', names], { reject: false });
   const printed = stdout.split(/\s+/).filter(Boolean);
-  // A name that only a jump host knows has no address here.
+  // A name that only a jump host can resolve has no address here.
   const found = await Promise.all(
     (isMachine === true ? printed : []).map((name) => lookup(name, { all: true }).catch(() => [])),
   );
@@ -109,7 +115,7 @@ async function namesOf({ url, names, isMachine }: Remote): Promise<string[]> {
   ];
 }
 
-function refuse(id: NodeId, { url }: Remote, names: readonly string[]): void {
+function refuseProduction(id: NodeId, { url }: Remote, names: readonly string[]): void {
   const sign = productionSign(names);
   if (sign !== undefined)
     throw new UsageError(

@@ -8,7 +8,7 @@ import type { Remote, ServiceChange } from './reach/remote.ts';
 import { RemoteHost } from './remote-host.ts';
 import type { RemoteRun } from './remote-run.ts';
 
-/** Conditions of kinds of faults; others need the host alone. */
+/** The capability that each kind of fault needs. Unlisted kinds need none. */
 const MEANS_OF: Readonly<Partial<Record<FaultKind, Means>>> = {
   'network/cut': 'network',
   'network/heal': 'network',
@@ -26,7 +26,7 @@ const MEANS_OF: Readonly<Partial<Record<FaultKind, Means>>> = {
 /** The hosts of a run, with their networks, clocks and disks. Everything is undone when they are closed or lost. */
 export class RemoteHosts {
   readonly run: RemoteRun;
-  /** Rejects when a host is lost: nobody knows then what faults it has. */
+  /** Rejects when a host is lost, after which its faults are unknown. */
   readonly lost: Promise<never>;
   readonly network: RemoteNetwork;
   private readonly hosts: ReadonlyMap<NodeId, RemoteHost>;
@@ -39,7 +39,7 @@ export class RemoteHosts {
     this.lost.catch(() => {});
   }
 
-  /** Connects to all. Throws a `UsageError` for the first that can't be reached. */
+  /** Connects to all hosts. Throws a `UsageError` for the first that is unreachable. */
   static async open(remotes: ReadonlyMap<NodeId, Remote>, run: RemoteRun): Promise<RemoteHosts> {
     const opened = await Promise.allSettled(
       [...remotes].map(([id, remote]) => RemoteHost.open(id, remote, run)),
@@ -62,18 +62,18 @@ export class RemoteHosts {
     return host;
   }
 
-  /** Whether all hosts can have such faults, or what one of them lacks. */
+  /** Returns true if all hosts support this kind of fault, or else what one of them lacks. */
   can(fault: FaultKind): true | string {
     const means = MEANS_OF[fault];
     return means === undefined || this.has(means);
   }
 
-  /** As `can`, for links with such a policy. */
+  /** Like `can`, for a link policy. */
   canShape(policy: Partial<LinkPolicy>): true | string {
     return !needsNetem(policy) || this.has('netem');
   }
 
-  /** Whether all hosts have this, or why one doesn't. */
+  /** Returns true if all hosts have a capability, or else why one does not. */
   has(means: Means): true | string {
     for (const { id, traits } of this.hosts.values()) {
       const why = traits.lacks[means];
@@ -82,7 +82,10 @@ export class RemoteHosts {
     return true;
   }
 
-  /** Changes all programs of a host at once. A container that is started again may have another address, and has a network without rules. */
+  /**
+   * Applies an action to all programs of a host. A restarted container may have a new address and has lost its rules,
+   * so they are reapplied.
+   */
   async change(id: NodeId, change: ServiceChange): Promise<void> {
     const host = this.host(id);
     const { remote } = host;
@@ -93,13 +96,16 @@ export class RemoteHosts {
     await this.network.reapply();
   }
 
-  /** Undoes everything. */
+  /** Closes all sessions, which undoes every change. */
   async close(): Promise<void> {
     await Promise.all(this.all().map(({ session }) => session.close()));
   }
 }
 
-/** Why hosts can't be told apart: rules for one address would hit both, or neither. Machines behind the NAT of Vagrant all have the same. */
+/**
+ * Returns an error if two hosts have the same address, as machines behind Vagrant's NAT do. A rule for that address
+ * would hit both or neither.
+ */
 function sharedAddress(hosts: readonly RemoteHost[]): UsageError | undefined {
   const seen = new Map<string, NodeId>();
   for (const { id, traits } of hosts) {

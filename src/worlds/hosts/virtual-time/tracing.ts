@@ -10,7 +10,7 @@ import { nodeProgram } from './simulated/node-program.ts';
 import type { TracedLauncher } from './traced/traced-launcher.ts';
 
 export interface TracingOptions {
-  /** The programs to trace: all, none (undefined), those named, or those that the simulator cannot run. */
+  /** The programs to trace: all, none (undefined), a list of names, or the ones that the simulator cannot run. */
   readonly asked?: TestTask['traced'] | 'all';
   /** Programs that needed an unsupported feature of the simulator in an earlier attempt at the run. */
   readonly rejected?: ReadonlySet<string>;
@@ -46,7 +46,7 @@ export class Tracing {
     return asked !== undefined && asked !== 'all' && unsupported === undefined;
   }
 
-  /** The error of `compose()` in a run that cannot trace programs; undefined if it can. */
+  /** Returns the error for `compose()` in a run that cannot trace programs, or undefined if it can. */
   whyNoContainers(): string | undefined {
     const { unsupported } = this.options;
     if (this.isOff)
@@ -57,7 +57,7 @@ export class Tracing {
     );
   }
 
-  /** Whether a program on a host without a root of its own is traced. Reads the real disk. */
+  /** Whether to trace a program on a host without an image. Reads the real disk. */
   traces(program: ProgramToRun): boolean {
     const { asked } = this.options;
     if (!this.isMixed) return asked === 'all';
@@ -66,7 +66,8 @@ export class Tracing {
     return outside(() => {
       const name = nameOf(program);
       const server = own(SERVER_PROGRAMS, program.file);
-      // A stored spec may name a program by its path on another machine. It names a server only if the real one ran, and not its emulator.
+      // A stored spec may name a program by its path on another machine, so check again. It names a server only if the
+      // real one ran, not its emulator.
       const isNeeded =
         server === undefined ? isForeign(program) : asked === 'as needed' && placeOf(server) !== null;
       const isTraced = this.named.has(name) || isNeeded;
@@ -77,8 +78,9 @@ export class Tracing {
 }
 
 /**
- * The name of a program in specs. One for Node is called by its file, seen from the folder of the test, whichever command starts it: `npm` and `sh` also start
- * programs that must be traced. All others are called as the test calls them.
+ * Returns a program's name in specs. A Node.js program is named by its file, relative to the test's directory,
+ * regardless of the command that starts it, since `npm` and `sh` can also start it. Other programs keep the name that
+ * the test used.
  */
 export function nameOf(program: ProgramToRun): string {
   const { file, cwd } = program;
@@ -87,11 +89,11 @@ export function nameOf(program: ProgramToRun): string {
   return typeof found === 'string' ? file : relative(cwd, found.file);
 }
 
-/** Whether it is known before its start that the simulator can't run a program, which is no server, as it is. */
+/** Whether it is clear before starting a program, other than a named server, that the simulator cannot run it. */
 function isForeign(program: ProgramToRun): boolean {
   const { file, cwd } = program;
   const found = nodeProgram(program);
   if (typeof found === 'string') return true;
-  // A command that is nowhere: the answer names the places where it was looked for.
+  // Trace a command that does not exist, because the tracer's error lists the directories searched.
   return /^[\w-]+$/.test(file) && found.file === resolve(cwd, file) && fileAt(found.file) === null;
 }

@@ -3,8 +3,8 @@ import type { LastFault } from '../../../core/ledger/last-fault.ts';
 import type { Process } from '../../node/process/process.ts';
 
 /**
- * Reports the user's calls of `assert.method(...)` in a simulated process, if it has loaded `node:assert`. The methods become getters: a wrapper would
- * add a frame to the stack of a failed assertion, from which Node and Momus read its place.
+ * Reports the user's calls of `assert.method(...)` in a simulated process that has loaded `node:assert`. The methods
+ * become getters, because a wrapper would add a frame to the stack from which Node and Momus locate a failed assertion.
  */
 export function watchAssertions({ realm }: Process, lastFault: LastFault): void {
   const { BuiltinModule } = realm.requireBuiltin('internal/bootstrap/realm');
@@ -25,7 +25,7 @@ export function watchAssertions({ realm }: Process, lastFault: LastFault): void 
     }
 }
 
-/** An object with the stack of the code that called `callee`. */
+/** Returns an object with the stack of the code that called `callee`. */
 function callerOf(callee: () => unknown): object {
   const place = {};
   Error.captureStackTrace(place, callee);

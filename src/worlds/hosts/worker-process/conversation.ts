@@ -1,4 +1,4 @@
-// How a module that works at a halt of a run (`AtHalt`) talks to the parent process.
+// Messaging between the parent process and a module that runs while a run is halted (`AtHalt`).
 
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import type { Notification, ParentMessage } from './protocol.ts';

@@ -1,4 +1,5 @@
-// Lets another thread use the worker processes of this one. They have loaded the tests and compiled their code; a new process takes twice as long for a run.
+// Lets another thread use this thread's worker processes. They have already loaded and compiled the tests; a run takes
+// twice as long in a new process.
 import { randomUUID } from 'node:crypto';
 import { deserialize, serialize } from 'node:v8';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -12,19 +13,19 @@ import {
 } from './protocol.ts';
 import type { WorkerHandle } from './test-process.ts';
 
-/** Calls `act` with a process that has this time zone, and does nothing else meanwhile. */
+/** Calls `act` with exclusive use of a worker process that has this time zone. */
 export type InProcess = <T>(timeZone: string, act: (process: WorkerHandle) => Promise<T>) => Promise<T>;
 
-/** A message of the borrowing thread. The lending thread forwards the worker's messages as they are. */
+/** A message from the borrowing thread. In the other direction, the worker's messages are forwarded unchanged. */
 type BorrowerMessage =
   | { readonly type: 'request'; readonly request: Request; readonly timeZone: string }
   | { readonly type: 'reply'; readonly value: unknown }
   | { readonly type: 'kill' };
 
 export interface Loan {
-  /** The name by which the other thread borrows. */
+  /** The name that the other thread passes to `borrow`. */
   readonly name: string;
-  /** Ends the loan, and a process that is still at work for it. */
+  /** Ends the loan, and kills any process that is still working for it. */
   end(): void;
 }
 
@@ -60,7 +61,7 @@ export function lend(inProcess: InProcess): Loan {
   };
 }
 
-/** The processes of the thread that has made the loan of this name. */
+/** Returns access to the processes of the thread that created the named loan. */
 export function borrow(name: string): InProcess {
   return async (timeZone, act) => {
     let receive: (message: WorkerMessage) => void = () => {};
@@ -78,7 +79,7 @@ export function borrow(name: string): InProcess {
   };
 }
 
-/** One end of a loan. Messages are serialized as between processes, where a `Buffer` stays one. */
+/** Opens one end of a loan's channel. Messages are serialized as between processes, so a `Buffer` stays a `Buffer`. */
 function open<Sent, Received>(name: string, receive: (message: Received) => void) {
   const channel = new BroadcastChannel(name);
   channel.onmessage = (event) => receive(deserialize(event.data));

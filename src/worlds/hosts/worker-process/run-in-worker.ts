@@ -15,17 +15,17 @@ import {
 } from './test-process.ts';
 
 export interface WorkerListeners extends TestListeners {
-  /** Ends the run at once. */
+  /** Aborts the run immediately. */
   readonly signal?: AbortSignal | undefined;
-  /** Further flags for Node, with which the run gets a process to itself. */
+  /** Extra flags for Node. With any, the run gets a dedicated process. */
   readonly nodeFlags?: readonly string[] | undefined;
-  /** Receives the messages of the module that works at the halt, and may answer them. */
+  /** Receives the messages of the module that runs at the halt, and may reply to them. */
   readonly onMessage?: ((message: unknown, reply: (value: unknown) => void) => void) | undefined;
 }
 
 /**
- * Runs after which a process is replaced. Each makes and ends dozens of realms, and V8 has been seen to fail (SIGSEGV) after some hundreds; a run
- * in which that happens all the same begins anew.
+ * A process is replaced after this many runs. Each run creates and destroys dozens of realms, and V8 has been seen to
+ * crash (SIGSEGV) after some hundreds. A run that crashes anyway is restarted.
  */
 const MAX_RUNS = 30;
 
@@ -33,12 +33,15 @@ const DEFAULT_FLAGS = fileURLToPath(new URL('./default-flags.cjs', import.meta.u
 
 const FLAGS = [...INTERNALS_FLAGS, '--require', DEFAULT_FLAGS];
 
-/** The heap of a process that does not fork, in MB. With room for the garbage of a run from the start, V8 collects less often. */
+/**
+ * Heap sizes in MB for a process that does not fork. Starting with room for a run's garbage makes V8 collect less
+ * often.
+ */
 const HEAP_FLAGS = ['--min-semi-space-size=32', '--max-semi-space-size=64', '--initial-old-space-size=256'];
 
 /**
- * Further flags of a process that forks. Each copy pays a page fault for every page of the young generation, and repeats the
- * compilations that its faults cause, so both are kept small.
+ * Flags for a process that forks. Each fork pays a page fault for every page of the young generation, and repeats the
+ * compilations that its injected faults cause, so both are kept small.
  */
 const FORKING_FLAGS = [
   '--single-threaded',
@@ -48,30 +51,32 @@ const FORKING_FLAGS = [
 
 const PROGRAM = new URL('./serve.js', import.meta.url);
 
-/** The language of all runs, whatever the machine has. */
+/** The locale of all runs, regardless of the machine's. */
 const LANGUAGE = 'en_US.UTF-8';
 
-/** The time zone of tests that name none. */
+/** The default time zone of tests. */
 const UTC = 'UTC';
 
-/** Precedes the time zone of processes that take snapshots. They can fork because V8 has no work in other threads. */
+/**
+ * A prefix on the time zone that selects processes that take snapshots. They can fork because V8 uses no other threads.
+ */
 const FORKING = 'forking:';
 
 /** Whether all new processes of this thread can fork. */
 let prefersForking = false;
 
-/** Idle processes of this thread, by their time zones. */
+/** This thread's idle processes, keyed by time zone. */
 const idle = new Map<string, TestProcess[]>();
 
-/** Where this thread gets its processes. */
+/** The source of this thread's processes: its own pool, or a loan. */
 let inProcess: InProcess = inIdleProcess;
 
-/** The processes that were up to date at some time during `withProjectAsItIs`; null outside of that. */
+/** The processes that were up to date at some point during `withProjectAsItIs`; null outside it. */
 let trusted: WeakSet<TestProcess> | null = null;
 
 /**
- * Performs a search during which this thread keeps its processes, although the project changes. `momus shrink` writes each smaller test
- * into the project, which would cost a new process, with its compiled code and snapshots.
+ * Runs a search during which this thread keeps its processes even if the project changes. `momus shrink` writes each
+ * smaller test into the project, which would otherwise discard the process with its compiled code and snapshots.
  */
 export async function withProjectAsItIs<T>(search: () => Promise<T>): Promise<T> {
   trusted = new WeakSet();
@@ -82,28 +87,28 @@ export async function withProjectAsItIs<T>(search: () => Promise<T>): Promise<T>
   }
 }
 
-/** Announces a search with snapshots, so that the process which lists and replays the test can also perform its trials. */
+/** Announces a search with snapshots, so that the process that lists and replays the test can also run its trials. */
 export function preferForkingProcesses(): void {
   prefersForking = true;
 }
 
-/** Starts the process that the first request will need, so that it loads its modules while this thread does. */
+/** Starts the process for the first request early, so that it loads its modules in parallel with this thread. */
 export function prepareProcess(): void {
   const kind = kindFor(UTC);
   if (!idle.has(kind)) idle.set(kind, [newProcess(kind)]);
 }
 
-/** Lends the processes of this thread to another one, which calls `borrowProcesses`. */
+/** Lends this thread's processes to another thread, which calls `borrowProcesses`. */
 export function lendProcesses(): Loan {
   return lend(inProcess);
 }
 
-/** Has this thread use the processes of the loan of this name from now on. */
+/** Makes this thread use the processes of the named loan from now on. */
 export function borrowProcesses(loan: string): void {
   inProcess = borrow(loan);
 }
 
-/** Runs one test with one seed in a process of its own, or in one that has done so before. `module`: see `RunTestRequest`. */
+/** Runs one test with one seed in a new or reused worker process. See `RunTestRequest` for `module`. */
 export async function runInWorker(
   task: TestTask,
   listeners: WorkerListeners = {},
@@ -115,7 +120,7 @@ export async function runInWorker(
   return { ...(result ?? { verdicts: [], counts: {}, faults: [], faultsBegan: [], output: {} }), history };
 }
 
-/** Performs a spec whose servers are Node programs in such a process. */
+/** Runs a spec whose servers are Node.js programs in a worker process. */
 export async function performInWorker(
   request: Pick<RunSpecRequest, 'module' | 'spec' | 'folder' | 'snapshots'>,
   listeners: WorkerListeners,
@@ -125,7 +130,7 @@ export async function performInWorker(
   return { ...(result ?? { counts: {}, endedBy: undefined }), history };
 }
 
-/** Requests a run, passes its events on and collects its history. The result is null if a listener stopped the run. */
+/** Requests a run, forwards its events and collects its history. The result is null if a listener stopped the run. */
 function follow<R extends RunTestRequest | RunSpecRequest>(
   request: R,
   { onEvent, onHappening, onRestart, onMessage, halt, signal, nodeFlags }: WorkerListeners,
@@ -166,7 +171,7 @@ function follow<R extends RunTestRequest | RunSpecRequest>(
   };
   if (nodeFlags !== undefined) return inOwnProcess(nodeFlags, timeZone, perform);
   return inProcess(timeZone, perform).catch((error) => {
-    // The run is the same in a new process, but a trace can't be taken back.
+    // A new process reproduces the run, but trace events and messages that were already delivered cannot be retracted.
     if (!(error instanceof WorkerCrashedError) || onHappening !== undefined || onMessage !== undefined)
       throw error;
     onRestart?.();
@@ -174,7 +179,7 @@ function follow<R extends RunTestRequest | RunSpecRequest>(
   });
 }
 
-/** Reads which tests a file declares; none is run. Rejects with a `UsageError` if it can't be loaded. */
+/** Lists the tests that a file declares, without running them. Rejects with a `UsageError` if it cannot be loaded. */
 export function declaredInWorker(
   file: string,
   variables?: TestTask['variables'],
@@ -182,7 +187,10 @@ export function declaredInWorker(
   return inProcess(UTC, (process) => process.request({ type: 'listTests', file, variables }));
 }
 
-/** The kind of process for a request. A process that can fork serves any request, so an idle one saves starting another. */
+/**
+ * Chooses the kind of process for a request. A forking process can serve any request, so an idle one saves starting
+ * another.
+ */
 function kindFor(timeZone: string): string {
   if (timeZone.startsWith(FORKING)) return timeZone;
   const isOnlyIdle = !idle.get(timeZone)?.length && idle.get(FORKING + timeZone)?.length;
@@ -218,7 +226,7 @@ function newProcess(timeZone: string, flags: readonly string[] = []): TestProces
   return new TestProcess(PROGRAM, [...FLAGS, ...own, ...flags], { TZ: TZ!, ...language });
 }
 
-/** Finds an idle process that has read the user's files as they are now. */
+/** Finds an idle process whose view of the user's files is up to date. */
 async function idleProcess(timeZone: string): Promise<TestProcess | undefined> {
   for (;;) {
     const process = idle.get(timeZone)?.pop();

@@ -15,18 +15,21 @@ import {
   type WorkerMessage,
 } from './protocol.ts';
 
-/** Lines of standard error that are kept, to say why a process has ended. */
+/** Number of stderr lines kept to explain why a process ended. */
 const LAST_LINES = 20;
 
-/** Signals by which a process ends when V8 fails. */
-const FAILURES: ReadonlySet<string> = new Set(['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGTRAP']);
+/** The signals that indicate a crash of V8. */
+const CRASH_SIGNALS: ReadonlySet<string> = new Set(['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGTRAP']);
 
-/** V8 has failed in a process that had handled other requests before, so the run need not be the cause. */
+/** V8 crashed in a process that had handled earlier requests, so the current run may not be the cause. */
 export class WorkerCrashedError extends Error {}
 
 const LIGHT_RUN = 0.1;
 
-/** A run of traced servers creates one realm, and a run from a snapshot creates its realms in a copy. */
+/**
+ * Returns how much a request wears out its process. A run of traced servers creates only one realm, and a run from a
+ * snapshot creates its realms in a fork.
+ */
 function wearOf(request: Request, response: Response): number {
   if (request.type === 'isOutdated') return 0;
   if (request.type === 'runSpec') return request.snapshots === undefined ? 1 : LIGHT_RUN;
@@ -38,17 +41,17 @@ export type NotificationListener = (notification: Notification) => void;
 
 /** A worker process, which belongs to this thread or is borrowed from another (`lending.ts`). */
 export interface WorkerHandle {
-  /** Sends a request. The previous request must have had its response. */
+  /** Sends a request. The previous request must have completed. */
   request<R extends Request>(request: R, onNotification?: NotificationListener): Promise<ResultOf<R>>;
   /** Answers a `message` notification. */
   reply(value: unknown): void;
-  /** Ends the process at once. */
+  /** Kills the process immediately. */
   kill(): void;
 }
 
 /**
- * A process in which tests run, one at a time. V8 has one time zone and one language for a process; and whatever a program changes in Node, it
- * changes there.
+ * A worker process that runs tests one at a time. A separate process is needed because V8's time zone and locale are
+ * per process, and it contains any changes that a program makes to Node.
  */
 export class TestProcess implements WorkerHandle {
   private readonly child: ChildProcess;
@@ -65,7 +68,7 @@ export class TestProcess implements WorkerHandle {
   /** A weighted count of these requests: a run that creates few realms in this process counts as `LIGHT_RUN`. */
   wear = 0;
 
-  /** `flags` are for Node, `env` comes besides the environment of this process. */
+  /** `flags` are for Node. `env` is added to this process's environment. */
   constructor(program: URL, flags: readonly string[], env: Readonly<Record<string, string>>) {
     this.child = fork(fileURLToPath(program), [], {
       execArgv: [...flags],
@@ -88,7 +91,7 @@ export class TestProcess implements WorkerHandle {
     child.on('error', (error) => this.end(error));
     child.on('exit', (code, signal) => {
       const how = signal === null ? `exit code ${code}` : signal;
-      const Kind = this.runs > 1 && FAILURES.has(how) ? WorkerCrashedError : Error;
+      const Kind = this.runs > 1 && CRASH_SIGNALS.has(how) ? WorkerCrashedError : Error;
       this.end(new Kind(`the process of the test ended with ${how}\n${this.lastLines}`.trimEnd()));
     });
     this.keepAlive(false);

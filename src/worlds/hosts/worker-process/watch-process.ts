@@ -7,10 +7,13 @@ import type { Hang } from '../../../core/watchdog/hang.ts';
 import { PARENT_PIPE } from './protocol.ts';
 import type { WatchTask } from './watch-thread.ts';
 
-/** Not 0 while this process handles a request. The watching thread reads it. */
+/** Nonzero while this process handles a request. The watchdog thread reads it. */
 const busy = new Int32Array(new SharedArrayBuffer(4));
 
-/** Starts a thread that ends this process `grace` ms after its parent is gone, and reports to the parent when an endless loop blocks a response. */
+/**
+ * Starts a watchdog thread, which kills this process `grace` ms after its parent has exited, and reports endless loops
+ * to the parent.
+ */
 export function watchProcess(grace = 0): void {
   const task: WatchTask = { grace, thread: threadNumber(), busy, signs: THREAD.signs };
   new Worker(new URL('./watch-thread.js', import.meta.url), { workerData: task, execArgv: [] }).unref();
@@ -21,7 +24,7 @@ export function stopAtFailedAssertion(): void {
   onFailedAssertion((error) =>
     outside(() => {
       writeSync(PARENT_PIPE, JSON.stringify({ error, blame: 'momus' } satisfies Hang));
-      // An exit could overtake the report.
+      // Block instead of exiting, because the exit could reach the parent before the report.
       for (;;) Atomics.wait(busy, 0, busy[0]!);
     }),
   );

@@ -1,4 +1,5 @@
-// A thread beside the one in which tests run, which may loop for ever: it ends the process once its parent is gone, and reports what hangs.
+// The watchdog for the thread that runs tests, which may loop forever. It reports hangs, and kills the process once its
+// parent has exited.
 import { Socket } from 'node:net';
 import { workerData } from 'node:worker_threads';
 import { CHECKING, EVENTS } from '../../../core/determinism/thread-state.ts';
@@ -9,14 +10,14 @@ import { watchThread } from '../../../core/watchdog/standstill.ts';
 import { whereIsMain } from '../../../core/watchdog/where.ts';
 import { PARENT_PIPE } from './protocol.ts';
 
-/** Data that it shares with the other thread. */
+/** The data that the watchdog shares with the watched thread. */
 export interface WatchTask {
-  /** Time for which the process goes on once its parent is gone, ms. */
+  /** Time between the parent's exit and the kill, in ms. */
   readonly grace: number;
   readonly thread: number;
-  /** Not 0 while a request is being handled. */
+  /** Nonzero while a request is being handled. */
   readonly busy: Int32Array;
-  /** Progress counters of that thread. */
+  /** The watched thread's progress counters. */
   readonly signs: Int32Array;
 }
 

@@ -1,12 +1,13 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { quoted } from '../reach/shell.ts';
 
-/** Largest drift that the kernel takes, ppm. */
+/** The largest drift that the kernel accepts, in ppm. */
 export const MAX_DRIFT = 100_000;
 
 /**
- * Program that changes the clock of a machine by adjtimex(2), in perl, which most machines have: `date` could only set a time that has passed when it does. The first change
- * notes how far the clock is from one that nobody can change (CLOCK_MONOTONIC_RAW), and its rate; `reset` brings both back, whatever came between.
+ * A Perl program that changes a machine's clock with adjtimex(2). Most machines have Perl, whereas `date` can only set
+ * an absolute time, which is stale by the time it is applied. The first change saves the clock's rate and its offset
+ * from CLOCK_MONOTONIC_RAW, which cannot be changed; `reset` restores both.
  */
 const PROGRAM = String.raw`
 my ($change, @by) = @ARGV;
@@ -73,7 +74,7 @@ type Change =
   | readonly ['drift', ppm: number]
   | readonly ['strobe', by: Nanos, period: Nanos, lasts: Nanos];
 
-/** Changes the clock of a machine. */
+/** Returns the script that changes a machine's clock. */
 export function clockScript([change, ...by]: Change): string {
   const numbers = by.map((value) => (change === 'drift' ? value : Math.round(value / 1e3))).join(' ');
   return [
@@ -87,16 +88,19 @@ export function clockScript([change, ...by]: Change): string {
   ].join('\n');
 }
 
-/** How far a clock was ahead after a step, or before it was set right, from what their scripts printed. */
+/** Parses the clock offset that a script printed after a step or before a reset. */
 export function skewIn(printed: string | null): { readonly skew: Nanos } | null {
   const micros = printed?.split('\n').at(-1);
   return micros === undefined || !/^-?\d+$/.test(micros) ? null : { skew: Number(micros) * 1e3 };
 }
 
-/** Ends the program that makes the clock jump. Its number may have passed to another process since it ended; one of this run shows the name of the run's folder. */
+/**
+ * Stops the strobe program. Its PID may have been reused, so the script checks that the command line has this run's
+ * directory.
+ */
 const END_STROBE = `strobe=$(cat "$here/strobe" 2>/dev/null) && own=${'$'}{here%.over} && grep -qsF "${'$'}{own##*/}" "/proc/$strobe/cmdline" && kill "$strobe"; rm -f "$here/strobe"`;
 
 const RESET = `export here; ${END_STROBE}; [ ! -e "$here/clock-before" ] || perl "$here/clock.pl" reset`;
 
-/** Sets time and rate right. Where that fails, it is tried again when the run is over. */
+/** Restores the clock's time and rate. If that fails, it is retried at the end of the run. */
 export const RESET_CLOCK = `{ ${RESET}; } && never clock`;

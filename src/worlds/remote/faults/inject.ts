@@ -7,7 +7,7 @@ import type { ServersRun } from '../servers-run.ts';
 import { clockScript, MAX_DRIFT, RESET_CLOCK, skewIn } from './clock.ts';
 import { EMPTY_DISK, fillDisk } from './disk.ts';
 
-/** A fault of a host's network, clock or disk. It does not matter who started the processes there. */
+/** A fault of a host's network, clock or disk, which works regardless of who started its processes. */
 export type HostFault = Extract<
   Fault,
   { readonly kind: `network/${string}` | `clock/${string}` | 'disk/enospc' | 'disk/heal' }

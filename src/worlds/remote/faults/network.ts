@@ -1,29 +1,29 @@
 import type { LinkPolicy } from '../../../core/faults/link.ts';
 import { quoted } from '../reach/shell.ts';
 
-/** Everything on the other end of links to a host. */
+/** The other end of a host's link. */
 export interface Peer {
   readonly address: string;
-  /** Treatment of packets that it sends to the host, and that the host sends to it. */
+  /** The policies for packets that the host receives from the peer and sends to it. */
   readonly receives: LinkPolicy;
   readonly sends: LinkPolicy;
-  /** Whether only this host can treat both, because nobody may change anything on the other. */
+  /** Whether the peer is outside Momus's control, so that this host must apply both policies. */
   readonly isForeign: boolean;
 }
 
-/** Priority before connection tracking, so that a host's own firewall sees only what a fault lets through. */
+/** A priority ahead of connection tracking, so that the host's own firewall sees only what a fault lets through. */
 const PRIORITY = -300;
 
-/** Handle of Momus's own queueing discipline, by which it is known again. */
+/** The handle that identifies Momus's own queueing discipline. */
 const HANDLE = '4d6f:';
 
-/** Bands of `prio`: one for each policy, and the first for all else. */
+/** Number of `prio` bands: the first for unshaped traffic, and one for each policy. */
 const BANDS = 16;
 
-/** Mean time for which reordered packets are held back, ms. */
-const HELD_BACK = 5;
+/** Mean delay of reordered packets. */
+const REORDER_DELAY_MS = 5;
 
-/** Fields of a policy that need netem; packets are lost by a rule of the firewall. */
+/** Whether a policy needs netem. Packet loss alone does not, since a firewall rule implements it. */
 export function needsNetem({
   latency,
   duplicate,
@@ -31,13 +31,15 @@ export function needsNetem({
   corrupt,
   bandwidth,
 }: Partial<LinkPolicy>): boolean {
-  const isLate = latency !== undefined && latency.base + latency.tail > 0;
-  return isLate || [duplicate, reorder, corrupt, bandwidth].some((value) => value !== undefined && value > 0);
+  const hasDelay = latency !== undefined && latency.base + latency.tail > 0;
+  return (
+    hasDelay || [duplicate, reorder, corrupt, bandwidth].some((value) => value !== undefined && value > 0)
+  );
 }
 
 /**
- * The script that has a host treat packets so, in the place of what it did before. `ways`: ssh connections, on any host, that must go on. Nothing but a table and a queueing discipline
- * of Momus's own is touched.
+ * Returns the script that replaces a host's rules with the policies of `peers`. `ways` are the ssh connections to
+ * exempt. Only Momus's own table and queueing discipline are changed.
  */
 export function networkScript(table: string, peers: readonly Peer[], ways: readonly Way[]): string {
   const receive = peers.flatMap(({ address, receives }) =>
@@ -46,8 +48,8 @@ export function networkScript(table: string, peers: readonly Peer[], ways: reado
   const send = peers.flatMap(({ address, sends, isForeign }) =>
     isForeign ? rulesFor(`${family(address)} daddr ${address}`, sends) : [],
   );
-  const late = peers.filter(({ sends }) => needsNetem(sends));
-  const spared = ways.filter(({ other }) => late.some(({ address }) => address === other));
+  const shaped = peers.filter(({ sends }) => needsNetem(sends));
+  const spared = ways.filter(({ other }) => shaped.some(({ address }) => address === other));
   const chain = (name: string, hook: string, rules: readonly string[], end: 's' | 'd') => [
     `chain ${name} { type filter hook ${hook} priority ${PRIORITY}; policy accept;`,
     ...(rules.length === 0 ? [] : ways.map((way) => `${wayRule(way, end)} accept`)),
@@ -55,7 +57,7 @@ export function networkScript(table: string, peers: readonly Peer[], ways: reado
     '}',
   ];
   const ruleset = [
-    // Three steps in one transaction, so there is no moment without rules.
+    // Create, delete and redefine the table in one transaction, so there is no moment without rules.
     `table inet ${table}`,
     `delete table inet ${table}`,
     `table inet ${table} {`,
@@ -68,20 +70,20 @@ export function networkScript(table: string, peers: readonly Peer[], ways: reado
     `nft -f - <<'END' || exit`,
     ...(receive.length + send.length === 0 ? ruleset.slice(0, 2) : ruleset),
     'END',
-    ...(late.length === 0 ? [UNSHAPE] : [UNSHAPE, SHAPE, ...shapeLines(late), ...spared.map(spareLine)]),
+    ...(shaped.length === 0 ? [UNSHAPE] : [UNSHAPE, SHAPE, ...shapeLines(shaped), ...spared.map(spareLine)]),
   ].join('\n');
 }
 
-/** Undoes all of it; fails where rules or delays stay. */
+/** Returns the script that removes all rules and delays. It fails if any remain. */
 export function undoNetwork(table: string): string {
   return `nft delete table inet ${table}; ${UNSHAPE}; ! nft list table inet ${table} >/dev/null 2>&1 && ! tc qdisc show 2>/dev/null | grep -q "prio ${HANDLE}"`;
 }
 
-/** An ssh connection from the side of a host that it passes. */
+/** An ssh connection, as seen from one of its endpoints. */
 export interface Way {
   readonly other: string;
   readonly port: string;
-  /** Whether the port is that of the host itself, and not of the other one. */
+  /** Whether `port` is on this host, as opposed to the other one. */
   readonly isOwn: boolean;
 }
 
@@ -103,16 +105,21 @@ function rulesFor(packets: string, { cut, loss }: LinkPolicy): string[] {
     : [`${packets} numgen random mod 1000000 < ${Math.round(loss * 1e6)} counter drop comment "loss"`];
 }
 
-/** Packets that cuts, or lossy links, have taken, from what the script above printed. */
+/** Sums the packets dropped by cuts or by random loss, from the output of `networkScript`. */
 export function packetsLost(printed: string, to: 'cut' | 'loss'): number {
   const counters = printed.matchAll(new RegExp(`counter packets (\\d+).* comment "${to}"`, 'g'));
   return [...counters].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
-/** Asks `tc` for the devices: after `nsenter --net`, `/sys/class/net` still lists those of the machine. */
+/**
+ * Removes Momus's queueing disciplines. It lists devices with `tc`, because after `nsenter --net`, `/sys/class/net`
+ * still shows the machine's.
+ */
 const UNSHAPE = `for device in $(tc qdisc show 2>/dev/null | sed -n 's/^qdisc prio ${HANDLE} dev \\([^ ]*\\) .*/\\1/p'); do tc qdisc del dev "$device" root; done; :`;
 
-/** Functions of a shell. `add` fails where the host has a discipline of its own, which stays. */
+/**
+ * Shell functions for shaping. `tc qdisc add` fails if the host has its own queueing discipline, which is left alone.
+ */
 const SHAPE = `towards() { ip -o route get "$1" | sed 's/.* dev \\([^ ]*\\).*/\\1/'; }
 shape() {
   device=$(towards "$1")
@@ -121,7 +128,10 @@ shape() {
   tc filter add dev "$device" parent ${HANDLE} protocol "$4" u32 match "$3" dst "$1" flowid "${HANDLE}$2" || exit
 }`;
 
-/** Peers with the same policy share a band: Linux bears no other netem on a device beside one that duplicates. */
+/**
+ * Returns the shaping commands. Peers with the same policy share a band, because Linux allows no second netem on a
+ * device with one that duplicates.
+ */
 function shapeLines(peers: readonly Peer[]): string[] {
   const policies = [...new Set(peers.map(({ sends }) => netem(sends)))];
   if (policies.length >= BANDS)
@@ -132,7 +142,10 @@ function shapeLines(peers: readonly Peer[]): string[] {
   });
 }
 
-/** Leads an ssh connection through the first band, which is never late. The last filter that is added is asked first. */
+/**
+ * Returns a filter that routes an ssh connection through the first band, which has no delay. The filter added last
+ * takes precedence.
+ */
 function spareLine({ other, port, isOwn }: Way): string {
   const match = `match ${family(other)} dst ${other} match ${family(other)} ${isOwn ? 'sport' : 'dport'} ${port} 0xffff`;
   return `tc filter add dev "$(towards ${other})" parent ${HANDLE} protocol ${protocol(other)} u32 ${match} flowid ${HANDLE}1 || exit`;
@@ -145,15 +158,15 @@ function protocol(address: string): 'ip' | 'ipv6' {
 function netem({ latency, duplicate, reorder, corrupt, bandwidth }: LinkPolicy): string {
   const ms = (nanos: number) => `${nanos / 1e6}ms`;
   const percent = (share: number) => `${share * 100}%`;
-  const isLate = latency.base + latency.tail > 0;
+  const hasDelay = latency.base + latency.tail > 0;
   return [
-    ...(isLate ? [`delay ${ms(latency.base + latency.tail)} ${ms(latency.tail)}`] : []),
-    // What is not held back goes at once.
+    ...(hasDelay ? [`delay ${ms(latency.base + latency.tail)} ${ms(latency.tail)}`] : []),
+    // In netem, `reorder` is the share of packets that skip the delay.
     ...(reorder === 0
       ? []
-      : isLate
+      : hasDelay
         ? [`reorder ${percent(reorder)}`]
-        : [`delay ${HELD_BACK}ms reorder ${percent(1 - reorder)}`]),
+        : [`delay ${REORDER_DELAY_MS}ms reorder ${percent(1 - reorder)}`]),
     ...(duplicate === 0 ? [] : [`duplicate ${percent(duplicate)}`]),
     ...(corrupt === 0 ? [] : [`corrupt ${percent(corrupt)}`]),
     ...(bandwidth === 0 ? [] : [`rate ${bandwidth * 8}bit`]),

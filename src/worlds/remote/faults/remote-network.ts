@@ -93,7 +93,7 @@ export class RemoteNetwork {
       : [...peers, peerAt(CLIENTS, client, true)];
   }
 
-  /** The ssh connections that begin or end at an address: hosts may be reached by way of others. */
+  /** Lists the ssh connections that start or end at an address. A host may be the jump host of another. */
   private waysAt(address: string): Way[] {
     return [...this.hosts.values()].flatMap(({ traits }): Way[] => {
       const { entrance } = traits;
@@ -105,13 +105,13 @@ export class RemoteNetwork {
     });
   }
 
-  /** Breaks the TCP connections between hosts, at both ends; gives how many ends there were. */
+  /** Resets the TCP connections between hosts at both ends, and returns the number of sockets killed. */
   private async reset(links: readonly Link[]): Promise<{ readonly ends: number }> {
     const pairs = links.flatMap(([from, to]): Link[] => [
       [from, to],
       [to, from],
     ]);
-    // Hosts may be reached by way of others.
+    // Spare ssh connections, since a host may be the jump host of another.
     const ports = new Set([...this.hosts.values()].map(({ traits }) => traits.entrance?.port ?? '22'));
     const notSsh = [...ports].map((port) => `and sport != :${port} and dport != :${port}`).join(' ');
     const broken = await Promise.all(

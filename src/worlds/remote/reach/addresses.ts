@@ -7,7 +7,7 @@ import { podRemote } from './pods.ts';
 import type { Parameter, Place, Reached, Remote } from './remote.ts';
 import { sshRemote } from './ssh.ts';
 
-/** Ways to reach a host, with the parameters that they take besides `address` and `clients`. */
+/** The transports by URL scheme, with the parameters that they accept besides `address` and `clients`. */
 const REMOTES: Readonly<
   Record<string, { readonly open: (place: Place) => Reached; readonly takes?: readonly Parameter[] }>
 > = {
@@ -17,12 +17,15 @@ const REMOTES: Readonly<
   kubectl: { open: podRemote, takes: ['context', 'namespace', 'container'] },
 };
 
-/** Whether a text is the address of a host that Momus reaches by itself, as `ssh://db1.test`, and not one for clients alone, as `db1.test:3000`. */
+/**
+ * Whether an address is a URL through which Momus can access the host, such as `ssh://db1.test`, as opposed to a client
+ * address such as `db1.test:3000`.
+ */
 export function isRemote(address: unknown): boolean {
   return typeof address === 'string' && address.includes('://');
 }
 
-/** The host at an address such as `ssh://root@db1.test`, `docker://shop-api-1`, `kubectl://pod/db-0`. Nothing is asked of it yet. */
+/** Parses a host URL such as `ssh://root@db1.test`, `docker://shop-api-1` or `kubectl://pod/db-0`. Does not connect. */
 export function remoteAt(url: string): Remote {
   const [scheme = ''] = url.split('://');
   const remote = own(REMOTES, scheme);
@@ -38,7 +41,7 @@ export function remoteAt(url: string): Remote {
     throw new UsageError(`${inQuotes(url)} is no address of a host`, { cause });
   }
   const { hostname, username, port, pathname, searchParams, password } = parts;
-  // A program would take it for an option.
+  // A name that starts with a dash would be parsed as a command-line option.
   if (hostname === '' || /^-/.test(decodeURIComponent(hostname)) || username.startsWith('-'))
     throw new UsageError(`${inQuotes(url)} names no host`);
   if (password !== '') throw new UsageError('a host address must not contain a password: use an ssh key');

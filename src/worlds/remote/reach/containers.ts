@@ -2,8 +2,8 @@ import type { Place, Reached } from './remote.ts';
 import { fail, quoted } from './shell.ts';
 
 /**
- * A container of an engine on this machine. Its network is changed from outside, by the number of its first process: images have no tools for that, and
- * containers no right to it.
+ * The transport for a container on this machine. Its network is changed from outside, through the PID of its first
+ * process, because images lack the tools and containers the privileges.
  */
 export function containerRemote(engine: 'docker' | 'podman'): (place: Place) => Reached {
   return ({ host, parameters }) => {
@@ -17,7 +17,8 @@ export function containerRemote(engine: 'docker' | 'podman'): (place: Place) => 
         parameters.address === undefined
           ? `found=$(${inspect(addresses)}) || exit; set -- $found; echo "$1"`
           : `echo ${quoted(parameters.address)}`,
-      // An engine elsewhere gives a number that another process may have here; and rules for a container must not become those of the machine.
+      // Verify the PID, since a remote engine's could belong to an unrelated local process. Also make sure that the
+      // rules do not end up in the machine's own network.
       inNetwork: (script) =>
         [
           `set -- $(${inspect('{{.State.Pid}} {{.Id}}')})`,

@@ -4,10 +4,10 @@ import type { Place, Reached } from './remote.ts';
 import { fail, lineOf, quoted } from './shell.ts';
 
 /** How long a pod may take to become ready again, in s. The kubelet delays repeated restarts by up to five minutes. */
-const COMES_BACK_WITHIN = 400;
+const RESTART_TIMEOUT_S = 400;
 
 /** How long the kubelet may take to report a kill, in s. */
-const REPORTED_WITHIN = 30;
+const KILL_REPORT_TIMEOUT_S = 30;
 
 /** Prints the name of process 1 and fails, unless it only supervises other processes. Linux ignores a SIGKILL for process 1 from inside its namespace. */
 const HAS_INIT = `read -r name </proc/1/comm; case $name in pause | tini | tini-static | dumb-init | docker-init | catatonit) ;; *) echo "$name"; exit 3 ;; esac`;
@@ -21,7 +21,7 @@ const POD_TYPES: readonly string[] = ['pod', 'pods', 'po'];
 /** A DNS subdomain name (RFC 1123), which Kubernetes requires of pod names. */
 const POD_NAME = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
-/** A pod of Kubernetes, as `kubectl` names it: `kubectl://pod/db-0?namespace=shop&context=staging`. */
+/** The transport for a Kubernetes pod, such as `kubectl://pod/db-0?namespace=shop&context=staging`. */
 export function podRemote(place: Place): Reached {
   const { context, namespace, container, address } = place.parameters;
   const pod = podIn(place);
@@ -47,20 +47,20 @@ export function podRemote(place: Place): Reached {
     ].join('\n'),
     inNetwork: exec,
     service: {
-      // Deleting the pod would be no crash: even with --force, its processes get SIGTERM and time to shut down.
+      // Deleting the pod would not be a crash: even with --force, its processes get SIGTERM and time to shut down.
       kill: [
         `before=$(${states}) || exit`,
         exitIfDown('before'),
         // The shell dies with its container, so only the state of the pod shows whether the kill worked.
         `said=$(${exec(KILL_ALL)} 2>&1)`,
-        `end=$(($(date +%s) + ${REPORTED_WITHIN}))`,
+        `end=$(($(date +%s) + ${KILL_REPORT_TIMEOUT_S}))`,
         `until now=$(${states}) && [ "$now" != "$before" ]; do`,
         `  [ "$(date +%s)" -lt "$end" ] || { echo "${pod} still runs after SIGKILL: $said" >&2; exit 1; }`,
         '  sleep 1',
         'done',
       ].join('\n'),
       // The kubelet restarts the container.
-      start: `end=$(($(date +%s) + ${COMES_BACK_WITHIN})); until ${kubectl} wait ${pod} --for=condition=Ready --timeout=${COMES_BACK_WITHIN}s; do [ "$(date +%s)" -lt "$end" ] || exit 1; sleep 1; done`,
+      start: `end=$(($(date +%s) + ${RESTART_TIMEOUT_S})); until ${kubectl} wait ${pod} --for=condition=Ready --timeout=${RESTART_TIMEOUT_S}s; do [ "$(date +%s)" -lt "$end" ] || exit 1; sleep 1; done`,
       pause: unable,
       resume: unable,
     },
@@ -85,12 +85,15 @@ export function podRemote(place: Place): Reached {
   };
 }
 
-/** A line that ends the script if the container states in this variable show that nothing runs. A stopped sidecar does not count. */
+/**
+ * Returns a line that ends the script if the container states in `variable` show that nothing is running. A stopped
+ * sidecar does not count.
+ */
 function exitIfDown(variable: string): string {
   return `case $${variable} in *'"running"'*) ;; *'"waiting"'* | *'"terminated"'*) exit 0 ;; esac`;
 }
 
-/** Returns `pod/NAME`. Any other resource is rejected, because it may stand for several pods. */
+/** Returns `pod/NAME`. Any other resource is rejected, because it may refer to several pods. */
 function podIn({ url, host, path }: Place): string {
   const [type, name] = path === '' ? ['pod', host] : [host.toLowerCase(), path];
   if (!POD_TYPES.includes(type))

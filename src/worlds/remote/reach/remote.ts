@@ -1,49 +1,56 @@
 import type { Command } from './shell.ts';
 
-/** The parts of a host's address; empty where they are absent. */
+/** The parts of a host's URL. Absent parts are empty. */
 export interface Place {
   readonly url: string;
   readonly host: string;
   readonly user: string;
   readonly port: string;
-  /** Without the slash before it. */
+  /** The path without its leading slash. */
   readonly path: string;
   readonly parameters: Readonly<Partial<Record<Parameter, string>>>;
 }
 
 export type Parameter = 'address' | 'clients' | 'data' | 'context' | 'namespace' | 'container';
 
-/** Changes to all programs of a host at once. */
+/** An action on all programs of a host. */
 export type ServiceChange = 'kill' | 'start' | 'pause' | 'resume';
 
 /**
- * A host that somebody else runs, reached by a program that its user has configured: `ssh`, `docker`, `podman`, `kubectl`. Each of these has a file beside this
- * one, and a line in `addresses.ts`. All texts are scripts for a POSIX shell.
+ * An existing host, accessed through a client that the user has configured: `ssh`, `docker`, `podman` or `kubectl`.
+ * Each transport has a file in this directory and an entry in `addresses.ts`. Apart from `url`, `clients`, `data` and
+ * reasons, all strings are POSIX shell scripts.
  */
 export interface Remote {
-  /** Address as the user gave it: `ssh://root@db1.test`. */
+  /** The URL as the user gave it, such as `ssh://root@db1.test`. */
   readonly url: string;
-  /** Address for clients, where that is another than the one that other hosts know: `localhost:3000`. */
+  /** The address for clients, such as `localhost:3000`, if it differs from the one that other hosts use. */
   readonly clients: string | undefined;
-  /** Folder on the disk that faults fill. */
+  /** A directory on the disk that faults fill. */
   readonly data: string | undefined;
-  /** A script for this machine that prints under which names and addresses it knows the host: its context, its namespace. They may show that it is in production; those of a machine are also looked up. */
+  /**
+   * A local script that prints further names of the host, such as its context, for the production check. The names of a
+   * machine are also resolved to addresses.
+   */
   readonly names: string;
-  /** The command on this machine that runs a script where faults are injected: on the host, or beside the engine that runs it. */
+  /**
+   * Returns the local command that runs a script where faults are injected: on the host, or next to the engine that
+   * runs it.
+   */
   shell(script: string): Command;
-  /** Prints the IP address by which the other hosts know it. */
+  /** Prints the IP address at which the other hosts reach it. */
   readonly address: string;
-  /** Runs a script in the host's network, from the shell above. */
+  /** Wraps a script for `shell` so that it runs in the host's network namespace. */
   inNetwork(script: string): string;
-  /** Changes its programs, or why it can't. */
+  /** The script for each action on its programs, or the reason why it is not possible. */
   readonly service: Readonly<Record<ServiceChange, string | { readonly why: string }>>;
-  /** Prints why these changes would hit nothing, where the program that makes them doesn't say so itself. */
+  /** Prints why these actions would have no effect, for tools that would not report that themselves. */
   readonly unfitService?: string | undefined;
   /** Prints why a kill is impossible or cannot be undone; otherwise prints nothing. */
   readonly irreversibleKill?: string | undefined;
-  /** Whether the shell is on a machine of its own, whose clock and disks may be changed, or why not. */
+  /** True if the shell is on a separate machine whose clock and disks may be changed; otherwise the reason why not. */
   readonly isMachine: true | string;
 }
 
-/** The part of it that depends on how it is reached. */
+/** The transport-specific part of a `Remote`. */
 export type Reached = Omit<Remote, 'url' | 'clients' | 'data'>;

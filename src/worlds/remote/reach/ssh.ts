@@ -3,15 +3,18 @@ import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { Place, Reached } from './remote.ts';
 import { quoted } from './shell.ts';
 
-/** Time after which a host that answers nothing counts as lost: three signs of life, each so many seconds apart. */
-const ALIVE_EVERY = 5;
+/** The ssh keep-alive interval. A host counts as lost after three missed responses. */
+const KEEP_ALIVE_S = 5;
 
-/** Runs the script that stands in its `$0`, as root if sudo asks for no password. */
+/** Runs the script in `$0`, as root if passwordless sudo is available. */
 const AS_ROOT = `
 if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then exec sudo -n env "SSH_CONNECTION=$SSH_CONNECTION" sh -c "$0"; fi
 exec sh -c "$0"`;
 
-/** Prints why `$unit` has no processes. systemd takes a signal for it without a word; and some services, as Debian's postgresql, only stand for others. */
+/**
+ * Prints why `$unit` has no processes. systemd silently accepts a signal for such a unit, and some services, such as
+ * Debian's postgresql, only group other units.
+ */
 const WITHOUT_PROCESSES = `
 shown() { systemctl show --value --property="$1" "$unit"; }
 state=$(shown LoadState) || exit
@@ -26,9 +29,12 @@ const TRANSIENT = `
 transient=$(systemctl show --value --property=Transient "$unit") || exit
 [ "$transient" != yes ] || echo "$unit is a transient unit (systemd-run), so a kill would delete it"`;
 
-/** A machine that runs sshd. Users, keys, ports and jump hosts are those of the user's configuration. The path names the service that faults hit. */
+/**
+ * The transport for a machine that runs sshd. Users, keys, ports and jump hosts come from the user's ssh configuration.
+ * The URL's path names the systemd service that faults hit.
+ */
 export function sshRemote({ url, host, user, port, path, parameters }: Place): Reached {
-  // systemctl takes patterns, too, and a slice holds the services of others.
+  // Reject patterns, which systemctl would expand, and units such as slices that contain other services.
   if (
     !/^([\w:.@\\][\w:.@\\-]*)?$/.test(path) ||
     /\.(slice|scope|target|mount|automount|swap|device)$/.test(path)
@@ -39,7 +45,7 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
     path === ''
       ? { why: `name the service of systemd that it hits, as in ${url}/etcd` }
       : actions.map((action) => `systemctl ${action} ${quoted(path)}`).join('; ');
-  const options = ['BatchMode=yes', `ServerAliveInterval=${ALIVE_EVERY}`, 'ServerAliveCountMax=3'];
+  const options = ['BatchMode=yes', `ServerAliveInterval=${KEEP_ALIVE_S}`, 'ServerAliveCountMax=3'];
   return {
     names: `ssh -G -- ${quoted(target)} | sed -n 's/^hostname //p'`,
     shell: (script) => [
@@ -48,7 +54,7 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
       ...(port === '' ? [] : ['-p', port]),
       ...['--', target, `exec sh -c ${quoted(AS_ROOT)} ${quoted(script)}`],
     ],
-    // Its own words: behind a jump host it has another address than here.
+    // Ask the host itself, because behind a jump host its address differs from the one used here.
     address:
       parameters.address === undefined
         ? 'set -- $SSH_CONNECTION; echo "$3"'
@@ -66,7 +72,10 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
   };
 }
 
-/** Whether `ssh` ended because it had lost its connection, by its exit code and the last line that it printed; a program there may end with that code, too. */
+/**
+ * Whether `ssh` exited because it lost its connection. The last output line is checked too, since a remote program can
+ * also exit with code 255.
+ */
 export function isLostConnection(code: number | null | undefined, last = ''): boolean {
   return (
     code === 255 &&

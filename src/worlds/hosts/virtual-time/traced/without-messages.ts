@@ -2,7 +2,10 @@ import { MARK } from '../../../../core/function-test/program-messages/messages.t
 import { messageLine } from '../../../../core/world/program-lines.ts';
 import type { HostListener } from '../../../node/machine/host.ts';
 
-/** Takes messages of real programs to their test out of their output, and passes them on as lines. */
+/**
+ * Wraps a listener so that the messages of traced programs to their test are removed from their output and passed on as
+ * lines.
+ */
 export function withoutMessages(listener: HostListener): HostListener {
   return {
     ...listener,
