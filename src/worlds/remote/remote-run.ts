@@ -2,15 +2,18 @@ import { randomBytes } from 'node:crypto';
 
 /** Settings that all hosts of a run share. */
 export interface RemoteRun {
-  /** Names its folder, and its table of the firewall: letters and digits. */
+  /** An alphanumeric name for the run's directories and firewall table. */
   readonly name: string;
-  /** Whether a user has permitted faults on hosts that look like production. */
+  /** Whether the user allows faults on hosts that look like production. */
   readonly mayBeProduction: boolean;
-  /** Whether nothing is done, and each script only printed. */
+  /** Whether scripts are only printed instead of run. */
   readonly isDry: boolean;
 }
 
-/** A run with a name of its own, not drawn from the seed: two with the same one may go on at once. The environment has what the user permits, also for test runners. */
+/**
+ * Creates the settings of a run. Its name is random rather than seeded, because runs with the same seed may be
+ * concurrent. The user's permissions come from the environment, so that they also work under test runners.
+ */
 export function newRemoteRun(): RemoteRun {
   return {
     name: randomBytes(4).toString('hex'),

@@ -13,19 +13,19 @@ import { lineOf } from './reach/shell.ts';
 import { isLostConnection } from './reach/ssh.ts';
 import type { RemoteHosts } from './remote-hosts.ts';
 
-/** Folder on each host below which a run keeps its data, deleted with it. */
+/** The parent directory of each run's data on a host. The data is deleted after the run. */
 const DATA = '/var/lib/momus';
 
-/** Time within which a log must have come, ms. */
-const LOG_WITHIN = 60_000;
+/** Timeout for fetching a log. */
+const LOG_TIMEOUT_MS = 60_000;
 
-/** Servers that a run has started on hosts that somebody else runs. */
+/** A run whose servers Momus starts on existing hosts. */
 export class ServersRun extends ClusterRun<CommandProcesses> {
   readonly hosts: RemoteHosts;
   private readonly deployment: ProcessDeployment;
   private readonly logs: string;
 
-  /** `paths`: the nodes, each with the PATH of its servers. `folder`: where this machine keeps the servers' output. */
+  /** `paths` maps each node to the PATH of its servers. `folder` is the local directory for their output. */
   constructor(
     hosts: RemoteHosts,
     deployment: ProcessDeployment,
@@ -56,7 +56,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     hosts.lost.catch(this.fail);
   }
 
-  /** Makes folders and files on all hosts, and brings the cluster to its first readiness; then time begins. */
+  /** Creates directories and files on all hosts, waits until the cluster is ready, and starts the run's clock. */
   async start(): Promise<void> {
     const { cluster, hosts, deployment } = this;
     await Promise.all(
@@ -70,22 +70,25 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
       for (const { id } of cluster.nodes) await cluster.start(id, { bootstrap: true });
       return;
     }
-    await this.refuseOthers();
+    await this.refuseRunningServers();
     await cluster.bootstrap();
     this.startClock();
     for (const note of deployment.notes?.() ?? []) this.report({ f: 'note', value: note });
     this.startMonitors();
   }
 
-  /** Why the last end of a server was none, where only the connection that holds it has broken: it is then killed and started again. */
+  /** Explains a server's last exit if only its ssh connection broke. The server is then killed and restarted. */
   private disconnection(node: NodeId): string | undefined {
     const { exit, processes } = this.cluster.node(node);
     const last = exit === null ? undefined : processes.lastLines(exit.process).at(-1);
     return isLostConnection(exit?.code, last) ? 'the ssh connection that held it broke' : undefined;
   }
 
-  /** A server that runs already may hold data that somebody needs, and would get the writes of the test in the place of the one that can't have its port. */
-  private async refuseOthers(): Promise<void> {
+  /**
+   * Rejects hosts on which a server is already running. It may hold important data, and would receive the test's
+   * writes, since Momus's own server could not bind its port.
+   */
+  private async refuseRunningServers(): Promise<void> {
     const mistakes = (await this.cluster.serving()).map(
       (id) =>
         `${id}: a server answers at ${this.hosts.host(id).remote.url} before Momus has started one, and the test would write to it; stop it first (or \`ready\` asks no server)`,
@@ -93,7 +96,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     if (mistakes.length > 0) throw new UsageError(mistakes);
   }
 
-  /** Ends the servers, fetches their logs and undoes everything on all hosts. */
+  /** Kills the servers, fetches their logs and undoes all changes on the hosts. */
   protected async tearDown(): Promise<Artifacts> {
     await Promise.allSettled(this.cluster.all().map(({ processes }) => processes.kill()));
     await Promise.all(this.cluster.nodes.map((site) => this.fetchLogs(site)));
@@ -101,7 +104,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     return { counts: {} };
   }
 
-  /** Copies the files and folders that a server has written its logs to. One that never came so far has none. */
+  /** Copies a server's log files and directories. Missing logs are ignored. */
   private async fetchLogs(site: NodeSite): Promise<void> {
     const { remote, session } = this.hosts.host(site.id);
     for (const log of session.isDry ? [] : (this.deployment.logs?.(site) ?? [])) {
@@ -109,7 +112,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
         lineOf(['tar', '-C', dirname(log), '-cf', '-', `./${basename(log)}`]),
       );
       const unpack = ['-C', join(this.logs, site.id), '--no-same-owner', '-xf', '-'];
-      await execa(program, args, { stdin: 'ignore', buffer: false, timeout: stretched(LOG_WITHIN) })
+      await execa(program, args, { stdin: 'ignore', buffer: false, timeout: stretched(LOG_TIMEOUT_MS) })
         .pipe('tar', unpack)
         .catch(() => {});
     }

@@ -7,36 +7,38 @@ import { asLine, KEEPER } from './keeper.ts';
 import type { Remote } from './reach/remote.ts';
 import { quoted } from './reach/shell.ts';
 
-/** Time between two signs of life, ms. */
-const ALIVE_EVERY = 2_000;
+/** Interval between heartbeats. */
+const HEARTBEAT_MS = 2_000;
 
-/** Time that a machine may take to undo everything while Momus waits for it, ms. */
-const ENDS_WITHIN = 10_000;
+/** How long Momus waits for a machine to undo its changes. */
+const CLOSE_TIMEOUT_MS = 10_000;
 
 const LAST_LINES = 3;
 
-/** An open shell on a host, or beside it, that undoes what it has changed when it is closed or lost. Scripts run one after the other. */
+/**
+ * An open shell on a host, or next to it, that undoes its changes when it is closed or lost. Scripts run one at a time.
+ */
 export interface Session {
-  /** The folder of the run there, `$here` in scripts; it is gone once everything is undone. */
+  /** The run's directory on the host, `$here` in scripts. It is removed once everything is undone. */
   readonly folder: string;
   /** Whether scripts are only printed. */
   readonly isDry: boolean;
   /** Rejects when the host is lost; never resolves. */
   readonly lost: Promise<never>;
-  /** Runs a script and gives what it printed; rejects where it fails. */
+  /** Runs a script and returns its output. Rejects if it fails. */
   run(script: string): Promise<string>;
-  /** Undoes everything there. */
+  /** Undoes all changes and closes the shell. */
   close(): Promise<void>;
 }
 
-/** Connects. Rejects with what the program said that was to connect. `run`: a name for the folder of the run there. */
+/** Opens a session. Rejects with the client's error output. `run` names the run's directory on the host. */
 export async function openSession(remote: Remote, run: string): Promise<Session> {
   const session = new ShellSession(remote, run);
   await session.begin();
   return session;
 }
 
-/** A session that prints its scripts in place of running them. */
+/** Creates a session that prints its scripts instead of running them. */
 export function drySession(host: string, remote: Remote, run: string): Session {
   const [program, ...args] = remote.shell('...');
   console.log(`# ${host}: ${[program, ...args.slice(0, -1)].join(' ')} ...`);
@@ -61,17 +63,17 @@ class ShellSession implements Session {
   private readonly waiting: Answer[] = [];
   private printed: string[] = [];
   private isClosing = false;
-  /** Why nothing more can be run there. */
+  /** The error that ended the session. */
   private end: Error | undefined;
 
   constructor(remote: Remote, run: string) {
     this.remote = remote;
     this.process = launch(remote, run);
-    const stopSigns = every(ALIVE_EVERY, () => void this.process.stdin.write('\n'));
+    const stopHeartbeat = every(HEARTBEAT_MS, () => void this.process.stdin.write('\n'));
     this.process.stdin.on('error', () => {});
     createInterface(this.process.stdout).on('line', (line) => this.receive(line));
     this.lost = this.process.then(({ stderr, exitCode }) => {
-      stopSigns();
+      stopHeartbeat();
       const why = lastLines(stderr, LAST_LINES).join('\n') || `its shell ended with code ${exitCode}`;
       const error = new StartError(`${remote.url} is lost: ${why}`);
       this.end = error;
@@ -82,7 +84,7 @@ class ShellSession implements Session {
     this.lost.catch(() => {});
   }
 
-  /** Waits until the shell is there. */
+  /** Waits until the keeper has started. */
   async begin(): Promise<void> {
     this.folder = await this.answer();
   }
@@ -97,9 +99,10 @@ class ShellSession implements Session {
   async close(): Promise<void> {
     this.isClosing = true;
     this.process.stdin.end();
-    // A machine goes on without its connection; a shell on this one would leave the rest as it is.
+    // A remote keeper finishes without its connection, so ssh can be killed. Killing a local keeper would leave changes
+    // behind.
     const isElsewhere = this.remote.isMachine === true;
-    const timer = isElsewhere ? setTimeout(() => this.process.kill('SIGKILL'), ENDS_WITHIN) : undefined;
+    const timer = isElsewhere ? setTimeout(() => this.process.kill('SIGKILL'), CLOSE_TIMEOUT_MS) : undefined;
     const { stderr, signal } = await this.process;
     clearTimeout(timer);
     if (signal === 'SIGKILL') console.error(`${this.remote.url} still undoes what the run has changed there`);
@@ -137,6 +140,6 @@ interface Answer {
 
 function launch(remote: Remote, run: string) {
   const [program, ...args] = remote.shell(`run=${quoted(run)}\n${KEEPER}`);
-  // A session of its own: Ctrl-C at the terminal is for Momus, and so is a signal to its group.
+  // Detached, so that Ctrl-C and signals to Momus's process group do not reach it.
   return execa(program, args, { detached: true, cleanup: false, reject: false, buffer: { stdout: false } });
 }

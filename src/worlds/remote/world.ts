@@ -20,18 +20,21 @@ import { ServersRun } from './servers-run.ts';
 export interface RemoteOptions {
   readonly deployment: ProcessDeployment;
   readonly nodes: readonly NodeId[];
-  /** Addresses of the hosts, one for each node. */
+  /** The URLs of the hosts, one per node. */
   readonly hosts: readonly string[];
   readonly random: RandomStream;
-  /** Folder for logs; null: none is kept. */
+  /** Directory for logs, or null to discard them. */
   readonly folder: string | null;
-  /** When an operation is given up by the controller. */
+  /** The controller's timeout for an operation. */
   readonly timeout: Nanos;
-  /** Ends the run before its time. */
+  /** Aborts the run. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Servers that Momus starts on machines that the user has. Throws a `UsageError` when one can't be reached or lacks a program. */
+/**
+ * Creates a world in which Momus starts servers on the user's machines. Throws a `UsageError` if a machine is
+ * unreachable or lacks a program.
+ */
 export async function remoteWorld(options: RemoteOptions): Promise<World> {
   const { deployment, nodes, random, timeout, signal } = options;
   const remotes = nodes.map((id, i) => [id, remoteAt(options.hosts[i] ?? '')] as const);
@@ -48,7 +51,7 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
   const world = run.asWorld(
     {
       kind: 'running',
-      can: (fault) => whyNot(fault, hosts, deployment),
+      can: (fault) => faultSupport(fault, hosts, deployment),
       canShape: (policy) => hosts.canShape(policy),
       client: (process) =>
         deployment.newClient({
@@ -72,7 +75,7 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
   };
 }
 
-/** The PATH of the servers on each host. Throws a `UsageError` where one lacks a program. */
+/** Returns the PATH of the servers on each host. Throws a `UsageError` if a host lacks a program. */
 async function pathsOn(
   hosts: RemoteHosts,
   nodes: readonly NodeId[],
@@ -94,7 +97,7 @@ async function pathsOn(
   return new Map(found.map(({ id, path }) => [id, path]));
 }
 
-function whyNot(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessDeployment): true | string {
+function faultSupport(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessDeployment): true | string {
   if (fault === 'disk/lose-unsynced') return POWERED;
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;

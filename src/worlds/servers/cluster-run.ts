@@ -24,7 +24,7 @@ export interface ClusterRunOptions<Processes> {
   processesOf(site: NodeSite, onExit: (exit: UnexpectedExit) => void): Processes;
   /** Called after each start of a node's processes. */
   onStart?(site: NodeSite): void;
-  /** Why an exit of this node is expected, apart from disk faults. */
+  /** Returns why an exit of this node is expected, for reasons other than disk faults. */
   explainExit?(node: NodeId): string | undefined;
 }
 
@@ -119,7 +119,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       this.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
   }
 
-  /** This run as the controller sees it. `signal` aborts the run. */
+  /** Returns this run as the `World` that the controller sees. `signal` aborts the run. */
   asWorld(parts: WorldParts, signal: AbortSignal | undefined): World {
     const { integrity } = this;
     return {

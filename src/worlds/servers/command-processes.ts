@@ -7,12 +7,12 @@ import { ProcessLog } from './process-log.ts';
 import { CommandError, type CommandOptions, type ServerProcesses } from './server-processes.ts';
 import { type UnexpectedExit, unexpectedExit } from './unexpected-exit.ts';
 
-/** How long a process may take to heed SIGTERM, ms. */
-const GENTLE = 5_000;
+/** Time allowed for a process to exit after SIGTERM. */
+const STOP_GRACE_MS = 5_000;
 
 const LAST_LINES = 5;
 
-/** A server as a command of this machine, which ends when and as the server does; execa makes them. */
+/** A local child process, as execa creates it, that runs a server and exits with the server's status. */
 export interface ServerCommand extends PromiseLike<CommandResult> {
   readonly exitCode: number | null;
   readonly signalCode: string | null;
@@ -30,19 +30,19 @@ export interface CommandResult {
   readonly stderr?: unknown;
 }
 
-/** Everything that runs on a node, near or far. */
+/** The operations on the processes of a local or remote node. */
 export interface NodeCommands {
-  /** Starts a server whose output goes to the end of `log`. */
+  /** Starts a server, appending its output to `log`. */
   start(server: ServerProcess, log: string): ServerCommand;
-  /** Runs a command to its end. */
+  /** Runs a command to completion. */
   run(command: readonly string[], options: CommandOptions): PromiseLike<CommandResult>;
-  /** Why a server never began, where its own result does not say it. */
+  /** Explains why a server could not be started, if its own result would be misleading. */
   whyNot?(server: ServerProcess): string | undefined;
-  /** Asks these servers to end (SIGTERM). */
+  /** Sends SIGTERM to these servers. */
   terminate(servers: readonly ServerCommand[]): unknown;
-  /** Ends every process at once (SIGKILL); resolves when none is left. */
+  /** Kills every process with SIGKILL, and resolves when none is left. */
   kill(): Promise<void>;
-  /** Stops every process where it stands. */
+  /** Suspends every process. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
 }
@@ -51,12 +51,14 @@ export interface CommandProcessesOptions {
   /** Name of the node, for messages. */
   readonly node: string;
   readonly commands: NodeCommands;
-  /** Folder of the node's logs on this machine. */
+  /** The local directory for the node's logs. */
   readonly logs: string;
   onExit(exit: UnexpectedExit): void;
 }
 
-/** The servers of one node, each held by a command of this machine: started together, hit together. */
+/**
+ * The servers of one node, each run through a local command. They are started together, and faults hit them together.
+ */
 export class CommandProcesses implements ServerProcesses {
   paused = false;
   private readonly options: CommandProcessesOptions;
@@ -68,7 +70,7 @@ export class CommandProcesses implements ServerProcesses {
     mkdirSync(options.logs, { recursive: true });
   }
 
-  /** Whether all processes that were started still run. */
+  /** Whether all started processes are still running. */
   get alive(): boolean {
     return (
       this.running.length > 0 &&
@@ -80,7 +82,7 @@ export class CommandProcesses implements ServerProcesses {
     this.running = processes.map((server) => this.launch(server));
   }
 
-  /** Ends everything at once; says whether there was anything. */
+  /** Kills all processes. Returns whether the servers were running. */
   async kill(): Promise<boolean> {
     const was = this.alive;
     this.running = [];
@@ -89,12 +91,12 @@ export class CommandProcesses implements ServerProcesses {
     return was;
   }
 
-  /** Ends everything, gently if it heeds SIGTERM. */
+  /** Sends SIGTERM, and kills whatever remains after a grace period. */
   async stop(): Promise<void> {
     const { running } = this;
     this.running = [];
     await this.options.commands.terminate([...running].reverse());
-    await Promise.race([Promise.all(running), sleep(GENTLE, undefined, { ref: false })]);
+    await Promise.race([Promise.all(running), sleep(STOP_GRACE_MS, undefined, { ref: false })]);
     await this.kill();
   }
 
@@ -110,18 +112,18 @@ export class CommandProcesses implements ServerProcesses {
     return was;
   }
 
-  /** Runs a command to its end and gives what it printed. */
+  /** Runs a command to completion and returns its output. */
   async run(command: readonly string[], options: CommandOptions = {}): Promise<string> {
     const result = await this.options.commands.run(command, options);
     if (!result.failed) return String(result.stdout);
     const how = result.timedOut ? 'took too long' : `ended with code ${result.exitCode}`;
-    const said = lastLines(String(result.stderr ?? ''), LAST_LINES).map((line) => `\n  ${line}`);
+    const errorLines = lastLines(String(result.stderr ?? ''), LAST_LINES).map((line) => `\n  ${line}`);
     throw new CommandError(
-      `this command ${how} on ${this.options.node}: ${command.join(' ')}${said.join('')}`,
+      `this command ${how} on ${this.options.node}: ${command.join(' ')}${errorLines.join('')}`,
     );
   }
 
-  /** The last lines that a process has printed since its start. */
+  /** Returns the last lines that a process has printed since its start. */
   lastLines(process: string): string[] {
     return lastLines(this.logOf(process).sinceStart(), LAST_LINES);
   }

@@ -1,4 +1,4 @@
-/** Does something again and again; returns how to end it. A round that takes longer than the interval delays the next. */
+/** Calls `act` repeatedly, waiting `milliseconds` after each call has finished. Returns a function that stops it. */
 export function every(milliseconds: number, act: () => void | Promise<void>): () => void {
   let timer: NodeJS.Timeout | undefined;
   let ended = false;

@@ -4,8 +4,8 @@ import type { IntegrityResult } from '../../core/world/world.ts';
 import type { ServerCluster } from './server-cluster.ts';
 import { within } from './within.ts';
 
-/** How long one check may take, ms. */
-const CHECK_WITHIN = 60_000;
+/** Timeout for one check. */
+const CHECK_TIMEOUT_MS = 60_000;
 
 /** Runs the integrity checks of a deployment, one after another, on the nodes that still exist. */
 export async function checkIntegrity(
@@ -16,7 +16,7 @@ export async function checkIntegrity(
   const results: IntegrityResult[] = [];
   for (const [name, check] of Object.entries(checks)) {
     try {
-      const found: unknown = await within(CHECK_WITHIN, () => check.check(nodes, cluster));
+      const found: unknown = await within(CHECK_TIMEOUT_MS, () => check.check(nodes, cluster));
       if (found === null) results.push({ name });
       else if (typeof found === 'string') results.push({ name, violation: found });
       else results.push({ name, error: `it returned ${typeof found}, but must return a text or null` });

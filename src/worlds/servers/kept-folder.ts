@@ -13,10 +13,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
 
-/** Cache folder for projects whose packages can't be written to, as in many containers. */
+/** The cache directory for projects whose packages are read-only, as in many containers. */
 export const OWN_CACHE = join(tmpdir(), `momus-${process.getuid?.()}`);
 
-/** A folder with files that take long to make: `make` is called with an empty one if it isn't there yet. */
+/** Returns a cached directory. If it does not exist, `make` fills an empty draft, which is then renamed to `path`. */
 export function keptFolder(path: string, make: (folder: string) => void): string {
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
@@ -31,30 +31,33 @@ export function keptFolder(path: string, make: (folder: string) => void): string
   return path;
 }
 
-/** Folders that were used so lately may be in use (ms). */
-const IN_USE = 6 * 3600 * 1000;
+/** A directory used within this time may still be in use, and is not evicted. */
+const IN_USE_MS = 6 * 3600 * 1000;
 
-/** Notes that a kept folder is used, and removes those beside it with the same beginning of their names that were used longest ago, but for `most` of them. */
-export function useKept(path: string, prefix: string, most: number): void {
+/**
+ * Marks a cached directory as used, and evicts its siblings with the same `prefix`, keeping the `maxKept` most recently
+ * used.
+ */
+export function useKept(path: string, prefix: string, maxKept: number): void {
   const now = new Date();
-  const place = dirname(path);
+  const parent = dirname(path);
   try {
     utimesSync(path, now, now);
-    const lastUse = (name: string) => statSync(join(place, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    readdirSync(place)
+    const lastUse = (name: string) => statSync(join(parent, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    readdirSync(parent)
       .filter((name) => name.startsWith(prefix))
       .map((name) => ({ name, used: lastUse(name) }))
       .sort((a, b) => b.used - a.used)
-      .slice(most)
-      .filter(({ used }) => now.getTime() - used > IN_USE)
+      .slice(maxKept)
+      .filter(({ used }) => now.getTime() - used > IN_USE_MS)
       .forEach(({ name }) => {
-        // In its own place half a folder would count as all of it after a kill.
-        const gone = mkdtempSync(join(place, `${prefix}gone-`));
-        renameSync(join(place, name), join(gone, name));
+        // Move it away first. After a kill, a half-deleted directory would be mistaken for a complete one.
+        const gone = mkdtempSync(join(parent, `${prefix}gone-`));
+        renameSync(join(parent, name), join(gone, name));
         removeTree(gone);
       });
   } catch {
-    // Another process does the same, or the folder can only be read.
+    // Another process is evicting too, or the cache is read-only.
   }
 }
 
@@ -68,7 +71,7 @@ export function isWritable(folder: string): boolean {
   }
 }
 
-/** Another process may have been quicker. */
+/** Renames the draft into place, unless another process has already created the directory. */
 function keep(draft: string, path: string): void {
   try {
     renameSync(draft, path);

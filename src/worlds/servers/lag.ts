@@ -1,21 +1,21 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import { every } from './every.ts';
 
-/** How often the controller checks its own delay, ms. */
-const LAG_LOOK = 50;
-/** A controller that is this late may have measured its own stall (ms). */
-const LAG_LIMIT = 100;
+/** Interval at which the controller checks its own delay. */
+const CHECK_INTERVAL_MS = 50;
+/** A delay longer than this is reported as a stall. */
+const STALL_THRESHOLD_MS = 100;
 
-/** Reports each time in which this very thread did nothing, so that it is not taken for the system's silence. */
+/** Reports each stall of this thread, so that it is not mistaken for unresponsiveness of the system. */
 export function watchLag(
   now: () => Nanos,
   report: (stall: { from: Nanos; lasted: Nanos }) => void,
 ): () => void {
   let last = now();
-  return every(LAG_LOOK, () => {
+  return every(CHECK_INTERVAL_MS, () => {
     const time = now();
-    const lasted = time - last - LAG_LOOK * 1e6;
-    if (lasted > LAG_LIMIT * 1e6) report({ from: last, lasted });
+    const lasted = time - last - CHECK_INTERVAL_MS * 1e6;
+    if (lasted > STALL_THRESHOLD_MS * 1e6) report({ from: last, lasted });
     last = time;
   });
 }

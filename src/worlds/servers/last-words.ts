@@ -2,42 +2,42 @@ import { stripVTControlCharacters } from 'node:util';
 import { lastToShow } from '../../core/text/last-lines.ts';
 import { type StackTrace, stackTracesIn } from './stack-traces.ts';
 
-/** The reason in a log why its process ended. */
+/** The cause of a process's exit, as found in its log. */
 export interface LastWords {
-  /** Whether nothing could go on after it, as far as the log shows. */
+  /** Whether the log shows that the error was fatal. */
   readonly fatal: boolean;
-  /** The message alone, without the time: the same mistake gives the same words each time. */
+  /** The message without its timestamp, so that the same bug always gives the same text. */
   readonly message: string;
-  /** The message as it stands in the log, with the lines around it that belong to it. */
+  /** The message as it appears in the log, with its surrounding lines. */
   readonly lines: readonly string[];
 }
 
-/** How serious a message is: what a program can't survive counts more than what it may have gone on after. */
-const GRAVITIES = ['fatal', 'error', 'warning'] as const;
+/** Severities, most serious first. A fatal error outranks one that the program may have survived. */
+const SEVERITIES = ['fatal', 'error', 'warning'] as const;
 
-/** Something that went wrong, as lines of a log. */
-interface Trouble {
-  readonly gravity: (typeof GRAVITIES)[number];
+/** An error in a log, spanning the lines `from` to `to`. */
+interface LoggedError {
+  readonly gravity: (typeof SEVERITIES)[number];
   readonly from: number;
   readonly to: number;
-  /** The line of the message. */
+  /** The index of the message's line. */
   readonly at: number;
   readonly message: string;
 }
 
-/** Sees whether something that went wrong begins in a line. */
-type Form = (lines: readonly string[], i: number) => Trouble | undefined;
+/** Recognizes an error that starts at line `i`. */
+type Recognizer = (lines: readonly string[], i: number) => LoggedError | undefined;
 
-/** Lines kept before the message and after it. */
+/** Number of lines kept before and after the message. */
 const BEFORE = 5;
 const AFTER = 6;
 
-/** Beyond this a line is cut: some programs log whole requests. */
-const LONGEST = 500;
+/** Longer lines are truncated, since some programs log whole requests. */
+const MAX_LINE_LENGTH = 500;
 
 /**
- * Finds the message of what ended a process in its log; undefined where nothing in there went wrong. It stands last in
- * Python, first in Go, Rust and Java, in the middle in Node, and servers say a lot more after it.
+ * Finds the error that ended a process in its log, or returns undefined if there is none. The message comes last in a
+ * Python trace, first in Go, Rust and Java, and in the middle in Node.js, and servers often log much more after it.
  */
 export function lastWords(log: string): LastWords | undefined {
   const lines = linesOf(log);
@@ -53,7 +53,7 @@ export function lastWords(log: string): LastWords | undefined {
 }
 
 /** Messages that only announce the end. Their cause is earlier in the log. */
-const FAREWELL =
+const EXIT_NOTICE =
   /\b(exit(ing|ed)?|shut(ting)? ?down|abort(ing|ed)|terminat(ing|ed)|stopp(ing|ed)|halting|quitting|giving up|crash dump)\b/i;
 
 /** A stack trace explains an exit only if at most this many lines follow it. */
@@ -84,7 +84,7 @@ export function crashCause(log: string): LastWords | undefined {
   if (trace === undefined) return words;
   // A specific message is the cause, unless it is an earlier error that the program survived.
   const isSurvived = at !== undefined && at < trace.from && !words!.fatal;
-  if (words !== undefined && !isSurvived && !FAREWELL.test(words.message)) return words;
+  if (words !== undefined && !isSurvived && !EXIT_NOTICE.test(words.message)) return words;
   const entry = entryOf(trace);
   return {
     fatal: words?.fatal ?? false,
@@ -93,13 +93,13 @@ export function crashCause(log: string): LastWords | undefined {
   };
 }
 
-/** The last of the most serious messages. */
-function gravestIn(lines: readonly string[]): Trouble | undefined {
+/** Returns the last of the most serious errors. */
+function gravestIn(lines: readonly string[]): LoggedError | undefined {
   const troubles = troublesIn(lines);
-  return GRAVITIES.flatMap((one) => troubles.findLast(({ gravity }) => gravity === one) ?? [])[0];
+  return SEVERITIES.flatMap((one) => troubles.findLast(({ gravity }) => gravity === one) ?? [])[0];
 }
 
-/** The last lines of a log that are not empty; a few more where they belong to an error. */
+/** Returns the last `count` non-empty lines of a log, and a few more if they belong to an error. */
 export function lastLines(log: string, count: number): string[] {
   const lines = linesOf(log);
   return lastToShow(lines, count).map((i) => lines[i]!);
@@ -108,13 +108,16 @@ export function lastLines(log: string, count: number): string[] {
 function linesOf(log: string): string[] {
   return stripVTControlCharacters(log)
     .split('\n')
-    .map((line) => (line.length > LONGEST ? `${line.slice(0, LONGEST)}...` : line.trimEnd()));
+    .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}...` : line.trimEnd()));
 }
 
-function troublesIn(lines: readonly string[]): Trouble[] {
-  const found: Trouble[] = [];
+function troublesIn(lines: readonly string[]): LoggedError[] {
+  const found: LoggedError[] = [];
   for (let i = 0; i < lines.length; i++) {
-    const trouble = FORMS.reduce<Trouble | undefined>((one, form) => one ?? form(lines, i), undefined);
+    const trouble = RECOGNIZERS.reduce<LoggedError | undefined>(
+      (one, form) => one ?? form(lines, i),
+      undefined,
+    );
     if (trouble === undefined) continue;
     found.push(trouble);
     i = trouble.to;
@@ -122,37 +125,37 @@ function troublesIn(lines: readonly string[]): Trouble[] {
   return found;
 }
 
-const FORMS: readonly Form[] = [traceback, carets, rustPanic, terminate, exception, level];
+const RECOGNIZERS: readonly Recognizer[] = [traceback, carets, rustPanic, terminate, exception, level];
 
-/** Python: the frames, the innermost last, and then the message. */
-function traceback(lines: readonly string[], i: number): Trouble | undefined {
+/** Python: the frames, innermost last, and then the message. */
+function traceback(lines: readonly string[], i: number): LoggedError | undefined {
   if (!beginsTraceback(lines[i])) return undefined;
   const at = next(lines, i, (line) => /^\S/.test(line));
   return at < 0 ? undefined : logged(lines, i, at, lines[at]!, 'fatal');
 }
 
-/** Node, and syntax errors elsewhere: the place, that line of the program, carets, the message, the stack. */
-function carets(lines: readonly string[], i: number): Trouble | undefined {
+/** Node.js, and syntax errors in other languages: the position, the source line, carets, the message and the stack. */
+function carets(lines: readonly string[], i: number): LoggedError | undefined {
   if (i < 2 || !/^\s*\^+$/.test(lines[i]!)) return undefined;
   const at = next(lines, i, (line) => line !== '');
   if (at < 0 || /^\s/.test(lines[at]!)) return undefined;
-  // An assertion that fails says in the next line what it has found.
+  // A failed assertion gives its details on the next line.
   const more = lines[at]!.endsWith(':') ? next(lines, at, (line) => line !== '') : -1;
   const message = more < 0 ? lines[at]! : `${lines[at]} ${lines[more]}`;
   const to = endOfStack(lines, at);
   return { gravity: 'fatal', from: i - 2, to, at, message: withCause(message, lines.slice(at, to + 1)) };
 }
 
-/** Rust: the place, and the message in the next line, or before 1.73 in the same. */
-function rustPanic(lines: readonly string[], i: number): Trouble | undefined {
+/** Rust: the position, with the message on the next line, or before 1.73 on the same line. */
+function rustPanic(lines: readonly string[], i: number): LoggedError | undefined {
   const place = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
   if (place === undefined) return undefined;
   const [to, message] = place.endsWith(':') ? [i + 1, `${place} ${lines[i + 1] ?? ''}`] : [i, place];
   return { gravity: 'fatal', from: i, to, at: i, message };
 }
 
-/** C++: the type of what was thrown, and in the next line what it says. */
-function terminate(lines: readonly string[], i: number): Trouble | undefined {
+/** C++: the exception's type, with its `what()` on the next line. */
+function terminate(lines: readonly string[], i: number): LoggedError | undefined {
   if (!lines[i]!.startsWith('terminate called ')) return undefined;
   const what = /^\s+what\(\): +(.*)/.exec(lines[i + 1] ?? '')?.[1];
   const [to, message] = what === undefined ? [i, lines[i]!] : [i + 1, `${lines[i]}: ${what}`];
@@ -161,17 +164,20 @@ function terminate(lines: readonly string[], i: number): Trouble | undefined {
 
 const EXCEPTION = /^(Exception in thread ".*" |Unhandled exception\W+|Uncaught )?[\w.$]*(Error|Exception)\b/;
 
-/** Java, .NET, and JavaScript that logs by itself: the message, the stack, and at the end the cause, which says the most. */
-function exception(lines: readonly string[], i: number): Trouble | undefined {
+/**
+ * Java, .NET, and errors that JavaScript code logs: the message, the stack, and finally the cause, which is the most
+ * informative.
+ */
+function exception(lines: readonly string[], i: number): LoggedError | undefined {
   if (!EXCEPTION.test(lines[i]!) || !/^\s+at /.test(lines[i + 1] ?? '')) return undefined;
   const to = endOfStack(lines, i);
   const message = withCause(lines[i]!, lines.slice(i, to + 1));
-  // Without such a beginning the program has printed it itself.
+  // Without such a prefix, the program caught and printed the exception itself.
   const gravity = /^(Exception in|Unhandled|Uncaught) /.test(message) ? 'fatal' : 'error';
   return { ...logged(lines, i, i, message, gravity), to };
 }
 
-/** The first cause of all stands last in a stack. */
+/** Appends the root cause, which comes last in a stack, to a message. */
 function withCause(message: string, stack: readonly string[]): string {
   const causes = stack.flatMap((line) => /^(?:Caused by|\s+\[cause\]): (.*)/.exec(line)?.[1] ?? []);
   return causes.length === 0 ? message : `${message}; caused by ${causes.at(-1)}`;
@@ -183,8 +189,8 @@ const FATAL =
 const ERROR =
   /\b(ERROR|ERR|SEVERE)\b|^[Ee]rror\b|\b[Ee]rror: |\[error\]|"level":"error"| E \| |[Aa]ddress already in use|[Pp]ermission denied/;
 
-/** Logs with levels. Of errors in a row the first is the cause of the others. */
-function level(lines: readonly string[], i: number): Trouble | undefined {
+/** Logs with severity levels. In a run of consecutive errors, the first is taken as the cause. */
+function level(lines: readonly string[], i: number): LoggedError | undefined {
   const gravity = gravityOf(lines[i]!);
   if (gravity === undefined || gravity === 'warning') return undefined;
   let to = i;
@@ -192,21 +198,24 @@ function level(lines: readonly string[], i: number): Trouble | undefined {
   return { gravity, from: i, to, at: i, message: withoutTime(lines[i]!) };
 }
 
-/** An exception below a line of a log was logged with what that line says, and the program may have gone on. */
+/**
+ * Builds the result for an exception. If it follows a log entry, it takes that entry's severity and text, since the
+ * program may have survived it.
+ */
 function logged(
   lines: readonly string[],
   from: number,
   at: number,
   message: string,
-  otherwise: Trouble['gravity'],
-): Trouble {
+  otherwise: LoggedError['gravity'],
+): LoggedError {
   const entry = lines[from - 1] ?? '';
   const gravity = gravityOf(entry);
   if (gravity === undefined) return { gravity: otherwise, from, to: at, at, message };
   return { gravity, from: from - 1, to: at, at, message: `${withoutTime(entry)}: ${message}` };
 }
 
-function gravityOf(line: string): Trouble['gravity'] | undefined {
+function gravityOf(line: string): LoggedError['gravity'] | undefined {
   if (FATAL.test(line)) return 'fatal';
   if (ERROR.test(line)) return 'error';
   return /\bWARN/.test(line) ? 'warning' : undefined;
@@ -221,7 +230,7 @@ function next(lines: readonly string[], i: number, like: (line: string) => boole
   return -1;
 }
 
-/** A message may have several lines before its stack begins. */
+/** Returns the last line of the stack after the message at `at`. The message may span several lines. */
 function endOfStack(lines: readonly string[], at: number): number {
   const stack = lines.slice(at + 1, at + 1 + BEFORE).findIndex((line) => /^\s+at /.test(line));
   const end = next(
@@ -232,13 +241,13 @@ function endOfStack(lines: readonly string[], at: number): number {
   return end < 0 ? lines.length - 1 : end - 1;
 }
 
-/** When it was said, and by which process, differs each time. */
+/** Strips the timestamp and PID, which differ between runs. */
 function withoutTime(line: string): string {
   const entry = /^\{.*\}$/.test(line) ? fromJson(line) : undefined;
   return entry ?? line.replace(/^.{0,40}?\b\d\d:\d\d:\d\d\S*( UTC| [+-]\d{4})?[\]\s]*(\[\d+\]\s*)?/, '');
 }
 
-/** The message of a line of JSON, in the names that loggers give it. */
+/** Extracts the message of a JSON log line, using the common field names. */
 function fromJson(line: string): string | undefined {
   try {
     const { msg, message = msg, error, err = error } = JSON.parse(line);

@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { every } from './every.ts';
 import type { ServerCluster } from './server-cluster.ts';
 
-/** Keeps asking who leads, because a nemesis that wants to know can't wait for an answer. */
+/** Polls for leaders, because a nemesis needs the answer synchronously. */
 export function watchLeaders(cluster: Pick<ServerCluster, 'leaders'>): {
   readonly now: () => readonly NodeId[];
   end(): void;

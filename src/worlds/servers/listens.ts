@@ -1,12 +1,12 @@
 import { connect } from 'node:net';
 
-/** Whether somebody takes connections at an address; one who says nothing for so long (ms) does not. */
-export function listens(host: string, port: number, within: number): Promise<boolean> {
+/** Whether a TCP connection to the address succeeds within `timeoutMs`. */
+export function listens(host: string, port: number, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: within });
-    const answer = (is: boolean) => () => {
+    const socket = connect({ host, port, timeout: timeoutMs });
+    const answer = (isListening: boolean) => () => {
       socket.destroy();
-      resolve(is);
+      resolve(isListening);
     };
     socket.on('connect', answer(true)).on('error', answer(false)).on('timeout', answer(false));
   });

@@ -8,8 +8,8 @@ import { CORRUPTION, type Observation } from '../../core/world/world.ts';
 import type { ServerCluster } from './server-cluster.ts';
 import { within } from './within.ts';
 
-/** How long an operation or a shutdown may take, ms. */
-const PATIENCE = 10_000;
+/** Timeout for an operation or a shutdown. */
+const TIMEOUT_MS = 10_000;
 
 export interface MaintainerOptions {
   readonly cluster: Pick<
@@ -27,7 +27,7 @@ export interface MaintainerOptions {
  */
 export class Maintainer {
   private readonly options: MaintainerOptions;
-  /** The work under way, by node and name. */
+  /** The work in progress, keyed by node and name. */
   private readonly tasks = new Map<string, Promise<void>>();
   private begun = 0;
 
@@ -39,12 +39,12 @@ export class Maintainer {
     return this.tasks.size > 0;
   }
 
-  /** Waits for the work under way. */
+  /** Waits for the work in progress. */
   async finish(): Promise<void> {
     await Promise.all(this.tasks.values());
   }
 
-  /** Begins the work and returns at once, with the outcome for the history. */
+  /** Starts the work and returns immediately, with the outcome for the history. */
   begin(fault: MaintenanceFault): string {
     const { cluster, deployment, report } = this.options;
     const { node } = fault;
@@ -61,7 +61,7 @@ export class Maintainer {
         report({ f: CORRUPTION, node, value: { operation: fault.operation, description } });
     };
     return this.track(node, fault.operation, () =>
-      within(PATIENCE, (signal) =>
+      within(TIMEOUT_MS, (signal) =>
         operation.run(site, { nodes: cluster.members, cluster, random, signal, reportCorruption }),
       ),
     );
@@ -87,7 +87,7 @@ export class Maintainer {
     const { cluster } = this.options;
     const server = cluster.node(node);
     const kills = cluster.killsOf(node);
-    await (server.processes.shutDown?.(PATIENCE) ?? server.processes.stop());
+    await (server.processes.shutDown?.(TIMEOUT_MS) ?? server.processes.stop());
     // The nemesis that killed the node decides when it starts again.
     if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
     await cluster.start(node);

@@ -10,11 +10,11 @@ import type {
 import type { Observation } from '../../core/world/world.ts';
 import type { ServerCluster } from './server-cluster.ts';
 
-/** How long a member may take to answer, ms: longer than servers themselves wait for a majority. */
-const ANSWER_WITHIN = 8_000;
+/** Timeout for a member's response. It is longer than the servers' own wait for a majority. */
+const RESPONSE_TIMEOUT_MS = 8_000;
 
-/** When a step that did not succeed is taken again, ms. */
-const AGAIN_AFTER = 250;
+/** Delay before a failed step is retried. */
+const RETRY_DELAY_MS = 250;
 
 export interface OperatorOptions {
   readonly cluster: Pick<
@@ -26,21 +26,22 @@ export interface OperatorOptions {
 }
 
 /**
- * Has nodes leave the cluster and join it again while other faults go on. One change follows another: none begins before it is known what
- * has become of the last, and a node that joined is ready. A refused change is tried again until it succeeds or is no longer wanted.
+ * Removes nodes from the cluster and adds them again while other faults continue. Changes are sequential: none starts
+ * until the previous outcome is known and any node that joined is ready. A rejected change is retried until it succeeds
+ * or is no longer wanted.
  */
 export class Operator implements MemberOperator {
   private readonly options: OperatorOptions;
   private readonly unwanted = new Set<NodeId>();
   private isAtWork = false;
-  /** Failed steps that were reported since one last succeeded: each is reported once. */
+  /** The failures reported since the last successful step, so that each is reported once. */
   private readonly reported = new Set<string>();
 
   constructor(options: OperatorOptions) {
     this.options = options;
   }
 
-  /** The answer says what will be done; that it is done is reported. */
+  /** Requests a change, and returns what will happen. Its completion is reported separately. */
   want(node: NodeId, isMember: boolean): string {
     const departure = this.options.cluster.departures.get(node);
     if (isMember) this.unwanted.delete(node);
@@ -65,12 +66,15 @@ export class Operator implements MemberOperator {
       const site = due[turn % due.length]!;
       const isDone = cluster.departures.has(site.id) ? await this.bringBack(site) : await this.takeOut(site);
       if (isDone) this.reported.clear();
-      else await sleep(AGAIN_AFTER);
+      else await sleep(RETRY_DELAY_MS);
     }
     this.isAtWork = false;
   }
 
-  /** Nobody leaves while others are to join: never are more nodes away than were to leave together. */
+  /**
+   * Returns the nodes to change next. Joins come first, so no more nodes are ever away than were asked to leave
+   * together.
+   */
   private due(): readonly NodeSite[] {
     const { cluster } = this.options;
     const { nodes, departures } = cluster;
@@ -80,7 +84,7 @@ export class Operator implements MemberOperator {
     return nodes.filter(({ id }) => this.unwanted.has(id) && !departures.has(id));
   }
 
-  /** Says whether the node is out. */
+  /** Removes a node from the cluster. Returns whether it succeeded. */
   private async takeOut(site: NodeSite): Promise<boolean> {
     const { cluster, changes, report } = this.options;
     cluster.departures.set(site.id, 'leaving');
@@ -94,35 +98,35 @@ export class Operator implements MemberOperator {
     return true;
   }
 
-  /** Says whether the node is a member again. */
+  /** Adds a node back to the cluster. Returns whether it succeeded. */
   private async bringBack(site: NodeSite): Promise<boolean> {
     const { cluster, changes, report } = this.options;
     if (!(await this.take(site, (step) => changes.join(site, step)))) return false;
     cluster.departures.delete(site.id);
     report({ f: 'members/joined', node: site.id, value: null });
-    // Only the end of the run can prevent it.
+    // This fails only if the run has ended.
     await cluster.start(site.id).catch(() => {});
     await this.untilReady(site.id);
     return true;
   }
 
-  /** Waits for a node; one that ends or is killed before it is ready is started again by others. */
+  /** Waits until a node is ready. If it exits or is killed first, the supervisor or a nemesis restarts it. */
   private async untilReady(node: NodeId): Promise<void> {
     const { cluster } = this.options;
     while (!cluster.hasEnded && !cluster.node(node).gone) {
       try {
         return await cluster.ready(node);
       } catch {
-        await sleep(AGAIN_AFTER);
+        await sleep(RETRY_DELAY_MS);
       }
     }
   }
 
-  /** Takes a step until it is known what has become of it; false where the cluster refused it, or the run has ended. */
+  /** Retries a step until its outcome is known. Returns false if the cluster rejected it or the run has ended. */
   private async take(site: NodeSite, step: (how: MemberStep) => Promise<true | string>): Promise<boolean> {
     const { cluster } = this.options;
-    // What was not answered may still happen, whatever is refused after it.
-    let isOpen = false;
+    // An unanswered request may still take effect, even if a later one is rejected.
+    let isIndeterminate = false;
     for (let attempt = 0; !cluster.hasEnded; attempt++) {
       const others = cluster.members.filter(({ id }) => id !== site.id && cluster.running(id));
       try {
@@ -130,20 +134,20 @@ export class Operator implements MemberOperator {
         const answer =
           via === undefined
             ? 'no other member runs'
-            : await step({ via, cluster, signal: AbortSignal.timeout(ANSWER_WITHIN) });
+            : await step({ via, cluster, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
         if (answer === true) return true;
         this.complain('members/refused', site, answer);
-        if (!isOpen) return false;
+        if (!isIndeterminate) return false;
       } catch (error) {
         this.complain('members/unanswered', site, thrownBy(error).error);
-        isOpen = true;
+        isIndeterminate = true;
       }
-      await sleep(AGAIN_AFTER);
+      await sleep(RETRY_DELAY_MS);
     }
     return false;
   }
 
-  /** Reports trouble, but not the same again and again. */
+  /** Reports a failure, unless it was already reported. */
   private complain(f: string, { id }: NodeSite, value: string): void {
     const trouble = `${f} ${id} ${value}`;
     if (this.reported.has(trouble) || this.options.cluster.hasEnded) return;

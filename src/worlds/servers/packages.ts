@@ -2,12 +2,12 @@ import type { ServerBinary } from '../../core/world/process-deployment.ts';
 
 type Packaged = Pick<ServerBinary, 'package' | 'source'>;
 
-/** The Debian packages of these programs, each once. Programs that Debian does not package are left out. */
+/** Lists the distinct Debian packages of these programs, omitting programs that Debian does not package. */
 export function debianPackages(programs: readonly Packaged[]): string[] {
   return [...new Set(programs.filter(({ source }) => source === undefined).map((one) => one.package))];
 }
 
-/** The command that installs those of these programs that only conda-forge packages; null if there are none. */
+/** Returns the command that installs the programs that only conda-forge packages, or null if there are none. */
 export function condaCommand(programs: readonly Packaged[]): string | null {
   const names = new Set(programs.filter(({ source }) => source !== undefined).map((one) => one.package));
   return names.size === 0 ? null : `micromamba create -p DIR -c conda-forge ${[...names].join(' ')}`;

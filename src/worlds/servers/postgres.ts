@@ -1,6 +1,6 @@
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 
-/** PostgreSQL, with the programs that make its files and talk to it. */
+/** PostgreSQL, with the programs that initialize and query it. */
 export const POSTGRES: ServerBinary = {
   binary: 'postgres',
   beside: ['initdb', 'pg_ctl', 'psql'],
@@ -8,15 +8,15 @@ export const POSTGRES: ServerBinary = {
   version: ['postgres', '--version'],
 };
 
-/** The line of `pg_hba.conf` that lets every host in, without a password. */
+/** The `pg_hba.conf` line that admits every host without a password. */
 export const OPEN_TO_ALL = 'host all all all trust';
 
-/** Arguments of `initdb` for a server that belongs to this user. */
+/** Returns the arguments of `initdb` for a database owned by `user`. */
 export function initdbFlags(folder: string, user = 'postgres'): string[] {
   return ['-D', folder, '-U', user, '--auth=trust', '--no-locale', '--encoding=UTF8'];
 }
 
-/** Arguments of a server that other hosts can reach, with its Unix socket in the folder `sockets`. */
+/** Returns the arguments for a server that other hosts can reach, with its Unix socket in the directory `sockets`. */
 export function postgresFlags(
   folder: string,
   sockets: string,
@@ -25,9 +25,9 @@ export function postgresFlags(
   const settings = {
     listen_addresses: '*',
     unix_socket_directories: sockets,
-    // A few megabytes do for tests, and many servers fit on one machine.
+    // Tests need little memory, and this lets many servers fit on one machine.
     shared_buffers: '32MB',
-    // Files of its own folder: segments in /dev/shm would outlive a killed server.
+    // Use files in the data directory, because segments in /dev/shm would outlive a killed server.
     dynamic_shared_memory_type: 'mmap',
     ...more,
   };

@@ -2,35 +2,35 @@ import type { Fault, NodeId } from '../../core/faults/fault.ts';
 import { FIXED_MEMBERS } from '../../core/faults/worlds.ts';
 import type { MemberOperator } from '../../core/world/process-deployment.ts';
 
-/** Faults that hit the processes of a node as a whole. */
+/** Faults that hit all processes of a node. */
 export type ProcessFault = Extract<
   Fault,
   { readonly kind: 'process/kill' | 'process/start' | 'process/pause' | 'process/resume' }
 >;
 
-/** Nodes whose processes faults hit. */
+/** The nodes that process faults can hit. */
 export interface FaultyProcesses {
   node(id: NodeId): {
-    /** Killed for ever: nobody starts it again. */
+    /** Whether the node was killed permanently. */
     gone: boolean;
     readonly processes: {
       readonly alive: boolean;
       pause(): void | Promise<void>;
-      /** Says whether they were paused. */
+      /** Returns whether they were paused. */
       resume(): boolean | Promise<boolean>;
     };
   };
-  /** Nodes that leave the cluster or have left it, which are not started; absent where none does. */
+  /** The nodes that are leaving the cluster or have left it. A node that has left is not started. */
   readonly departures?: ReadonlyMap<NodeId, 'leaving' | 'left'>;
-  /** Says whether there was anything to kill. */
+  /** Returns whether anything was running. */
   kill(id: NodeId): Promise<boolean>;
   start(id: NodeId): Promise<void>;
 }
 
-/** The answer to starting a node that is no member. */
+/** The outcome of starting a node that is no longer a member. */
 export const HAS_LEFT = 'has left the cluster';
 
-/** Performs such a fault; the answer says what came of it. */
+/** Injects a process fault, and returns its outcome for the history. */
 export async function performOnProcesses(nodes: FaultyProcesses, fault: ProcessFault): Promise<string> {
   const node = nodes.node(fault.node);
   const { processes } = node;

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 
-/** How much of the end of a log is read, bytes: some runtimes print every thread after the message that matters. */
-const MOST = 1024 * 1024;
+/** Maximum number of bytes read from the end of a log. Some runtimes dump every thread after the relevant message. */
+const MAX_TAIL_BYTES = 1024 * 1024;
 
 /** The file to which a process writes its output, across all restarts. */
 export class ProcessLog {
@@ -12,23 +12,23 @@ export class ProcessLog {
     this.file = file;
   }
 
-  /** Begins the log of the next start of the process. */
+  /** Marks the position at which the output of the next start begins. */
   markStart(): void {
     this.began = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
   }
 
-  /** Output of the process since it was last started. */
+  /** Returns the output of the process since its last start. */
   sinceStart(): string {
     let descriptor: number;
     try {
       descriptor = openSync(this.file, 'r');
     } catch {
-      // It never came so far.
+      // The process has not created its log.
       return '';
     }
     try {
       const end = fstatSync(descriptor).size;
-      const from = Math.max(this.began, end - MOST);
+      const from = Math.max(this.began, end - MAX_TAIL_BYTES);
       const bytes = Buffer.alloc(Math.max(0, end - from));
       return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, bytes.length, from));
     } finally {

@@ -1,33 +1,36 @@
-// Where a Linux machine has the programs of servers, be it this one or another.
+// Where server programs are installed on a local or remote Linux machine.
 import { dirname } from 'node:path';
 
-/** Where a distribution puts the programs of its packages. */
+/** The directories of a distribution's programs. */
 export const DISTRIBUTION = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
-/** Where the owner of a machine puts programs. */
+/** The directories of locally installed programs. */
 export const LOCAL_FOLDERS = ['/usr/local/sbin', '/usr/local/bin'];
 
-/** Folders that a machine has of itself. Some programs are in none that an ordinary user has on the PATH. */
+/** The standard program directories. A non-root user's PATH may lack some of them. */
 export const SYSTEM_FOLDERS = [...LOCAL_FOLDERS, ...DISTRIBUTION];
 
-/** Folder in which Debian has one for each version of PostgreSQL, with its programs in `bin`. */
+/** Debian's parent directory of the PostgreSQL versions, each with its programs in `bin`. */
 export const POSTGRES_VERSIONS = '/usr/lib/postgresql';
 
-/** Folders of other servers that Debian keeps apart; on the PATH are scripts in their place, which want to be root, or nothing. */
+/**
+ * The directories of other servers that Debian keeps off the PATH, where there is at most a wrapper script that needs
+ * root.
+ */
 export const KEPT_APART = ['/usr/lib/rabbitmq/bin', '/usr/share/zookeeper/bin'];
 
-/** Whether a package of the distribution has brought a file. */
+/** Whether a file belongs to a package of the distribution. */
 export function isOfDistribution(path: string): boolean {
   return /^\/(s?bin|usr\/(?!local\/))/.test(path);
 }
 
 /**
- * The PATH of servers: the machine's own folders, and around them what it takes to find these very files. `namesake` gives the first program with
- * the name of a file in the machine's own folders, or null.
+ * Builds the PATH of servers: the system directories, plus the directories needed to find exactly these files.
+ * `namesake` returns the first program of the same name in the system directories, or null.
  */
 export function pathTo(files: readonly string[], namesake: (file: string) => string | null): string {
   const others = files.filter((file) => namesake(file) !== file);
-  // Nothing else that the machine has may come between a server from elsewhere and what came with it.
+  // These come first, so that a system program cannot shadow a server from elsewhere or its companions.
   const first = others.filter((file) => !isOfDistribution(file) || namesake(file) !== null);
   return [...new Set([...first.map(dirname), ...SYSTEM_FOLDERS, ...others.map(dirname)])].join(':');
 }

@@ -2,13 +2,13 @@ import { onAbort } from '../../core/runtime/on-abort.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { Cancel } from '../../core/world/world.ts';
 
-/** Timers in real time, all of which can be given up at once. */
+/** Real-time timers that can all be cancelled at once. */
 export class RealTimers {
   private readonly open = new Set<Cancel>();
 
   /** Calls `wake` once `delay` has passed. */
   after(delay: Nanos, wake: () => void): Cancel {
-    // A timer of Node waits whole milliseconds, and may be early by less than one.
+    // Node's timers use whole milliseconds, and can fire up to 1 ms early.
     const timer = setTimeout(
       () => {
         this.open.delete(cancel);
@@ -29,7 +29,7 @@ export class RealTimers {
   }
 }
 
-/** Rejects once the run is to end before its time; never resolves. */
+/** Rejects when `signal` aborts; never resolves. */
 export function aborted(signal: AbortSignal | undefined): Promise<never> {
   return new Promise((_, reject) => onAbort(signal, () => reject(new Error('the run was stopped'))));
 }

@@ -14,9 +14,9 @@ import type {
 import { CommandError, type ServerProcesses } from './server-processes.ts';
 import { howItEnded, type UnexpectedExit } from './unexpected-exit.ts';
 
-/** How often a node is asked whether it is ready, and how long it may take to answer (ms). */
-const ASK_EVERY = 50;
-const ANSWER_WITHIN = 2_000;
+/** Interval between readiness checks, and the timeout of each. */
+const POLL_INTERVAL_MS = 50;
+const CHECK_TIMEOUT_MS = 2_000;
 
 /** The parts of a deployment that a cluster needs. */
 export type ClusterDeployment = Pick<
@@ -24,24 +24,24 @@ export type ClusterDeployment = Pick<
   'processes' | 'ready' | 'startsWithin' | 'bootstrap' | 'recover' | 'leads'
 >;
 
-/** One node: where it lives, and its processes. */
+/** A node, with its site and its processes. */
 export interface ServerNode<Processes extends ServerProcesses = ServerProcesses> {
   readonly site: NodeSite;
   readonly processes: Processes;
-  /** How it last ended though nobody had asked for it, since it was last started. */
+  /** The node's latest unexpected exit since its last start. */
   exit: UnexpectedExit | null;
-  /** Killed for ever: nobody starts it again. */
+  /** Whether the node was killed permanently. */
   gone: boolean;
 }
 
-/** How long others may take. */
+/** A deadline. */
 export interface TimeLimit {
   readonly isOver: boolean;
 }
 
 /**
- * A limit by the clock of this process. Where servers run in virtual time, so does this code, and the limit is virtual
- * too.
+ * A deadline on this process's clock. If the servers run in virtual time, so does this code, and the deadline is
+ * virtual too.
  */
 function byThisClock(time: number): TimeLimit {
   const end = Date.now() + time;
@@ -52,10 +52,10 @@ function byThisClock(time: number): TimeLimit {
   };
 }
 
-/** The servers of a run, started and asked as their deployment says. */
+/** The servers of a run, started and polled as their deployment specifies. */
 export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> implements Cluster {
   readonly nodes: readonly NodeSite[];
-  /** Nodes that are about to leave the cluster, or have left it and so are not started. */
+  /** The nodes that are leaving the cluster or have left it. A node that has left is not started. */
   readonly departures = new Map<NodeId, 'leaving' | 'left'>();
   /** The directory of the version to which each node was upgraded. */
   readonly upgrades = new Map<NodeId, string>();
@@ -66,7 +66,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   private readonly limit: (time: number) => TimeLimit;
   private ended = false;
 
-  /** `onStart` is called at each start. `limit`: makes a time limit of so many ms. */
+  /** `onStart` is called at each start. `limit` creates a deadline from a duration in ms. */
   constructor(
     servers: readonly ServerNode<Processes>[],
     deployment: ClusterDeployment,
@@ -99,7 +99,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return this.ended;
   }
 
-  /** Nothing is started any more. */
+  /** Prevents any further starts. */
   end(): void {
     this.ended = true;
   }
@@ -111,7 +111,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   async start(id: NodeId, options: StartOptions = { bootstrap: false }): Promise<void> {
     const server = this.node(id);
     if (server.processes.alive || this.departures.get(id) === 'left') return;
-    // What an ended process left behind would be in the way of the new one.
+    // Leftover processes would get in the way of the new ones.
     await server.processes.kill();
     if (this.ended) throw new Error('the run has ended');
     server.exit = null;
@@ -137,7 +137,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return this.kills.get(id) ?? 0;
   }
 
-  /** Ends the node's processes at once, and no supervisor starts them again; says whether there were any. */
+  /** Kills the node's processes, without a restart by the supervisor. Returns whether they were running. */
   kill(id: NodeId): Promise<boolean> {
     this.noteKill(id);
     return this.node(id).processes.kill();
@@ -148,18 +148,18 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     const limit = this.limit(this.deployment.startsWithin / 1e6);
     for (;;) {
       const answer = await this.asked(() => this.deployment.ready(server.site, this));
-      // What answers may be another process than the one that ended.
+      // After an exit, a successful check may have reached a different process.
       if (answer === true && server.exit === null) return;
       if (server.gone) throw new StartError(`${id} is gone for ever`);
       // A node that left is started again once it has joined.
       if (server.exit !== null && !this.departures.has(id))
         throw new StartError(`${id}: ${describeExit(server.exit, ' before it was ready')}`);
       if (limit.isOver) throw new StartError(this.notReady(server, String(answer)));
-      await sleep(ASK_EVERY);
+      await sleep(POLL_INTERVAL_MS);
     }
   }
 
-  /** Nodes at whose addresses clients are served now. */
+  /** Returns the nodes whose readiness check currently passes. */
   async serving(): Promise<readonly NodeId[]> {
     const { nodes, deployment } = this;
     const answers = await Promise.all(nodes.map((site) => this.asked(() => deployment.ready(site, this))));
@@ -176,7 +176,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return this.node(id).processes.run(command, options);
   }
 
-  /** Brings the empty cluster up. Throws a `StartError` when the servers don't. */
+  /** Starts the empty cluster. Throws a `StartError` if the servers do not become ready. */
   async bootstrap(): Promise<void> {
     try {
       if (this.deployment.bootstrap !== undefined) return await this.deployment.bootstrap(this);
@@ -188,7 +188,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     }
   }
 
-  /** Brings dead nodes back and waits for all; gives those that don't get ready, with the reason. */
+  /** Restarts dead nodes and waits for all. Returns the nodes that do not become ready, with the reasons. */
   async recover(): Promise<ReadonlyMap<NodeId, string>> {
     const late = new Map<NodeId, string>();
     const living = this.all().filter(({ gone }) => !gone);
@@ -203,7 +203,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return late;
   }
 
-  /** The nodes that say now that they lead. */
+  /** Returns the nodes that currently claim to be the leader. */
   async leaders(): Promise<NodeId[]> {
     const { leads } = this.deployment;
     if (leads === undefined) return [];
@@ -212,18 +212,20 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return running.filter((_, i) => answers[i] === true).map(({ site }) => site.id);
   }
 
-  /** Whether a node says yes; if not, what came instead. */
+  /** Runs a check with a timeout. Returns true, or a description of the result. */
   private async asked(question: () => Promise<boolean>): Promise<true | string> {
     try {
-      const answer = await Promise.race([question(), sleep(ANSWER_WITHIN, null, { ref: false })]);
-      if (answer === null) return `ready() last gave nothing within ${ANSWER_WITHIN / 1e3} s`;
+      const answer = await Promise.race([question(), sleep(CHECK_TIMEOUT_MS, null, { ref: false })]);
+      if (answer === null) return `ready() last gave nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
       return answer ? true : `ready() last gave ${answer}`;
     } catch (error) {
       return error instanceof StartError ? error.message : `ready() last gave ${messageOf(error)}`;
     }
   }
 
-  /** A step that fails because a server has ended says less than that server does. */
+  /**
+   * Explains a failed bootstrap. It adds the exits of servers, which are more informative than the step that failed.
+   */
   private whyNot(error: unknown): string {
     if (error instanceof StartError) return error.message;
     const ends = this.all().flatMap(({ site, exit }) =>
@@ -241,7 +243,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   }
 }
 
-/** `etcd ended with code 1: ...`, and below it the lines of its log that say why, without the frames of a stack. */
+/** Formats an exit as `etcd ended with code 1: ...`, followed by the relevant log lines without stack frames. */
 export function describeExit({ process, error, log, ...end }: UnexpectedExit, when = ''): string {
   const lines = log
     .filter((line) => !error.includes(line) && !line.includes(error) && !/^\s+at /.test(line))
@@ -250,7 +252,7 @@ export function describeExit({ process, error, log, ...end }: UnexpectedExit, wh
   return `${process} ${howItEnded(end)}${ran ? when : ''}: ${error}${lines.join('')}`;
 }
 
-/** The message of an error, with its causes and its place in the user's source. */
+/** Returns an error's message, with its causes and its position in the user's source. */
 function messageOf(error: unknown): string {
   if (error instanceof StartError || error instanceof CommandError) return error.message;
   const { error: what, at } = thrownBy(error);

@@ -1,20 +1,20 @@
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 
-/** The processes of one node, in whichever world they run: started together, hit together. */
+/** The processes of one node, in any world. They are started together, and faults hit them together. */
 export interface ServerProcesses {
-  /** Whether all processes that were started still run. */
+  /** Whether all started processes are still running. */
   readonly alive: boolean;
   readonly paused: boolean;
   start(processes: readonly ServerProcess[]): void;
-  /** Ends everything at once; says whether there was anything. */
+  /** Kills all processes. Returns whether the servers were running. */
   kill(): Promise<boolean>;
-  /** Ends everything, gently if it heeds SIGTERM. */
+  /** Stops all processes, gracefully where the world supports SIGTERM. */
   stop(): Promise<void>;
   /** Sends SIGTERM and waits for the servers to exit, if `stop` does not. Kills them after `within` ms. */
   shutDown?(within: number): Promise<void>;
-  /** Runs a command to its end and gives what it printed. Rejects with a `CommandError` if it fails. */
+  /** Runs a command to completion and returns its output. Rejects with a `CommandError` if it fails. */
   run(command: readonly string[], options?: CommandOptions): Promise<string>;
-  /** The last lines that a process has printed since its start. */
+  /** Returns the last lines that a process has printed since its start. */
   lastLines(process: string): string[];
 }
 
@@ -26,7 +26,7 @@ export interface CommandOptions {
   readonly makes?: string;
 }
 
-/** A command on a node failed: the message says which and how, and what it printed last. */
+/** A failed command on a node. The message gives the command, how it failed, and its last output. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
 }

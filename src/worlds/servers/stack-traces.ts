@@ -12,7 +12,7 @@ export interface StackTrace {
 /** Recognizes a stack trace that begins in line `i`. */
 type Format = (lines: readonly string[], i: number) => StackTrace | undefined;
 
-/** Frames shown of each exception. */
+/** Number of frames shown per exception. */
 const MAX_FRAMES = 4;
 
 /** Finds the stack traces of Java, Go, Python, Erlang, Rust and C++ in the lines of a log. */
@@ -34,7 +34,7 @@ const FORMATS: readonly Format[] = [java, go, python, erlang, rust, cpp];
 
 const JAVA_EXCEPTION = /^(Exception in thread ".*" )?([a-z][\w$]*\.)+[A-Z][\w$]*(: |$)/;
 const JAVA_FRAME = /^(\s+|\\t)at /;
-/** Lines that the message of an exception may have after its first. */
+/** Maximum number of continuation lines in an exception's message. */
 const MAX_MESSAGE = 5;
 
 function java(lines: readonly string[], i: number): StackTrace | undefined {
@@ -54,11 +54,14 @@ function java(lines: readonly string[], i: number): StackTrace | undefined {
   return { from: i, to, message, excerpt: [...withFrames(i), ...withFrames(root)] };
 }
 
-/** Frames that only pass a panic on: those of the runtime and of loggers. */
+/** Frames of the runtime and of loggers, which only propagate a panic. */
 const GO_PLUMBING =
   /^(panic\(|runtime[./]|log[./]|go\.uber\.org\/zap|github\.com\/(sirupsen|rs\/zerolog|coreos\/pkg\/capnslog))/;
 
-/** The message, perhaps the signal, and for each goroutine two lines per frame. The first goroutine is the one that failed. */
+/**
+ * Go: the message, possibly a signal, and two lines per frame for each goroutine. The first goroutine is the one that
+ * failed.
+ */
 function go(lines: readonly string[], i: number): StackTrace | undefined {
   if (!/^(panic|fatal error): /.test(lines[i]!)) return undefined;
   const offset = lines.slice(i + 1, i + 40).findIndex((line) => /^goroutine \d+ .*:$/.test(line));
@@ -78,7 +81,7 @@ function go(lines: readonly string[], i: number): StackTrace | undefined {
   };
 }
 
-/** The innermost frame and the exception come last. */
+/** Python: the innermost frame and the exception come last. */
 function python(lines: readonly string[], i: number): StackTrace | undefined {
   if (!lines[i]!.startsWith('Traceback (most recent call last)')) return undefined;
   const to = endOf(lines, i, (line) => /^\s/.test(line)) + 1;
@@ -111,19 +114,19 @@ function erlang(lines: readonly string[], i: number): StackTrace | undefined {
 
 const RUST_PLUMBING = /^\s*\d+: +(0x[\da-f]+ - )?<?(_*rust|core::|std::|alloc::)/;
 
-/** The place and the message, and with `RUST_BACKTRACE` the numbered frames. */
+/** Rust: the position and the message, and with `RUST_BACKTRACE` the numbered frames. */
 function rust(lines: readonly string[], i: number): StackTrace | undefined {
   const place = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
   if (place === undefined) return undefined;
-  const said = place.endsWith(':') && i + 1 < lines.length ? i + 1 : i;
-  const to = endOf(lines, said, (line) => /^(\s|stack backtrace:|note: )/.test(line));
+  const messageAt = place.endsWith(':') && i + 1 < lines.length ? i + 1 : i;
+  const to = endOf(lines, messageAt, (line) => /^(\s|stack backtrace:|note: )/.test(line));
   const frames: string[][] = [];
-  const head = lines.slice(i, said + 1);
-  for (const line of lines.slice(said + 1, to + 1))
+  const head = lines.slice(i, messageAt + 1);
+  for (const line of lines.slice(messageAt + 1, to + 1))
     if (/^\s*\d+: /.test(line)) frames.push([line]);
     else if (/^\s/.test(line)) (frames.at(-1) ?? head).push(line);
   const own = frames.filter(([call]) => !RUST_PLUMBING.test(call!)).slice(0, MAX_FRAMES);
-  const message = said === i ? place : `${place} ${lines[said]}`;
+  const message = messageAt === i ? place : `${place} ${lines[messageAt]}`;
   return { from: i, to, message, excerpt: [...head.slice(0, 2 + MAX_MESSAGE), ...own.flat()] };
 }
 
@@ -132,7 +135,7 @@ const CPP_FAILURE =
 const CPP_FRAME = /^\s*(#\d+ |@ +0x)/;
 const CPP_PLUMBING = /\b(google::|absl::|gsignal|raise|abort|__cxa_|__gnu_cxx::|std::terminate)/;
 
-/** An uncaught exception, a failed check of glog, or the report of a sanitizer. */
+/** C++: an uncaught exception, a failed glog check, or a sanitizer report. */
 function cpp(lines: readonly string[], i: number): StackTrace | undefined {
   const found = CPP_FAILURE.exec(lines[i]!)
     ?.slice(1)
@@ -146,7 +149,7 @@ function cpp(lines: readonly string[], i: number): StackTrace | undefined {
   return { from: i, to, message, excerpt: [lines[i]!, ...what, ...frames.slice(0, MAX_FRAMES)] };
 }
 
-/** The last line of the block that continues after line `i`. */
+/** Returns the last line of the block that continues after line `i`. */
 function endOf(
   lines: readonly string[],
   i: number,

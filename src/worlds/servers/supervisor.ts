@@ -4,10 +4,13 @@ import type { Observation } from '../../core/world/world.ts';
 import type { ServerCluster, ServerNode } from './server-cluster.ts';
 import type { UnexpectedExit } from './unexpected-exit.ts';
 
-/** A server that ended by itself is started again after this long (ms). */
+/** The delay before a server that exited on its own is restarted, in ms. */
 const DELAY = 1_000;
 
-/** After so many exits in a row, each within `STABLE` ms of its restart, the delay doubles with each exit, up to `MAX_DELAY`. */
+/**
+ * After this many consecutive exits, each within `STABLE` ms of its restart, the delay doubles with each exit, up to
+ * `MAX_DELAY`.
+ */
 const QUICK_RESTARTS = 3;
 const STABLE = 10_000;
 const MAX_DELAY = 16_000;
@@ -15,34 +18,34 @@ const MAX_DELAY = 16_000;
 export interface SupervisorOptions {
   readonly cluster: Pick<ServerCluster, 'start' | 'departures'>;
   readonly deployment: Pick<ProcessDeployment, 'lastEnd' | 'mayEnd'>;
-  /** Which injected fault explains that servers of this node end, if there is one. */
+  /** Returns the injected fault, if any, that explains exits of this node's servers. */
   explains(node: NodeId): string | undefined;
   report(observation: Observation): void;
   /** Whether the delay never grows (`Semantics.unlimitedWork`). */
   readonly hasFixedDelay?: boolean;
 }
 
-/** Reports servers that end by themselves, and starts them again. */
+/** Reports servers that exit on their own, and restarts them. */
 export class Supervisor {
   exits = 0;
   private readonly options: SupervisorOptions;
   private readonly timers = new Set<NodeJS.Timeout>();
   private ended = false;
-  /** For each node, the exits in a row and the time of its last restart (ms). */
+  /** For each node, the number of consecutive exits and the time of its last restart in ms. */
   private readonly streaks = new Map<NodeId, { readonly exits: number; readonly restart: number }>();
 
   constructor(options: SupervisorOptions) {
     this.options = options;
   }
 
-  /** Nothing is reported or started any more. */
+  /** Stops reporting and restarting. */
   end(): void {
     this.ended = true;
     for (const timer of this.timers) clearTimeout(timer);
     this.timers.clear();
   }
 
-  /** A server ended by itself: the rest of its node ends too, and is started again with it. */
+  /** Handles a server's unexpected exit. The restart also kills and restarts the node's other processes. */
   exited(server: ServerNode, exit: UnexpectedExit): void {
     const before = server.exit;
     server.exit = exit;
@@ -53,13 +56,13 @@ export class Supervisor {
     const delay = this.delayFor(server.site.id, before === null);
     const timer = setTimeout(() => {
       this.timers.delete(timer);
-      // If it was killed or started meanwhile, that decides now.
+      // Skip the restart if the node was killed or started in the meantime.
       if (server.exit === exit) void this.restart(server.site.id);
     }, delay);
     this.timers.add(timer);
   }
 
-  /** `isFirst`: no other process of the node has exited since its start. */
+  /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */
   private delayFor(node: NodeId, isFirst: boolean): number {
     if (this.options.hasFixedDelay) return DELAY;
     const now = Date.now();
@@ -80,21 +83,21 @@ export class Supervisor {
     }
   }
 
-  /** The event in the history for a server that ended; `expected` says why that is no mistake, where it is none. */
+  /** Builds the history event for a server's exit. If the exit is excused, `expected` gives the reason. */
   private observed(
     node: NodeId,
     { error, thrown, ...value }: UnexpectedExit,
     before: UnexpectedExit | null,
   ): Observation {
     const { deployment, explains, cluster } = this.options;
-    const said = [error, ...value.log].join('\n');
-    const permitted = deployment.mayEnd?.find(({ says }) => says.test(said));
-    // Processes of one node rely on each other.
-    const alone = before === null ? undefined : `${before.process} had ended before it`;
-    // A server may end by itself, and well, once it learns that it is no member any more.
+    const text = [error, ...value.log].join('\n');
+    const permitted = deployment.mayEnd?.find(({ says }) => says.test(text));
+    // The processes of one node depend on each other.
+    const afterSibling = before === null ? undefined : `${before.process} had ended before it`;
+    // A server may exit cleanly once it learns that it is no longer a member.
     const left =
       value.code === 0 && cluster.departures.has(node) ? 'it was taken out of the cluster' : undefined;
-    const expected = explains(node) ?? permitted?.because ?? left ?? alone;
+    const expected = explains(node) ?? permitted?.because ?? left ?? afterSibling;
     const end = { ...value, ...thrown, ...(expected === undefined ? {} : { expected }) };
     return { f: thrown === undefined ? 'process/exit' : 'process/crash', node, value: end, error };
   }

@@ -4,25 +4,25 @@ import type { Observation } from '../../core/world/world.ts';
 /** A program that ends this soon after an error has not recovered from it. */
 const AT_ONCE: Nanos = 50 * MILLISECOND;
 
-/** System calls that it takes at most to report an error and exit. */
+/** Maximum number of system calls needed to report an error and exit. */
 const CALLS_TO_EXIT = 100;
 
 /** Time that a runtime may need for an orderly exit after its error message; a JVM takes 300 ms. */
 const SHUTDOWN: Nanos = SECOND;
 
-/** Characters of output that are searched for an error message. */
+/** Number of characters of output that are searched for an error message. */
 const MAX_OUTPUT = 20_000;
 
 /** A point in the life of a process. */
 export interface Progress {
   readonly time: Nanos;
-  /** System calls so far, without those that only print. Absent where they are not counted. */
+  /** Number of system calls so far, excluding those that only print. Absent if they are not counted. */
   readonly calls?: number;
 }
 
 /** An attempt to use a feature that Momus does not support. */
 export interface UnsupportedUse {
-  /** The feature: `semget`, `socket family 17`. */
+  /** The feature, such as `semget` or `socket family 17`. */
   readonly what: string;
   /** False if programs usually probe for it and have a fallback. */
   readonly isEssential: boolean;
@@ -51,8 +51,9 @@ export class FinalOutput {
 }
 
 /**
- * Decides whether a process died of a feature that Momus does not support. Many programs probe for features and do without, and their later crashes
- * are real. So an attempt counts only if the process made no progress afterwards, and either ended at once or reported that error last.
+ * Decides whether a process died of a feature that Momus does not support. Many programs probe for features and then do
+ * without them, and their later crashes are real. An attempt therefore counts only if the process made no progress
+ * afterwards, and either ended immediately or reported that error last.
  */
 export class UnsupportedUses {
   /** The latest attempt for each feature, oldest first. */
@@ -71,7 +72,7 @@ export class UnsupportedUses {
     this.uses.set(use.what, { ...use, ...at });
   }
 
-  /** A thread went on with its work, for example by listening for clients. */
+  /** Records that a thread carried on with its work, for example by listening for clients. */
   tolerate(thread?: number): void {
     for (const use of this.uses.values()) {
       if (use.thread !== thread) continue;
@@ -80,7 +81,10 @@ export class UnsupportedUses {
     }
   }
 
-  /** The feature for lack of which the process failed, or null. `isOrderly`: it called `exit`, as opposed to crashing with a signal. */
+  /**
+   * Returns the missing feature that caused the process to fail, or null. `isOrderly` means that it called `exit`, as
+   * opposed to crashing with a signal.
+   */
   causeOfDeath(end: Progress, output: FinalOutput, isOrderly: boolean): string | null {
     const latestFirst = [...this.uses.values()].reverse();
     const reported = latestFirst.filter(
@@ -106,12 +110,15 @@ export function diagnosisLine(what: string, where: 'virtual time' | 'the simulat
   return `${PREFIX}it ended because ${what} is not supported in ${where}\n`;
 }
 
-/** The diagnosis with which this output ends, if any. */
+/** Returns the diagnosis at the end of this output, if any. */
 export function diagnosisIn(output: string): string | undefined {
   return AT_END.exec(output.slice(-1_000))?.[1];
 }
 
-/** The event for a server or a setup command that died of an unsupported feature, if the message of a failed start reports one. */
+/**
+ * Returns the history event for a server or setup command that died of an unsupported feature, if the message of a
+ * failed start reports one.
+ */
 export function unsupportedStartIn(message: string): Observation | undefined {
   const [line = '', diagnosis, exception] =
     new RegExp(`^.*?(?:(${DIAGNOSIS})|(\\w*Error: .+ can't be used in a simulation;.*))`, 'm').exec(
