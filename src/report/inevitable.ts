@@ -4,7 +4,7 @@ import { inSeconds } from '../core/world/nanos.ts';
 import { wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** From this probability on the answer needs no doubt. */
+/** At or above this probability, the answer is stated without qualification. */
 const SURE = 0.9;
 
 /** When a violation became inevitable, in sentences for a terminal. */
@@ -13,7 +13,7 @@ export function inevitableText(found: Inevitability, { paint, width }: Style): s
   return [paint.bold(wrap(first!, width)), ...others.map((text) => wrap(text, width))].join('\n');
 }
 
-/** Plain sentences about it, the answer first. */
+/** Describes when the violation became inevitable, in plain sentences with the answer first. */
 export function sentencesOf(found: Inevitability): string[] {
   const { needsNoFault, ownFault, isPartial } = found;
   return [
@@ -42,7 +42,7 @@ function answerOf(found: Inevitability): string[] {
       ...found.shares.map((one) => `  from ${inSeconds(one.at)} on ${share(one)} branches fail`),
     ];
   const cause = `At ${inSeconds(event!.time)} ${event!.text}.`;
-  // Removal alone has found it.
+  // The cause was found by fault removal alone.
   if (removal !== undefined && found.certainty === 1)
     return [cause, removalText(removal, `the failure (${shown})`)];
   const doubt =

@@ -9,7 +9,7 @@ import { serversText } from './servers.ts';
 import type { Style } from './style.ts';
 import { trailText } from './trail/trail-text.ts';
 
-/** The report of one run for a person: first the violation, whether the system model permits it, and why. */
+/** The human-readable report of one run: the violation, whether the system model permits it, and the explanation. */
 export function judgedRun(record: RunRecord, style: Style): string {
   return judgement(record, style, record.valid === false ? blame(record) : undefined);
 }
@@ -28,41 +28,41 @@ function blame({ beyond, model, spec }: RunRecord): string | undefined {
 /** The figures of a run in a line. */
 function figures({ model, counts, fingerprint, spec }: RunRecord): string {
   const { operations = 0, ok = 0, fail = 0, info = 0, faults = 0, nanos = 0 } = counts;
-  const same = fingerprint === undefined ? '' : ` · fingerprint ${fingerprint}`;
+  const fingerprintPart = fingerprint === undefined ? '' : ` · fingerprint ${fingerprint}`;
   if (model === undefined && operations === 0)
-    return `${seconds(nanos)}${isSimulated(spec.world as WorldKind) ? ' of virtual time' : ''} · ${counted(faults, 'fault')}${same}`;
+    return `${seconds(nanos)}${isSimulated(spec.world as WorldKind) ? ' of virtual time' : ''} · ${counted(faults, 'fault')}${fingerprintPart}`;
   const all = counted(operations, 'operation');
-  const said = !counts.messages ? '' : ` · ${messagesEach(counts.messages, operations)}`;
+  const messagePart = !counts.messages ? '' : ` · ${messagesEach(counts.messages, operations)}`;
   const ended = `${grouped(ok)} ok, ${grouped(fail)} failed, ${grouped(info)} unknown`;
-  return `${all}: ${ended} · ${counted(faults, 'fault')}${said}${same}`;
+  return `${all}: ${ended} · ${counted(faults, 'fault')}${messagePart}${fingerprintPart}`;
 }
 
-/** Which of all faults a swarm has drawn for this seed; undefined where there is none. */
+/** The faults that swarm testing chose for this seed, or undefined without swarm testing. */
 function drawnBySwarm({ spec: { nemeses }, injected }: RunRecord): string | undefined {
   const isSwarm = Array.isArray(nemeses) && nemeses.some(({ name }) => name === 'swarm');
   const kinds = Object.entries(injected).map(([kind, times]) => `${grouped(times)} ${kind}`);
   return isSwarm && kinds.length > 0 ? `swarm chose ${kinds.join(', ')}` : undefined;
 }
 
-/** Messages between nodes: what an algorithm costs. */
+/** The number of messages between nodes, in total and per operation, as a measure of an algorithm's cost. */
 function messagesEach(messages: number, operations: number): string {
   const each = operations === 0 ? '' : `, ${(messages / operations).toFixed(1)} an operation`;
   return `${counted(messages, 'message')}${each}`;
 }
 
-/** Where a run ended that was to go on only until a violation; undefined when it went on to its end. */
+/** Says where a run ended early at its first violation; undefined if it ran to completion. */
 function earlyEnd({ endedBy, model }: RunRecord): string | undefined {
   if (endedBy === undefined) return undefined;
   const { checker, event, time, timeLimit } = endedBy;
-  // A test that is a function ends when it has done what it does, long before its limit.
+  // A function test normally finishes long before its time limit, so the limit is not worth mentioning.
   const left = model !== undefined && timeLimit > time ? ` of ${formatDuration(timeLimit)}` : '';
   return `ended at ${seconds(time)}${left}, event ${grouped(event)}, as soon as ${checker} found this`;
 }
 
-/** A name, and what stands beside it. */
+/** A label and the path or command that it introduces. */
 export type Pointer = readonly [name: string, what: string];
 
-/** Where to look, and how to see it again. */
+/** Pointers to the stored run, its HTML report, and the commands that investigate and replay it. */
 export function pointers({ folder, report, commands, why }: RunRecord): Pointer[] {
   return [
     ...(folder === undefined ? [] : [['kept in', folder] satisfies Pointer]),
@@ -72,7 +72,7 @@ export function pointers({ folder, report, commands, why }: RunRecord): Pointer[
   ];
 }
 
-/** All that there is to say of a run: what came of it, how much happened, where to look. */
+/** The full report of a run: verdict, statistics and pointers. */
 export function wholeRun(record: RunRecord, style: Style): string {
   const look = pointers(record).map(([name, what]) => `  ${style.paint.dim(name)}  ${what}`);
   const cause = record.why === undefined ? [] : [inevitableText(record.why, style), ''];
@@ -80,7 +80,7 @@ export function wholeRun(record: RunRecord, style: Style): string {
   return [judgedRun(record, style), '', ...trail, ...cause, runFacts(record, style), ...look].join('\n');
 }
 
-/** How much happened in a run, and where it ended if that was before its time. */
+/** The statistics of a run, and where it ended if it ended early. */
 export function runFacts(record: RunRecord, { paint, width }: Style): string {
   const facts = [serversText([record.servers]), figures(record), drawnBySwarm(record), earlyEnd(record)];
   const known = facts.filter((fact) => fact !== undefined);

@@ -8,7 +8,7 @@ import { proofTable } from './proof-table.ts';
 import type { Check, Finding, Judged } from './record/judged.ts';
 import type { Style } from './style.ts';
 
-/** Checkers that get no line where they pass without notes, as they do in most runs. */
+/** Checkers that are not listed if they pass without notes, as they do in most runs. */
 const QUIET: ReadonlySet<string> = new Set([
   'attempts',
   'crashes',
@@ -30,15 +30,15 @@ const QUIET: ReadonlySet<string> = new Set([
   'errors',
 ]);
 
-/** Lines of details that are shown; the run's record has all. */
+/** The most lines of details to show. The run's record has all of them. */
 const MAX_DETAILS = 50;
-/** Columns of a message that are shown; the record has all of it. */
+/** The most columns of a message to show. The record has the whole message. */
 const LONGEST_MESSAGE = 2_000;
 
 /** `reason`: why there is no verdict. */
 type JudgedRecord = Judged & { readonly reason?: string | undefined };
 
-/** The findings of checkers for a person: first the violation and its proof, then each checker's verdict. `remark` follows the headline. */
+/** Formats the checkers' results: the violations with their counterexamples, then each verdict. `remark` follows the headline. */
 export function judgement(judged: JudgedRecord, style: Style, remark?: string): string {
   const explained = judged.findings.flatMap((finding) => explanation(finding, judged.output, style));
   const parts = [wrap(headline(judged, remark, style), style.width), ...explained, summary(judged, style)];
@@ -47,7 +47,7 @@ export function judgement(judged: JudgedRecord, style: Style, remark?: string): 
 
 /** The kinds of violation, by the field's names: `stale-read`, `divergence; liveness: undelivered`. */
 export function kindsOf({ findings }: Pick<Judged, 'findings'>): string {
-  // What goes without saying is safety.
+  // Safety is the default, so only liveness is labelled.
   const of = (wanted: Finding['property']) => [
     ...new Set(findings.flatMap(({ kind, property }) => (property === wanted ? [nameText(kind)] : []))),
   ];
@@ -67,20 +67,20 @@ function headline(judged: JudgedRecord, remark: string | undefined, { paint }: S
   return paint.red(`${paint.bold(`✗ ${kindsOf(judged)}`)}${remark === undefined ? '' : ` - ${remark}`}`);
 }
 
-/** A violation with its message and its proof. */
+/** A violation with its message and its counterexample. */
 function explanation(finding: Finding, output: LastOutput, style: Style): string[] {
   const { message, stack = [], operations, checker } = finding;
-  // A message ends with the place; a stack of that alone says nothing new.
-  const isSaid = stack.length === 1 && message.endsWith(stack[0]!);
+  // The message ends with the location, so a stack with only that frame adds nothing.
+  const isRedundant = stack.length === 1 && message.endsWith(stack[0]!);
   const shown =
     checker === 'promises'
       ? detailLines(stack, style)
-      : isSaid
+      : isRedundant
         ? []
         : stack.map((line) => cut(withoutTabs(line), style.width - 4));
   const lines = shown.map((line) => `\n    ${line}`.trimEnd()).join('');
   const text = `${wrap(sentences(message), style.width, '  ')}${lines}`;
-  // Of a test that threw, what its programs said may be all there is to see.
+  // If a test threw, the output of its programs may be the only evidence.
   const printed = checker === 'failures' ? lastOutput(output, style, '    ') : [];
   const table = operations.length === 0 ? '' : `${sinceText(finding)}${proofTable(finding, style, '    ')}`;
   return [text, table, faultTable(finding, style, '    '), ...printed];
@@ -91,14 +91,14 @@ function withoutTabs(line: string): string {
   return line.replace(/^\t+/, (tabs) => '  '.repeat(tabs.length));
 }
 
-/** Says of which time the operations beside a broken promise are. */
+/** The caption of the operations listed for a violated invariant, which says how they were chosen. */
 function sinceText({ since, isAboutOperations }: Finding): string {
   if (isAboutOperations) return '    operations with these values:\n';
   if (since === undefined) return '';
   return since === 0 ? '    before that:\n' : `    it held at ${formatTime(since)}; from then on:\n`;
 }
 
-/** Details that a test gave with a broken promise: whole lines, since nothing else shows them. */
+/** The details that a test attached to a violated invariant. Lines are wrapped, not cut, since nothing else shows them. */
 function detailLines(lines: readonly string[], { width }: Style): string[] {
   const more = lines.length - MAX_DETAILS;
   const shown = more > 0 ? [...lines.slice(0, MAX_DETAILS), `... ${counted(more, 'more line')}`] : lines;
@@ -109,7 +109,7 @@ function detailLines(lines: readonly string[], { width }: Style): string[] {
   });
 }
 
-/** For each host that has printed anything its last lines. */
+/** The last lines of output of each host that printed anything. */
 export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, indent: string): string[] {
   return Object.entries(output).map(([host, lines]) =>
     [
@@ -142,7 +142,7 @@ function summary(judged: Judged, { paint, width }: Style): string {
   return lines.join('\n');
 }
 
-/** Sentences in which names and values stand. */
+/** Makes text with embedded names and values printable, and shortens overlong lines. */
 export function sentences(text: string): string {
   return text
     .split('\n')

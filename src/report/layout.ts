@@ -4,12 +4,12 @@ import { widthOf } from './text-width.ts';
 
 export { widthOf };
 
-/** Columns that a name takes at most. */
+/** The maximum width of a name, in columns. */
 const LONGEST_NAME = 200;
-/** Columns that are left free beside short names, so that what follows them aligns. */
+/** Names up to this width take part in column alignment. */
 const NAME_COLUMN = 60;
 
-/** A name from outside, of a test, a checker, a kind of anomaly: on one line, with nothing in it that is obeyed, and no longer than anybody reads. */
+/** Sanitizes an untrusted name (of a test, checker or anomaly): one line, no control characters, limited length. */
 export function nameText(name: string): string {
   return cut(name, LONGEST_NAME);
 }
@@ -62,7 +62,7 @@ export function table(cells: readonly (readonly string[])[], indent = ''): strin
   return rows.map((row) => `${indent}${line(row)}`.trimEnd()).join('\n');
 }
 
-/** A table of lines that begin with a time, a place or a kind: the last column is cut so that each line fits `width`. It must hold no colours. */
+/** A table whose last column is truncated so that each line fits `width`. The cells must not contain colours. */
 export function cutTable(
   rows: readonly (readonly [time: string, where: string, what: string])[],
   width: number,
@@ -76,10 +76,10 @@ export function cutTable(
   );
 }
 
-/** Characters that stand before the first that differs, so that one sees what it belongs to. */
+/** How many characters to show before the first difference, for context. */
 const CONTEXT = 30;
 
-/** Two texts that differ, each cut to `width` columns around the first character in which they do. */
+/** Cuts two texts to `width` columns each, around their first difference. */
 export function cutToDifference(one: string, other: string, width: number): [one: string, other: string] {
   const [a, b] = [printable(one), printable(other)];
   const end = Math.min(a.length, b.length);
@@ -91,23 +91,23 @@ export function cutToDifference(one: string, other: string, width: number): [one
 }
 
 const ELLIPSIS = '...';
-/** Columns that are kept of the end of a sentence, where it says what happened when. */
+/** How many columns to keep at the end of a sentence, which usually says what happened and when. */
 const END = 120;
 
-/** A sentence on one line; of one that is longer than `width` columns, since names in it are, the middle is left out. */
+/** Puts a sentence on one line. If long names make it wider than `width`, the middle is omitted. */
 export function cutMiddle(sentence: string, width: number): string {
   if (sentence.length <= width) return printable(sentence);
-  // Half a character would be shown as its number.
+  // A lone low surrogate would be shown as an escape.
   const end = sentence.slice(-END).replace(/^[\udc00-\udfff]/, '');
   return `${cut(sentence, width - END)} ${printable(end)}`;
 }
 
-/** Splits text into characters as readers count them, though one may consist of several code points. */
+/** Splits text into grapheme clusters. */
 let characters: Intl.Segmenter | undefined;
-/** Code units that a column has room for: a letter may have any number of accents. */
+/** The most code units to consider per column, since a letter may have any number of combining marks. */
 const UNITS_IN_A_COLUMN = 16;
 
-/** Text on one line, cut to `width` columns; it must hold no colours. */
+/** Puts text on one line and truncates it to `width` columns. It must not contain colours. */
 export function cut(given: string, width: number): string {
   // No code unit takes more than two columns.
   if (given.length * 2 <= width) return printable(given);

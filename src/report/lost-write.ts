@@ -6,18 +6,18 @@ import type { Nanos } from '../core/world/nanos.ts';
 import { type ProofRow, rowAround } from './proof-row.ts';
 import { eventOf, violationTime } from './violation-time.ts';
 
-/** A write that a violation misses. Plain data. */
+/** A write whose value is missing in a violation. Plain data. */
 export interface LostWrite {
   /** The written value, or its most distinctive part. */
   readonly value: string;
   readonly key?: Key | undefined;
-  /** The node that the client sent it to, where the history says so. */
+  /** The node that the client sent it to, if the history records that. */
   readonly node?: string | undefined;
   /** When its operation began and ended. Absent if a failed check names a value that no recorded operation wrote. */
   readonly operation?: { readonly start: Nanos; readonly end: Nanos } | undefined;
-  /** When the last read began that returned it. */
+  /** The start of the last read that returned it. */
   readonly seen?: Nanos | undefined;
-  /** When the first read or check ended that missed it. */
+  /** The end of the first read or check that missed it. */
   readonly missed: Nanos;
   /** Whether a checker found the loss. A failed check only names the value, which may be wrong in another way. */
   readonly isCertain: boolean;

@@ -5,7 +5,7 @@ import { SECOND } from '../core/world/nanos.ts';
 import { table } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** The output of programs, a line each with its time and its host: at most so many. `rest`: how to see the others. */
+/** Formats at most `most` lines of program output, with time and host. `rest` says how to see the remaining lines. */
 export function printedText(
   { lines, more }: Printed,
   most: number,

@@ -2,15 +2,15 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, type Key, OP_TYPES, type OpType, type Process } from '../../histories/op.ts';
 import type { Nanos } from '../core/world/nanos.ts';
 
-/** One operation of a proof, its two events together. Plain data, so that it can leave a worker thread. */
+/** One operation of a counterexample, with both its events. Plain data, so that it can leave a worker thread. */
 export interface ProofRow {
-  /** Positions of its events; the same where it was never answered. */
+  /** The indices of its invocation and completion; equal if it never completed. */
   readonly first: number;
   readonly last: number;
-  /** The number of its last event, by which people know the operation. */
+  /** The number of its last event, which identifies the operation in reports. */
   readonly number: number;
   readonly start: Nanos;
-  /** Absent when it was never answered. */
+  /** Undefined if it never completed. */
   readonly end: Nanos | undefined;
   readonly process: Process;
   readonly node: string | undefined;
@@ -30,7 +30,7 @@ export function rowAround(history: History, i: number): ProofRow {
   return rowOf(history, isCompletion ? history.pair[i]! : i);
 }
 
-/** The operation that event `i` begins, or that it ends where no beginning was recorded. */
+/** The operation that event `i` invokes, or that it completes if no invocation was recorded. */
 export function rowOf(history: History, i: number): ProofRow {
   const op = history.op(i);
   const end = history.pair[i]!;

@@ -9,15 +9,15 @@ import type { Style } from './style.ts';
 
 const LONGEST_ANSWER = 32;
 const LONGEST_LIST = 6;
-/** Columns that a longer operation has at least, if others can be left out for that. */
-const LEAST_ROOM = 20;
+/** The minimum width of the operation column, as long as other columns can be dropped to make room. */
+const MIN_OPERATION_WIDTH = 20;
 /** Spaces between two columns of a table. */
 const GAP = 2;
 
-/** Operations that are shown of a proof that is too long to follow: what went wrong is at its end. */
+/** The most operations shown of a counterexample. The last ones are kept, since the violation is at the end. */
 const MAX_ROWS = 24;
 
-/** The operations of a proof, a line each, the earliest first. */
+/** The operations of a counterexample, one per line, earliest first. */
 export function proofTable(proof: Proof, { paint, width }: Style, indent: string): string {
   const { lines, left } = proofLines(proof);
   const text = table(
@@ -29,7 +29,7 @@ export function proofTable(proof: Proof, { paint, width }: Style, indent: string
   return left === 0 ? text : `${indent}${paint.dim(earlier(left))}\n${text}`;
 }
 
-/** The cells of the table: first the names of the columns. `left`: how many earlier operations are left out. */
+/** The cells of the table, header row first. `left`: how many earlier operations are omitted. */
 export function proofLines({ operations: all, untimed, key }: Proof): {
   readonly lines: readonly string[][];
   readonly left: number;
@@ -56,25 +56,25 @@ export function proofLines({ operations: all, untimed, key }: Proof): {
   };
 }
 
-/** The line in place of the earlier operations of a long proof. */
+/** The line that replaces the omitted operations of a long counterexample. */
 export function earlier(left: number): string {
   return `${grouped(left)} earlier operations, and then`;
 }
 
-/** Leaves out nodes and processes where the terminal is too narrow for the operations: the message names them too. */
+/** Drops the node and process columns if the terminal is too narrow for the operations. The message names both anyway. */
 function withRoom(lines: readonly string[][], width: number): readonly string[][] {
   const room = roomFor(lines, width);
   const longest = Math.max(...lines.map((line) => widthOf(line.at(-2)!)));
   const [header] = lines;
   const spare = ['node', 'process'].map((name) => header!.indexOf(name)).find((column) => column >= 0);
-  if (room >= Math.min(longest, LEAST_ROOM) || spare === undefined) return lines;
+  if (room >= Math.min(longest, MIN_OPERATION_WIDTH) || spare === undefined) return lines;
   return withRoom(
     lines.map((line) => line.toSpliced(spare, 1)),
     width,
   );
 }
 
-/** Columns that are left for what was done. */
+/** The width that remains for the operation column. */
 function roomFor(lines: readonly string[][], width: number): number {
   const widths = lines[0]!.map((_, column) => Math.max(...lines.map((line) => widthOf(line[column]!))));
   const others = widths.toSpliced(-2, 2).reduce((sum, other) => sum + other + GAP, 0);
@@ -102,8 +102,8 @@ interface TimeScale {
 }
 
 /**
- * Seconds with as few decimals as keep the times distinct; three, which are milliseconds, if those do. Histories of other
- * tools may have no times but the indices of the events, or such as say no more than their order: those are shown as they are.
+ * Shows times in seconds, with the fewest decimals (at least three) that keep them distinct. Histories from other tools
+ * may have event indices or small logical times instead, which are shown unchanged.
  */
 function timeScale(rows: readonly ProofRow[], untimed: boolean): TimeScale {
   const times = rows.flatMap(({ start, end }) => (end === undefined ? [start] : [start, end]));
@@ -114,7 +114,7 @@ function timeScale(rows: readonly ProofRow[], untimed: boolean): TimeScale {
   return { name: 'time (s)', show: (t) => (t / 1e9).toFixed(decimals) };
 }
 
-/** `write x0 7`, `txn append x 1, r y`. Of a transaction only what it did to `about`, if that says anything. */
+/** Formats an invocation: `write x0 7`, `txn append x 1, r y`. A transaction is reduced to its accesses to `about`, if any. */
 export function askedOf({ f, key, asked: value, answered, outcome }: ProofRow, about?: Key): string {
   if (isTransaction(value)) {
     const done = isTransaction(answered) && outcome === 'ok' ? answered : value;
@@ -125,11 +125,11 @@ export function askedOf({ f, key, asked: value, answered, outcome }: ProofRow, a
   }
   const parts = [f];
   if (key !== undefined) parts.push(String(key));
-  if (isAsked(value)) parts.push(plain(value));
+  if (isPresent(value)) parts.push(plain(value));
   return parts.join(' ');
 }
 
-/** The answer to an operation, in a word or a few. */
+/** A short description of an operation's result. */
 export function answerOf({ outcome, asked: value, answered, error }: ProofRow): string {
   const why = error === undefined ? '' : `: ${error}`;
   switch (outcome) {
@@ -140,14 +140,14 @@ export function answerOf({ outcome, asked: value, answered, error }: ProofRow): 
     case 'info':
       return `unknown${why}`;
     case 'ok':
-      // Writes are answered with their own value, and transactions have their answers beside what they asked.
-      return isAsked(value) && (isTransaction(value) || plain(value) === plain(answered))
+      // A write just echoes its value, and a transaction's results already appear in the operation column.
+      return isPresent(value) && (isTransaction(value) || plain(value) === plain(answered))
         ? 'ok'
         : plain(essence(answered));
   }
 }
 
-function isAsked(value: unknown): boolean {
+function isPresent(value: unknown): boolean {
   return value !== null && value !== undefined;
 }
 
@@ -171,13 +171,13 @@ function microOperation(f: string, key: unknown, value: unknown): string {
   return `${object} ${plain(value)}`;
 }
 
-/** A value as people write it: JSON, and bare words without their quotes. */
+/** Formats a value as JSON, except that simple words are not quoted. */
 function plain(value: unknown): string {
   if (typeof value === 'string' && /^[\w.-]+$/.test(value)) return value;
   return value === undefined ? 'null' : (JSON.stringify(value) ?? String(value));
 }
 
-/** A list that is long by its ends: its middle is seldom the point. */
+/** Abbreviates a long list to its first two and last two elements. */
 function short(value: unknown): string {
   if (!Array.isArray(value) || value.length <= LONGEST_LIST) return plain(value);
   const ends = [...value.slice(0, 2).map(plain), '...', ...value.slice(-2).map(plain)];

@@ -8,7 +8,7 @@ import type { Nanos } from '../core/world/nanos.ts';
 import { type ProofRow, rowAround } from './proof-row.ts';
 import { relevantFaults } from './relevant-faults.ts';
 
-/** A fault that was at work during a proof. */
+/** A fault that was active during a counterexample. */
 export interface ProofFault {
   readonly kind: string;
   readonly value: unknown;
@@ -19,7 +19,7 @@ export interface ProofFault {
   readonly damage?: readonly FileRanges[] | undefined;
 }
 
-/** The operations that prove an anomaly, and the world in which they took place. Plain data. */
+/** The counterexample of an anomaly: its operations and the faults around them. Plain data. */
 export interface Proof {
   /** The object that the anomaly is about, if it is about one. */
   readonly key: Key | undefined;
@@ -36,7 +36,7 @@ export interface Proof {
 
 const MAX_FAULTS = 4;
 
-/** `spans`: the faults of the history. */
+/** Builds the counterexample of an anomaly. `spans`: the faults of the history. */
 export function proofOf(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): Proof {
   const { spans: relevant, title, likely = MAX_FAULTS } = relevantFaults(anomaly, history, spans);
   const shown = relevant.slice(0, Math.min(likely, MAX_FAULTS)).sort((a, b) => a.from - b.from);
@@ -84,7 +84,7 @@ function damageIn(outcome: unknown): FileRanges[] {
     : [];
 }
 
-/** The clients' operations that prove an anomaly, in the order in which they began. */
+/** The client operations of a counterexample, in order of invocation. */
 function proofRows(history: History, { ops }: Anomaly): ProofRow[] {
   const rows = ops.filter((i) => history.process[i] !== NEMESIS).map((i) => rowAround(history, i));
   return [...new Map(rows.map((row) => [row.first, row])).values()].sort((a, b) => a.first - b.first);

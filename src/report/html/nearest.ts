@@ -9,8 +9,9 @@ export interface Crowd {
 }
 
 /**
- * Keeps the page of a talkative system small: of its messages and steps those that are nearest to a proof, or to the beginning where there is
- * none. Changes of memory and lines of logs all stay. `near`: how far from a proof everything is there, ns; null: all is.
+ * Limits the size of a page by keeping only the messages and steps nearest to a counterexample, or to the start of the
+ * run if there is none. State changes and log lines are all kept. In the result, `near` is the distance from a
+ * counterexample within which nothing was dropped, in ns, or null if nothing was dropped at all.
  */
 export function keepNearest(
   crowd: Crowd,
@@ -49,7 +50,7 @@ export function keepNearest(
   };
 }
 
-/** When what an anomaly is about took place, without operations that only bear witness. */
+/** The time span of an anomaly, excluding operations that are mere witnesses. */
 function windowOf(
   { ops, witnesses, event, logged }: Finding,
   { start, took }: Filling<'op'>,
@@ -67,7 +68,7 @@ function nearestOf(distances: readonly number[], most: number): number {
   return distances.length <= most ? Number.POSITIVE_INFINITY : Float64Array.from(distances).sort()[most - 1]!;
 }
 
-/** The rows of a table for which `keep` holds; `places` gets where each of them now stands. */
+/** The rows of a table for which `keep` holds. Fills `places` with the new index of each kept row. */
 function rowsOf<T extends Readonly<Record<string, number[]>>>(
   table: T,
   keep: (row: number) => boolean,

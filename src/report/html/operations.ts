@@ -10,30 +10,30 @@ import type { Texts } from './texts.ts';
 /** The clients' operations of a history. */
 export interface Operations {
   readonly table: Filling<'op'>;
-  /** The operation that each event belongs to; -1 for the nemesis's. */
+  /** The operation that each event belongs to; -1 for events of the nemesis. */
   readonly ofEvent: Int32Array;
   readonly functions: readonly string[];
   readonly keys: readonly string[];
   readonly processes: readonly Process[];
-  /** The number of a process among `processes`, by the number that the history gives it; -1 if it has none. */
+  /** Maps a process number of the history to its index in `processes`, or to -1. */
   processOf(number: number): number;
 }
 
-/** `atHome`: whether processes live on the nodes that their events name. */
+/** Builds the table of operations. `atHome`: whether processes run on the nodes that their events name. */
 export function operationsOf(history: History, nodes: Names, texts: Texts, atHome: boolean): Operations {
   const table = emptyTable('op');
   const ofEvent = new Int32Array(history.length).fill(-1);
   const functions = new Names();
   const keys = new Names();
   const processes = new Names<number>();
-  const lives: { begin: number; end: number; home: number }[] = [];
+  const lifetimes: { begin: number; end: number; home: number }[] = [];
   for (let i = 0; i < history.length; i++) {
     const number = history.process[i]!;
     const other = history.pair[i]!;
-    const isAsked = history.type[i] === INVOKE;
-    // A completion whose invocation nobody recorded is an operation of its own.
-    if (number === NEMESIS || (!isAsked && other >= 0)) continue;
-    const last = isAsked ? other : i;
+    const isInvocation = history.type[i] === INVOKE;
+    // A completion without a recorded invocation counts as an operation of its own.
+    if (number === NEMESIS || (!isInvocation && other >= 0)) continue;
+    const last = isInvocation ? other : i;
     const begin = history.time[i]!;
     const end = last < 0 ? Number.POSITIVE_INFINITY : history.time[last]!;
     ofEvent[i] = table.start.length;
@@ -41,10 +41,10 @@ export function operationsOf(history: History, nodes: Names, texts: Texts, atHom
     const process = processes.number(number);
     const node = history.node(last < 0 ? i : last) ?? history.node(i);
     const home = atHome && node !== undefined ? nodes.number(node) : -1;
-    lives[process] ??= { begin, end, home };
-    lives[process].end = end;
+    lifetimes[process] ??= { begin, end, home };
+    lifetimes[process].end = end;
     const key = history.key(i);
-    const asked = isAsked ? history.value(i) : undefined;
+    const asked = isInvocation ? history.value(i) : undefined;
     for (const name of objectsOf(asked)) keys.number(name);
     table.start.push(begin);
     table.took.push(last < 0 ? 0 : end - begin + 1);
@@ -57,7 +57,7 @@ export function operationsOf(history: History, nodes: Names, texts: Texts, atHom
     table.answered.push(last < 0 ? 0 : texts.json(essence(history.value(last))));
     table.error.push(last < 0 ? 0 : texts.number(history.error(last) ?? ''));
   }
-  const lanes = lanesOf(lives, processes.all);
+  const lanes = lanesOf(lifetimes, processes.all);
   return {
     table,
     ofEvent,
@@ -66,7 +66,7 @@ export function operationsOf(history: History, nodes: Names, texts: Texts, atHom
     processes: processes.all.map((name, i) => ({
       name: String(name),
       lane: lanes[i]!,
-      home: lives[i]!.home,
+      home: lifetimes[i]!.home,
     })),
     processOf: (number) => processes.find(number),
   };
@@ -76,7 +76,7 @@ function outcomeOf(type: number): number {
   return OUTCOMES.indexOf(type === OK ? 'ok' : type === FAIL ? 'fail' : 'info');
 }
 
-/** The objects that a transaction touches: `[["append", "x", 1], ["r", "y", null]]`. */
+/** The keys that a transaction accesses: x and y in `[["append", "x", 1], ["r", "y", null]]`. */
 function objectsOf(value: unknown): string[] {
   if (!Array.isArray(value) || !value.every((part) => Array.isArray(part) && part.length === 3)) return [];
   return value.map(([, name]) => String(name));

@@ -11,11 +11,11 @@ import {
   type TableName,
 } from '../browser/format/tables.ts';
 
-/** With more rows than these, times are kept to the microsecond: nobody sees the rest, and it is most of the bytes. */
-const MANY = 50_000;
+/** Above this many rows, times are rounded to microseconds: the finer digits are invisible and take most of the bytes. */
+const MAX_EXACT_ROWS = 50_000;
 
-/** Names, values and errors may hold what turns the text around them, or what no font has. */
-function shown(_: string, value: unknown): unknown {
+/** A JSON replacer that escapes bidirectional controls and other unprintable characters in strings. */
+function printableStrings(_: string, value: unknown): unknown {
   return typeof value === 'string' ? printableLines(value) : value;
 }
 
@@ -43,7 +43,7 @@ export function pack(
     tables: packed,
     texts: { rows: texts.length, lengths: lengths.length, bytes: bytes.length },
   };
-  const head = Buffer.from(JSON.stringify(whole, shown));
+  const head = Buffer.from(JSON.stringify(whole, printableStrings));
   const size = Buffer.alloc(4);
   size.writeUInt32LE(head.length);
   return gzipSync(Buffer.concat([size, head, ...parts, lengths, bytes]), { level: 9 });
@@ -51,7 +51,7 @@ export function pack(
 
 function packTable(name: TableName, table: Readonly<Record<string, number[]>>, parts: Uint8Array[]): Packed {
   const rows = Object.values(table)[0]!.length;
-  const scale = rows > MANY ? 1_000 : 1;
+  const scale = rows > MAX_EXACT_ROWS ? 1_000 : 1;
   const bytes = columnsOf(name).map(([column, content]) => {
     const values = table[column]!;
     const scaled = scale > 1 && isWide(content) ? values.map((value) => coarse(value, scale)) : values;
@@ -62,7 +62,7 @@ function packTable(name: TableName, table: Readonly<Record<string, number[]>>, p
   return { rows, bytes, scale };
 }
 
-/** A time in coarser units. A positive one stays positive: a span of 0 means that there was no end. */
+/** Converts a time to coarser units. A positive time stays positive, because a duration of 0 means "never ended". */
 function coarse(value: number, scale: number): number {
   return value === 0 ? 0 : Math.max(1, Math.round(value / scale));
 }

@@ -20,7 +20,7 @@ import { pack } from './pack.ts';
 import { Texts } from './texts.ts';
 import { TraceTables } from './trace-tables.ts';
 
-/** Messages that a page holds; of more, those nearest to a proof. */
+/** The most messages in a page. If a run has more, those nearest to a counterexample are kept. */
 const MAX_MESSAGES = 40_000;
 
 /** A run as a page shows it. */
@@ -31,32 +31,32 @@ export interface Shown {
   readonly valid: Validity;
   readonly verdicts: readonly Verdict[];
   readonly history: History;
-  /** Whether clients are programs on machines of their own, as in tests that are functions. */
+  /** Whether clients are programs on their own machines, as in function tests. */
   readonly atHome: boolean;
-  /** When its failure became inevitable, where that is known. */
+  /** When its failure became inevitable, if known. */
   readonly why?: Inevitability | undefined;
-  /** The trail of its lost value, where that is known. */
+  /** The trail of its lost value, if known. */
   readonly trail?: DataTrail | undefined;
 }
 
-/** Collects all that a page shows of a run. Made before the run, so that its `trace` can take the run's trace events. */
+/** Collects the data for a run's page. Create it before the run, so that `trace` can receive the trace events. */
 export class PageMaker {
   private readonly texts = new Texts();
   private readonly nodes: Names;
   readonly trace: TraceTables;
 
-  /** `nodes`: as far as they are known; others are added when the trace first names them. */
+  /** `nodes`: the nodes known in advance. Others are added when the trace first names them. */
   constructor(nodes: readonly string[]) {
     this.nodes = new Names(nodes);
     this.trace = new TraceTables(this.nodes, this.texts);
   }
 
-  /** Takes the recorded trace of a run that can't be repeated. */
+  /** Adds the recorded trace of a run that can't be replayed. */
   addAll(happenings: readonly Happening[]): void {
     for (const happening of happenings.toSorted((a, b) => a.time - b.time)) this.trace.onHappening(happening);
   }
 
-  /** The run as one compressed piece of data; `html` puts it into a page. */
+  /** Packs the run into one compressed buffer, which `html` embeds in a page. */
   pack(shown: Shown): Buffer {
     const { trace, nodes, texts } = this;
     const { history, verdicts, atHome, title, facts, commands, valid, why, trail } = shown;
@@ -71,14 +71,14 @@ export class PageMaker {
       MAX_MESSAGES,
     );
     const names = nodes.all;
-    const ofEnd = (place: number) =>
+    const endpointIndex = (place: number) =>
       place >= 0
         ? place
         : names.length + placeOf(operations.processOf(-1 - place), operations.processes.length);
     const messages = {
       ...near.messages,
-      from: near.messages.from.map(ofEnd),
-      to: near.messages.to.map(ofEnd),
+      from: near.messages.from.map(endpointIndex),
+      to: near.messages.to.map(endpointIndex),
     };
     return pack(
       {
@@ -117,7 +117,7 @@ function turnOf(why: Inevitability): Turn {
   return { time, text: sentencesOf(why), shares: why.shares };
 }
 
-/** The place of a process after the nodes. Those without a recorded operation share one behind the last. */
+/** A process's index among the endpoints after the nodes. Processes without operations share the index after the last. */
 function placeOf(process: number, processes: number): number {
   return process < 0 ? processes : process;
 }

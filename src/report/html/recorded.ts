@@ -3,7 +3,7 @@ import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import type { Fault } from '../../core/faults/fault.ts';
 import type { Happening } from '../../core/world/happening.ts';
 
-/** The trace events that a history has besides faults: crashes with their lines, the programs' own traces, changes of clocks. */
+/** Extracts trace events from a history: crashes with their stacks, the programs' own traces, and clock changes. */
 export function worldEvents(history: History): Happening[] {
   const trace: Happening[] = [];
   for (let i = 0; i < history.length; i++) {

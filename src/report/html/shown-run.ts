@@ -12,11 +12,11 @@ import type { Command, Fact } from '../browser/format/header.ts';
 import { ofRun } from '../record/commands.ts';
 import type { Shown } from './page.ts';
 
-/** How this user calls Momus, and the id of the run if it was stored. */
+/** The command with which the user invokes Momus, and the id of the run if it was stored. */
 export interface Origin {
   readonly momus: string;
   readonly run: string | undefined;
-  /** Versions, by the names of what has them. */
+  /** Versions, by component name. */
   readonly versions: readonly Fact[];
 }
 
@@ -60,7 +60,7 @@ function factsOf(resolved: ResolvedSpec): Fact[] {
   ];
 }
 
-/** Commands that repeat or shrink the run. One that is scripted or steered has no short form, so only its id names it. */
+/** Commands that replay or shrink the run. A scripted or steered run has no short command line, so it needs its id. */
 function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: Origin): Command[] {
   const { spec } = resolved;
   const commands: Command[] = [];

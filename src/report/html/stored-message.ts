@@ -3,8 +3,8 @@ import { type Part, Phrase, partText, sentences } from '../../../checkers/histor
 import type { History } from '../../../histories/history.ts';
 
 /**
- * Finds the parts of a message that was stored without them, as releases up to 0.2.0 did: its operations stand there in the words of
- * `describeOp`, transactions by their names.
+ * Recovers the parts of a message that was stored as plain text, as releases up to 0.2.0 did. Finds operations by the
+ * wording of `describeOp`, and transactions by their names.
  */
 export function partsIn(
   message: string,

@@ -1,13 +1,13 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
 import { Names } from './names.ts';
 
-/** Every text once, by its number; 0 is no text. */
+/** A table of interned strings. Number 0 is the empty string. */
 export class Texts extends Names {
   constructor() {
     super(['']);
   }
 
-  /** Of a value as JSON; nothing is no text. */
+  /** Interns a value's JSON. Null and undefined give 0. */
   json(value: unknown): number {
     return value === undefined || value === null ? 0 : this.number(jsonOf(value));
   }

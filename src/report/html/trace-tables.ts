@@ -11,8 +11,8 @@ import { Names } from './names.ts';
 import type { Texts } from './texts.ts';
 import { valueText, wordsOf } from './wording.ts';
 
-/** Characters kept of data written to a disk: enough to recognize it. */
-const LONGEST = 160;
+/** The most characters kept of a disk call and its data: enough to recognize it. */
+const MAX_DISK_CALL_LENGTH = 160;
 
 /** The size of a collection in a node's memory. */
 export interface Size {
@@ -24,7 +24,7 @@ export interface Size {
 
 /** Everything that happened in a simulated run besides its history, as tables. */
 export class TraceTables {
-  /** Their ends are nodes, or processes as -1 - their number. */
+  /** An endpoint is a node's number, or `-1 - p` for client process p. */
   readonly messages = emptyTable('message');
   readonly steps = emptyTable('step');
   readonly changes = emptyTable('change');
@@ -32,16 +32,16 @@ export class TraceTables {
   readonly messageKinds = new Names();
   readonly fields = new Names();
   readonly downs: Down[] = [];
-  /** Sizes of the collections that nodes hold, each from a time on. */
+  /** Changes in the sizes of the collections that nodes hold. */
   readonly sizes: Size[] = [];
   private readonly nodes: Names;
   private readonly texts: Texts;
-  /** Nodes without a process, and since when. */
+  /** Nodes whose process is not running, and since when. */
   private readonly ended = new Map<number, Pick<Down, 'begin' | 'why'>>();
 
-  /** How far wall clocks were set wrong, ns. */
+  /** The offset of each node's wall clock, ns. */
   private readonly clocks = new Map<string, number>();
-  /** Whether the trace has starts of processes; without them nobody knows how long a process was gone. */
+  /** Whether the trace records process starts. Without them, the length of a downtime is unknown. */
   knowsStarts = false;
 
   constructor(nodes: Names, texts: Texts) {
@@ -107,11 +107,11 @@ export class TraceTables {
           this.sizes.push({ node: this.nodes.number(happening.node), field, time, size });
         break;
       case 'fault':
-        // The history has the faults. Only what they do to clocks is noted here, as a part of nodes' states.
-        this.turnClock(time, happening.fault);
+        // The history has the faults. Only their effect on clocks is recorded here, as part of the nodes' state.
+        this.applyClockFault(time, happening.fault);
         break;
       case 'healed':
-        for (const node of this.clocks.keys()) this.turnClock(time, { kind: 'clock/reset', node });
+        for (const node of this.clocks.keys()) this.applyClockFault(time, { kind: 'clock/reset', node });
         break;
     }
   };
@@ -130,7 +130,7 @@ export class TraceTables {
   private receive(time: Nanos, { message, to }: Extract<Happening, { what: 'received' }>): void {
     const { messages } = this;
     messages.fate[message - 1] = FATE.received;
-    // A process that was paused takes it later than it came.
+    // A paused process receives a message later than it arrived.
     messages.took[message - 1] = time - messages.sent[message - 1]! + 1;
     if (typeof to === 'string') this.step(time, STEP.message, to, message);
   }
@@ -146,7 +146,7 @@ export class TraceTables {
     }
   }
 
-  private turnClock(time: Nanos, fault: Fault): void {
+  private applyClockFault(time: Nanos, fault: Fault): void {
     const { clocks } = this;
     if (!fault.kind.startsWith('clock/') || !('node' in fault)) return;
     const before = clocks.get(fault.node) ?? 0;
@@ -189,7 +189,7 @@ export class TraceTables {
     if (node !== undefined) this.ended.set(this.nodes.number(node), { begin: time, why });
   }
 
-  /** Downtimes, those included that were not over when the run was; none where the trace has no starts of processes. */
+  /** All downtimes, including those still open at the end of the run. Empty if the trace has no process starts. */
   downsUntil(end: Nanos): Down[] {
     if (!this.knowsStarts) return [];
     return [...this.downs, ...[...this.ended].map(([node, since]) => ({ node, ...since, end }))];
@@ -206,6 +206,6 @@ export class TraceTables {
 
 function diskCall({ call, file, data, error }: Extract<Happening, { what: 'disk' }>): string {
   const more = data === undefined ? '' : call === 'rename' ? ` to ${data}` : `: ${data}`;
-  const what = cut(`${call} ${file}${more}`, LONGEST);
+  const what = cut(`${call} ${file}${more}`, MAX_DISK_CALL_LENGTH);
   return error === undefined ? what : `${what} failed: ${error}`;
 }

@@ -1,13 +1,13 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
 
-/** Characters kept of a value in a node's memory. */
-const LONGEST = 200;
+/** The most characters kept of a value in a node's state. */
+const MAX_VALUE_LENGTH = 200;
 
-/** A value of a node's memory as people write it: texts without quotes. */
+/** Formats a value of a node's state for reading, with strings unquoted. */
 export function valueText(value: unknown): string {
   if (value === null || value === undefined) return '–';
   const text = typeof value === 'string' ? value : jsonOf(value).replaceAll('"', '').replaceAll(',', ', ');
-  return text.length <= LONGEST ? text : `${text.slice(0, LONGEST)}…`;
+  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH)}…`;
 }
 
 /** An event of `context.trace` in words: `event election, term 3`. */

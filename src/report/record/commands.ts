@@ -6,7 +6,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { DataTrail } from '../../core/world/data-trail.ts';
 import { isSimulated } from '../../core/world/world.ts';
 
-/** The place where a run is kept, and the command by which this user calls Momus. */
+/** Where a run is stored, and the command with which the user invokes Momus. */
 export interface Place {
   /** The stored trail of its lost value. */
   readonly trail?: DataTrail | undefined;
@@ -15,9 +15,9 @@ export interface Place {
   readonly run?: string | undefined;
   readonly folder?: string | undefined;
   readonly report?: string | undefined;
-  /** The folder of the store, where it is not the usual one. */
+  /** The directory of the store, if it is not the default. */
   readonly store?: string | undefined;
-  /** The command that repeats the run, where its id won't do. */
+  /** The command that replays the run, if its id is not enough. */
   readonly replay?: string | undefined;
   readonly versions?:
     | { readonly momus: string; readonly commit?: string | undefined; readonly node: string }
@@ -47,13 +47,13 @@ export function commandsFor(
 ): Commands {
   if (replay !== undefined || run === undefined || folder === undefined) return { replay: replay ?? momus };
   const of = (command: string) => ofRun(command, { momus, run, store });
-  const repeats = isSimulated(spec.world);
-  // A script is of one seed.
+  const isDeterministic = isSimulated(spec.world);
+  // A script applies to a single seed.
   const seeds = spec.script === undefined ? ` --runs ${runsToConfirm(spec)}` : '';
   return {
     replay: of('replay'),
-    ...(repeats ? { log: `${of('replay')} --log` } : {}),
-    ...(repeats && valid === false ? { why: of('why'), shrink: of('shrink') } : {}),
+    ...(isDeterministic ? { log: `${of('replay')} --log` } : {}),
+    ...(isDeterministic && valid === false ? { why: of('why'), shrink: of('shrink') } : {}),
     confirm: `${momus} test --spec ${quoted(`${folder}/spec.yaml`)}${seeds}${inStore(store)}`,
   };
 }
