@@ -61,7 +61,10 @@ export class ReadinessWatch {
       report();
     };
     check.onListening = this.readiness({
-      ...{ machine, since: this.since, lastEnd: this.lastEnd, isOver },
+      machine,
+      since: this.since,
+      lastEnd: this.lastEnd,
+      isOver,
       ready: () => decide(onReady),
       fail: (why) => decide(() => onFailure(why)),
     });

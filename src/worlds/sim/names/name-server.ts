@@ -91,7 +91,10 @@ function answerTo(bytes: Uint8Array, find: Find, protocol: 'udp' | 'tcp'): Buffe
   const edns = additionals.find((record) => record.type === 'OPT');
   const answer = (code: number, answers: Answer[] = [], extraFlags = 0) =>
     encode({
-      ...{ type: 'response', id, questions, answers },
+      type: 'response',
+      id,
+      questions,
+      answers,
       flags: (flags & (OPCODE_MASK | RECURSION_DESIRED)) | RECURSION_AVAILABLE | extraFlags | code,
       ...(edns && { additionals: [{ ...edns, udpPayloadSize: MAX_UDP_LIMIT, options: [] }] }),
     });

@@ -41,8 +41,13 @@ const PARAMETERS = {
   consistency: {
     type: 'choice',
     of: [
-      ...['strict-serializable', 'serializable', 'repeatable-read', 'snapshot-isolation', 'causal'],
-      ...['read-committed', 'read-uncommitted'],
+      'strict-serializable',
+      'serializable',
+      'repeatable-read',
+      'snapshot-isolation',
+      'causal',
+      'read-committed',
+      'read-uncommitted',
     ],
     default: 'strict-serializable',
     about: 'what its transactions must keep',

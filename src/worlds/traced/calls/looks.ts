@@ -9,8 +9,12 @@ const IDENTITY_CALLS: ReadonlySet<number> = new Set([CALL.getpid, CALL.gettid]);
 
 /** Calls that print, or that inspect the output stream before the first line. */
 const PRINTS: ReadonlySet<number> = new Set([
-  ...[CALL.write, CALL.writev],
-  ...[CALL.fstat, CALL.newfstatat, CALL.ioctl, CALL.fcntl],
+  CALL.write,
+  CALL.writev,
+  CALL.fstat,
+  CALL.newfstatat,
+  CALL.ioctl,
+  CALL.fcntl,
 ]);
 
 /** Handles a free call (`free-looks.ts`), such as printing or `getpid`, which no program can observe. Returns null for any other call. */

@@ -4,16 +4,33 @@ import type { Answers } from './handler.ts';
 
 /** Calls that pass through unchanged, because they never block and affect only the caller. */
 const REAL = [
-  ...(['mincore', 'memfd_create', 'lseek', 'munmap'] as const),
-  ...(['mlock', 'mlock2', 'munlock', 'mlockall', 'munlockall', 'seccomp'] as const),
-  ...(['modify_ldt', 'set_thread_area', 'get_thread_area', 'restart_syscall'] as const),
-  ...(['sched_get_priority_max', 'sched_get_priority_min'] as const),
-  ...(['pkey_mprotect', 'pkey_alloc', 'pkey_free'] as const),
+  'mincore',
+  'memfd_create',
+  'lseek',
+  'munmap',
+  'mlock',
+  'mlock2',
+  'munlock',
+  'mlockall',
+  'munlockall',
+  'seccomp',
+  'modify_ldt',
+  'set_thread_area',
+  'get_thread_area',
+  'restart_syscall',
+  'sched_get_priority_max',
+  'sched_get_priority_min',
+  'pkey_mprotect',
+  'pkey_alloc',
+  'pkey_free',
 ] as const satisfies readonly TracedCall[];
 
 /** Calls that take a PID. They run with PID 0 (the caller), since the real kernel does not know virtual PIDs and the result is equal for all processes. */
 const WITH_PID = [
-  ...(['sched_getscheduler', 'sched_getparam', 'sched_rr_get_interval', 'sched_getattr'] as const),
+  'sched_getscheduler',
+  'sched_getparam',
+  'sched_rr_get_interval',
+  'sched_getattr',
 ] as const satisfies readonly TracedCall[];
 
 export const REAL_CALLS: Answers = Object.fromEntries([

@@ -15,9 +15,24 @@ const FAILING = numbersOf('epoll_wait', 'epoll_pwait', 'epoll_pwait2', 'rt_sigti
 
 /** Restartable, except on a socket with SO_RCVTIMEO or SO_SNDTIMEO. */
 const TRANSFERS = numbersOf(
-  ...(['read', 'readv', 'preadv2', 'recvfrom', 'recvmsg', 'accept', 'accept4', 'connect'] as const),
-  ...(['write', 'writev', 'pwritev2', 'sendto', 'sendmsg', 'sendmmsg'] as const),
-  ...(['sendfile', 'splice', 'tee', 'vmsplice'] as const),
+  'read',
+  'readv',
+  'preadv2',
+  'recvfrom',
+  'recvmsg',
+  'accept',
+  'accept4',
+  'connect',
+  'write',
+  'writev',
+  'pwritev2',
+  'sendto',
+  'sendmsg',
+  'sendmmsg',
+  'sendfile',
+  'splice',
+  'tee',
+  'vmsplice',
 );
 
 const RESTARTABLE = numbersOf('wait4', 'waitid', 'open', 'openat', 'creat', 'flock', 'fcntl', 'futex_waitv');
@@ -43,8 +58,17 @@ export function interruptionOf(
 
 /** Calls that return how much they have transferred when a signal interrupts them halfway. */
 export const DONE_PARTLY = numbersOf(
-  ...(['write', 'writev', 'pwritev2', 'sendto', 'sendmsg', 'sendmmsg', 'sendfile', 'splice'] as const),
-  ...(['recvfrom', 'recvmsg', 'recvmmsg'] as const),
+  'write',
+  'writev',
+  'pwritev2',
+  'sendto',
+  'sendmsg',
+  'sendmmsg',
+  'sendfile',
+  'splice',
+  'recvfrom',
+  'recvmsg',
+  'recvmmsg',
 );
 
 /** Calls that restart with the remaining timeout after SIGCONT, so the time during which the process was stopped does not count. */

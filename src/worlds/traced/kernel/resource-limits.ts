@@ -17,8 +17,22 @@ export const RLIMIT_SIGPENDING = 11;
 
 /** Resource names as in the `ulimits` of Compose files, indexed by resource number. */
 const NAMES = [
-  ...(['cpu', 'fsize', 'data', 'stack', 'core', 'rss', 'nproc', 'nofile'] as const),
-  ...(['memlock', 'as', 'locks', 'sigpending', 'msgqueue', 'nice', 'rtprio', 'rttime'] as const),
+  'cpu',
+  'fsize',
+  'data',
+  'stack',
+  'core',
+  'rss',
+  'nproc',
+  'nofile',
+  'memlock',
+  'as',
+  'locks',
+  'sigpending',
+  'msgqueue',
+  'nice',
+  'rtprio',
+  'rttime',
 ];
 
 /** Resources that the real kernel limits per process, and therefore deterministically. */

@@ -4,10 +4,19 @@ import { PLAIN_CODE_AT } from './plain-calls.ts';
 
 /** Calls that run without a stop, because their result depends only on the program and no other process can observe them. */
 export const FREE = [
-  ...(['mprotect', 'brk', 'mremap', 'madvise', 'membarrier'] as const),
-  ...(['sigaltstack', 'set_robust_list', 'get_robust_list'] as const),
-  ...(['fadvise64'] as const),
-  ...(['arch_prctl', 'umask', 'clock_getres', 'readahead'] as const),
+  'mprotect',
+  'brk',
+  'mremap',
+  'madvise',
+  'membarrier',
+  'sigaltstack',
+  'set_robust_list',
+  'get_robust_list',
+  'fadvise64',
+  'arch_prctl',
+  'umask',
+  'clock_getres',
+  'readahead',
 ] as const satisfies readonly CallName[];
 
 /** Calls that stop the thread, so that Momus can handle them. */

@@ -4,15 +4,13 @@ import { type Outcome, WAITS } from '../kernel.ts';
 
 /** Calls that return I/O events, such as client requests. */
 const EVENT_CALLS: ReadonlySet<number> = new Set([
-  ...[
-    CALL.epoll_wait,
-    CALL.epoll_pwait,
-    CALL.epoll_pwait2,
-    CALL.poll,
-    CALL.ppoll,
-    CALL.select,
-    CALL.pselect6,
-  ],
+  CALL.epoll_wait,
+  CALL.epoll_pwait,
+  CALL.epoll_pwait2,
+  CALL.poll,
+  CALL.ppoll,
+  CALL.select,
+  CALL.pselect6,
 ]);
 
 /** Whether a call has returned events. */

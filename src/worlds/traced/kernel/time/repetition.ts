@@ -9,16 +9,46 @@ import { hasEvents } from './busy-time.ts';
 
 /** Calls whose arguments are left out of the signature: they have none, or only counters and output buffers that change without any progress. */
 const IGNORES_ARGUMENTS = numbersOf(
-  ...(['getpid', 'getppid', 'gettid', 'getpgrp', 'getuid', 'geteuid', 'getgid', 'getegid'] as const),
-  ...(['sched_yield', 'fork', 'vfork', 'rt_sigreturn', 'inotify_rm_watch'] as const),
-  ...(['gettimeofday', 'clock_gettime', 'time', 'times', 'getrusage'] as const),
-  ...(['getitimer', 'timer_gettime', 'timerfd_gettime'] as const),
+  'getpid',
+  'getppid',
+  'gettid',
+  'getpgrp',
+  'getuid',
+  'geteuid',
+  'getgid',
+  'getegid',
+  'sched_yield',
+  'fork',
+  'vfork',
+  'rt_sigreturn',
+  'inotify_rm_watch',
+  'gettimeofday',
+  'clock_gettime',
+  'time',
+  'times',
+  'getrusage',
+  'getitimer',
+  'timer_gettime',
+  'timerfd_gettime',
 );
 
 /** Calls with one argument. For all other calls, the signature covers the first three. */
 const ONE_ARGUMENT = numbersOf(
-  ...(['close', 'dup', 'alarm', 'pipe', 'unlink', 'rmdir', 'chdir', 'fsync', 'fdatasync'] as const),
-  ...(['getpgid', 'getsid', 'exit', 'exit_group', 'epoll_create', 'epoll_create1'] as const),
+  'close',
+  'dup',
+  'alarm',
+  'pipe',
+  'unlink',
+  'rmdir',
+  'chdir',
+  'fsync',
+  'fdatasync',
+  'getpgid',
+  'getsid',
+  'exit',
+  'exit_group',
+  'epoll_create',
+  'epoll_create1',
 );
 
 /** Calls that advance the file offset, which is then part of their signature. */

@@ -34,7 +34,11 @@ export interface Capabilities {
 }
 
 export const NO_CAPABILITIES: Capabilities = {
-  ...{ inheritable: 0n, permitted: 0n, effective: 0n, bounding: 0n, ambient: 0n },
+  inheritable: 0n,
+  permitted: 0n,
+  effective: 0n,
+  bounding: 0n,
+  ambient: 0n,
 };
 
 /** Whether `set` is a subset of `superset`. */

@@ -55,18 +55,20 @@ export function identityOf(
 
 /** The credentials of all programs on a single-user machine. */
 export const ONLY_USER: Credentials = {
-  ...{ user: same(USER), group: same(USER), groups: [], capabilities: NO_CAPABILITIES, securebits: 0 },
+  user: same(USER),
+  group: same(USER),
+  groups: [],
+  capabilities: NO_CAPABILITIES,
+  securebits: 0,
 };
 
 /** The initial credentials of a container's process. */
 export function credentialsOf(user: number, group: number, groups: readonly number[] = []): Credentials {
   const own = user === ROOT ? OF_CONTAINERS : 0n;
   return {
-    ...{
-      user: same(user),
-      group: same(group),
-      groups: [...new Set([group, ...groups])].sort((a, b) => a - b),
-    },
+    user: same(user),
+    group: same(group),
+    groups: [...new Set([group, ...groups])].sort((a, b) => a - b),
     capabilities: { ...NO_CAPABILITIES, permitted: own, effective: own, bounding: OF_CONTAINERS },
     securebits: 0,
   };
@@ -112,7 +114,10 @@ export function setRealAndEffective(
   const next = orUnchanged(effective, ids.effective);
   const isSaved = real !== UNCHANGED || (effective !== UNCHANGED && effective !== ids.real);
   return withIds(current, kind, {
-    ...{ real: orUnchanged(real, ids.real), effective: next, files: next, saved: isSaved ? next : ids.saved },
+    real: orUnchanged(real, ids.real),
+    effective: next,
+    files: next,
+    saved: isSaved ? next : ids.saved,
   });
 }
 
@@ -127,12 +132,10 @@ export function setThree(
   if (!maySetAnyId(current, kind) && ![real, effective, saved].every((id) => own.includes(id))) return null;
   const next = orUnchanged(effective, ids.effective);
   return withIds(current, kind, {
-    ...{
-      real: orUnchanged(real, ids.real),
-      effective: next,
-      files: next,
-      saved: orUnchanged(saved, ids.saved),
-    },
+    real: orUnchanged(real, ids.real),
+    effective: next,
+    files: next,
+    saved: orUnchanged(saved, ids.saved),
   });
 }
 
@@ -154,7 +157,8 @@ export function asRealUser(current: Credentials): Credentials {
   const { user, group, capabilities, securebits } = current;
   const next = {
     ...current,
-    ...{ user: { ...user, files: user.real }, group: { ...group, files: group.real } },
+    user: { ...user, files: user.real },
+    group: { ...group, files: group.real },
   };
   if ((securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
   return withCapabilities(next, { effective: user.real === ROOT ? capabilities.permitted : 0n });
