@@ -35,7 +35,7 @@ export class SteadyChance implements Chance, Dice {
   }
 
   at(line: number, now: Nanos): Dice {
-    if (line >= this.last.length) this.makeRoom(2 * line);
+    if (line >= this.last.length) this.grow(2 * line);
     // Simultaneous events on one line get independent random numbers.
     this.again[line] = this.last[line] === now ? this.again[line]! + 1 : 0;
     this.last[line] = now;
@@ -44,7 +44,7 @@ export class SteadyChance implements Chance, Dice {
     return this;
   }
 
-  private makeRoom(lines: number): void {
+  private grow(lines: number): void {
     const { last, again } = this;
     this.last = new Float64Array(lines).fill(-1);
     this.last.set(last);

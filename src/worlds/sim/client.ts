@@ -44,7 +44,7 @@ export class SimClient implements ClientContext {
   readonly nodes: readonly NodeId[];
   private readonly sim: ClientSurroundings;
   private readonly waiting = new Map<number, PendingRequest>();
-  private asked = 0;
+  private lastRequestId = 0;
   private stream: RandomStream | null = null;
 
   constructor(sim: ClientSurroundings, index: number, process: number) {
@@ -65,7 +65,7 @@ export class SimClient implements ClientContext {
     const to = this.sim.indexOf.get(node);
     if (to === undefined) return Promise.reject(new Error(`no node "${node}" in this simulation`));
     freezeMessage(query);
-    const id = ++this.asked;
+    const id = ++this.lastRequestId;
     this.send(to, { id: { client: this.id, id }, query });
     return new Promise((resolve, reject) =>
       this.waiting.set(id, { node: to, reset: false, resolve, reject }),

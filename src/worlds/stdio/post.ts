@@ -60,7 +60,7 @@ export class Post {
   private readonly traffic: Traffic;
   private readonly deliver: (act: () => void) => void;
   private readonly numbers: ReadonlyMap<string, number>;
-  private readonly servants: ReadonlyMap<string, { readonly service: MessageService; readonly home: number }>;
+  private readonly services: ReadonlyMap<string, { readonly service: MessageService; readonly home: number }>;
   private readonly waiting = new Map<string, PendingRequest>();
   private clients = 0;
 
@@ -71,7 +71,7 @@ export class Post {
     this.numbers = new Map(options.nodes.map((node, i) => [node, i]));
     const { nodes, services, random } = options;
     const places = random.fork('homes');
-    this.servants = new Map(
+    this.services = new Map(
       Object.entries(services(random.fork('services'))).map(([name, service]) => [
         name,
         { service, home: places.int(nodes.length) },
@@ -84,15 +84,15 @@ export class Post {
     if (line.trim() === '') return;
     const message = readMessage(line);
     if (typeof message === 'string') this.refuse(sender, line, message);
-    else this.bring(sender, line, message);
+    else this.route(sender, line, message);
   }
 
-  private bring(sender: NodeId, line: string, { dest, body }: Message): void {
+  private route(sender: NodeId, line: string, { dest, body }: Message): void {
     const { network, receivers, journal, fail } = this.options;
     journal?.(line);
     const from = this.numbers.get(sender)!;
     const to = this.numbers.get(dest);
-    const hosted = this.servants.get(dest);
+    const hosted = this.services.get(dest);
     if (to !== undefined) {
       network.carry(from, to, line.length, () => receivers.write(dest, line));
       const storm = this.traffic.note(body.type, sender, receivers.backlog);
@@ -102,7 +102,7 @@ export class Post {
     } else if (/^c\d+$/.test(dest)) {
       network.carryForClient(from, 'client', () => this.answer(dest, body));
     } else {
-      const known = [...this.numbers.keys(), ...this.servants.keys()].join(', ');
+      const known = [...this.numbers.keys(), ...this.services.keys()].join(', ');
       this.refuse(sender, line, `there is nobody called "${dest}"; there are ${known} and clients`);
     }
   }
@@ -129,7 +129,7 @@ export class Post {
     return {
       request: (node, body) => this.request(address, ++lastId, node, body),
       refuse: (node, request, answer, rule) => {
-        const error = this.broken(
+        const error = this.protocolError(
           `${node} answered ${JSON.stringify(request.type)} with this: ${rule}`,
           JSON.stringify(answer),
           node,
@@ -178,10 +178,12 @@ export class Post {
   }
 
   private refuse(node: NodeId, line: string, rule: string): void {
-    this.options.fail(this.broken(`${node} wrote a line to stdout that is no message: ${rule}`, line, node));
+    this.options.fail(
+      this.protocolError(`${node} wrote a line to stdout that is no message: ${rule}`, line, node),
+    );
   }
 
-  private broken(what: string, line: string, node: NodeId): ProtocolError {
+  private protocolError(what: string, line: string, node: NodeId): ProtocolError {
     const shown = line.length > SHOWN ? `${line.slice(0, SHOWN)}... (${line.length} characters)` : line;
     const log = this.options.receivers.lastLines(node).map((logLine) => `\n  its log: ${logLine}`);
     return new ProtocolError(`${what}\n  ${shown}${log.join('')}`);

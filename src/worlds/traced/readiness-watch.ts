@@ -37,7 +37,7 @@ export class ReadinessWatch {
   private readonly readiness: Readiness;
   private readonly listeners: Listeners;
   /** The current readiness check, or null between an exit and the restart. */
-  private look: { onListening(): void } | null = null;
+  private check: { onListening(): void } | null = null;
   /** When the current wait began, or null if the outcome has been reported. */
   private since: Nanos | null = null;
   private lastEnd: ProgramEnd | null = null;
@@ -52,8 +52,8 @@ export class ReadinessWatch {
     const { machine, isGone, onReady, onFailure } = this.listeners;
     this.since ??= machine.now;
     const check = { onListening() {} };
-    this.look = check;
-    const isOver = () => isGone() || this.look !== check;
+    this.check = check;
+    const isOver = () => isGone() || this.check !== check;
     const decide = (report: () => void) => {
       if (isOver()) return;
       this.since = null;
@@ -72,17 +72,17 @@ export class ReadinessWatch {
 
   /** Records an exit that a restart will follow. */
   end(end: ProgramEnd): void {
-    this.look = null;
+    this.check = null;
     this.lastEnd = end;
   }
 
   /** Checks readiness again. */
   lookAgain(): void {
     this.since ??= this.listeners.machine.now;
-    if (this.look !== null) this.begin();
+    if (this.check !== null) this.begin();
   }
 
   onListening(): void {
-    this.look?.onListening();
+    this.check?.onListening();
   }
 }

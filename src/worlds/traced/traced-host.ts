@@ -93,7 +93,7 @@ export class TracedHost implements Machine {
   private readonly watches = new WeakMap<Running, ReadinessWatch>();
   private readonly jobs = new WeakMap<Running, Job>();
   /** The pending fault of `strikeAfter`. */
-  private awaited: (() => void) | null = null;
+  private pendingFault: (() => void) | null = null;
 
   constructor(sim: Simulation, host: Host, listener: HostListener, own: OwnOptions) {
     this.sim = sim;
@@ -274,7 +274,7 @@ export class TracedHost implements Machine {
   }
 
   start(): boolean {
-    this.awaited?.();
+    this.pendingFault?.();
     const hadSimulated = this.host.start();
     const hadTraced = this.interrupted.length > 0 && this.linux.start();
     // A program that exited after a disk fault is restarted while the others still run.
@@ -303,13 +303,13 @@ export class TracedHost implements Machine {
   strikeAfter(calls: number, inject: () => void): boolean {
     const simulated = this.sim.semantics.separateKernels ? 0 : this.host.running.size;
     if (this.running.size + simulated === 0) return false;
-    this.awaited?.();
+    this.pendingFault?.();
     const strike = () => {
-      if (this.awaited !== strike) return;
-      this.awaited = null;
+      if (this.pendingFault !== strike) return;
+      this.pendingFault = null;
       inject();
     };
-    this.awaited = strike;
+    this.pendingFault = strike;
     for (const machine of this.machines) machine.afterCalls(calls, strike);
     this.sim.at(this.sim.now + MAX_FAULT_DELAY, strike);
     return true;
@@ -317,7 +317,7 @@ export class TracedHost implements Machine {
 
   kill(resets: boolean): boolean {
     const isUp = this.running.size > 0;
-    this.awaited?.();
+    this.pendingFault?.();
     const ended = [...this.running];
     this.running.clear();
     for (const machine of this.machines) machine.kill(resets);

@@ -18,13 +18,13 @@ const MIN_WINDOW = 30;
 export class SimCoverage {
   private readonly coverage: Coverage;
   private readonly nodes: readonly SimNode[];
-  private readonly memory: number;
+  private readonly window: number;
   private readonly sketches = [new Sketch(), new Sketch()] as const;
 
   constructor(coverage: Coverage, nodes: readonly SimNode[]) {
     this.coverage = coverage;
     this.nodes = nodes;
-    this.memory = Math.max(MIN_WINDOW, WINDOW_PER_NODE * nodes.length);
+    this.window = Math.max(MIN_WINDOW, WINDOW_PER_NODE * nodes.length);
   }
 
   /** Records an event before it is handled. `kind`, `a` and `b` are as in the `EventQueue`. */
@@ -34,7 +34,7 @@ export class SimCoverage {
     const { coverage } = this;
     const node = this.nodes[a]!;
     const event = leads(node) ? mix(eventHash, 1) : eventHash;
-    if (!coverage.isUnusual(kind === DELIVER ? mix(event, b) : event, node.id, this.memory)) return;
+    if (!coverage.isUnusual(kind === DELIVER ? mix(event, b) : event, node.id, this.window)) return;
     if (coverage.counts(now))
       coverage.note(kind === DELIVER ? mix(event, this.compare(node, this.nodes[b]!)) : event, now);
     coverage.cue(event, node.id);

@@ -49,7 +49,7 @@ export class Flight {
 
   wait(): void {
     const [first] = this.segments;
-    if (first !== undefined) this.alarm ??= this.wires.at(first.at, this.land);
+    if (first !== undefined) this.alarm ??= this.wires.at(first.at, this.onAlarm);
   }
 
   /** Makes all segments arrive no later than `by`. */
@@ -69,7 +69,7 @@ export class Flight {
     return segments;
   }
 
-  private readonly land = (): void => {
+  private readonly onAlarm = (): void => {
     this.alarm = null;
     this.arrive();
   };

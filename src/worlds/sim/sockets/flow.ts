@@ -37,12 +37,12 @@ export class Flow {
   /** Bytes that have arrived, but whose acknowledgement was lost. */
   private unacknowledged = 0;
   /** Whether everything has arrived, including the FIN. */
-  private over = false;
+  private isFinDelivered = false;
   /** Whether a segment was lost. Nothing new is sent until its retransmission. */
   private stalled = false;
   /** Whether the receiver's window is closed, and the number of zero-window probes since it closed. */
-  private full = false;
-  private asked = 0;
+  private isWindowClosed = false;
+  private windowProbes = 0;
   /** Whether the writer waits for room in the send buffer. */
   private writerWaits = false;
   /** Whether a fault keeps written data from being sent. */
@@ -56,7 +56,7 @@ export class Flow {
     this.from = from;
     this.to = to;
     this.flight = new Flight(wires, () => this.arrive());
-    this.retry = new RetryTimer(wires, () => this.tryAgain());
+    this.retry = new RetryTimer(wires, () => this.retransmit());
   }
 
   /** Sends the final ACK of the handshake, after which the listener can accept the connection. */
@@ -94,7 +94,7 @@ export class Flow {
   /** Sends a reset, and discards the unsent data. */
   abort(): void {
     this.stop();
-    this.launch(RESET, BARE);
+    this.sendSegment(RESET, BARE);
   }
 
   /** Stops sending. Segments in flight still arrive. */
@@ -107,7 +107,7 @@ export class Flow {
 
   /** Called after the receiver has read. Sends a window update if the sender is waiting for one. */
   drained(): void {
-    if (!this.full || this.to.window < RECEIVE_BUFFER / 2) return;
+    if (!this.isWindowClosed || this.to.window < RECEIVE_BUFFER / 2) return;
     const at = this.wires.carry(this.to.host, this.from.host, BARE);
     if (at !== LOST) this.wires.at(at, () => this.reopen());
   }
@@ -121,13 +121,13 @@ export class Flow {
   probe(): Sign {
     const { wires, from, to } = this;
     if (!wires.resets(from.host, to.host) && !wires.resets(to.host, from.host)) return probe(wires, from, to);
-    this.cutOff();
+    this.resetBothEnds();
     return 'alive';
   }
 
   /** The free space in the send buffer, in bytes. */
   get room(): number {
-    return SEND_BUFFER - this.kept;
+    return SEND_BUFFER - this.buffered;
   }
 
   /** Whether the send buffer has room. If not, the writer is notified once it has. */
@@ -137,7 +137,7 @@ export class Flow {
     return false;
   }
 
-  private get kept(): number {
+  private get buffered(): number {
     return this.unsent.size + this.flight.bytes + this.unacknowledged;
   }
 
@@ -150,29 +150,29 @@ export class Flow {
     while (!this.stalled && !this.isHeld && this.from.known) {
       if (this.opening) {
         this.opening = false;
-        this.launch(OPEN, BARE);
+        this.sendSegment(OPEN, BARE);
       } else if (this.unsent.size > 0) {
         const window = this.to.window - this.flight.bytes;
         if (window <= 0) {
-          this.full = true;
-          this.retry.start(this.asked++, this.from.patience);
+          this.isWindowClosed = true;
+          this.retry.start(this.windowProbes++, this.from.patience);
           return;
         }
         const maxSegment = this.wires.longest(this.from.host, this.to.host);
-        this.launch(DATA, this.unsent.take(Math.min(window, maxSegment)));
+        this.sendSegment(DATA, this.unsent.take(Math.min(window, maxSegment)));
       } else if (this.finishing) {
         this.finishing = false;
-        this.launch(FIN, BARE);
+        this.sendSegment(FIN, BARE);
       } else return;
     }
   }
 
-  private launch(kind: SegmentKind, bytes: Uint8Array): void {
+  private sendSegment(kind: SegmentKind, bytes: Uint8Array): void {
     const { wires, from, to, flight } = this;
     const drawn = wires.carry(from.host, to.host, bytes);
     if (drawn === LOST) {
-      this.numberOf(kind, bytes, LOST);
-      if (wires.resets(from.host, to.host)) this.cutOff();
+      this.traceSegment(kind, bytes, LOST);
+      if (wires.resets(from.host, to.host)) this.resetBothEnds();
       else {
         this.putBack(kind, bytes);
         this.stall();
@@ -182,15 +182,15 @@ export class Flow {
     const at = flight.inOrder(drawn);
     const border = kind === DATA ? wires.border(from.host, to.host, bytes.length, at) : bytes.length;
     const first = border < bytes.length ? bytes.subarray(0, border) : bytes;
-    flight.add({ kind, bytes: first, at, message: this.numberOf(kind, first, at) });
+    flight.add({ kind, bytes: first, at, message: this.traceSegment(kind, first, at) });
     if (first === bytes) return;
     const rest = bytes.subarray(border);
     const later = at + wires.gap(to.host, at);
-    flight.add({ kind, bytes: rest, at: later, message: this.numberOf(kind, rest, later) });
+    flight.add({ kind, bytes: rest, at: later, message: this.traceSegment(kind, rest, later) });
   }
 
   /** Records a segment in the trace, if there is one, and returns its message number. */
-  private numberOf(kind: SegmentKind, bytes: Uint8Array, at: Nanos): number {
+  private traceSegment(kind: SegmentKind, bytes: Uint8Array, at: Nanos): number {
     const { wires, from, to } = this;
     if (wires.listener === null) return 0;
     const content = contentOf(from.port, to.port, kind, bytes);
@@ -200,7 +200,7 @@ export class Flow {
   private arrive(): void {
     const { wires, from, to, flight } = this;
     if (wires.resets(from.host, to.host)) {
-      this.cutOff();
+      this.resetBothEnds();
       return;
     }
     let arrived = 0;
@@ -211,7 +211,7 @@ export class Flow {
         return;
       }
       if (!to.host.powered || !this.deliver(segment)) {
-        this.takeBack(segment);
+        this.requeue(segment);
         return;
       }
       // SYN and FIN count as a byte (RFC 9293, 3.4).
@@ -234,7 +234,7 @@ export class Flow {
     }
     if (kind === DATA) {
       this.undelivered -= bytes.length;
-      invariant(!this.over, 'no TCP data arrives after the FIN');
+      invariant(!this.isFinDelivered, 'no TCP data arrives after the FIN');
       invariant(this.undelivered >= 0, 'TCP delivers no more bytes than were written', this.undelivered);
     } else if (kind === FIN) {
       invariant(
@@ -242,7 +242,7 @@ export class Flow {
         'TCP delivers every byte before the FIN',
         this.undelivered,
       );
-      this.over = true;
+      this.isFinDelivered = true;
     }
     return to.accept(kind, bytes);
   }
@@ -253,7 +253,7 @@ export class Flow {
     if (this.writerWaits || !wires.faultless(to.host, from.host)) {
       const at = wires.carry(to.host, from.host, BARE);
       if (at === LOST && wires.resets(to.host, from.host)) {
-        this.cutOff();
+        this.resetBothEnds();
         return;
       }
       if (at === LOST) {
@@ -269,26 +269,26 @@ export class Flow {
   private acknowledged(): void {
     this.unacknowledged = 0;
     this.retry.tries = 0;
-    if (!this.stalled && !this.full) this.retry.stop();
-    if (this.over) this.from.delivered();
+    if (!this.stalled && !this.isWindowClosed) this.retry.stop();
+    if (this.isFinDelivered) this.from.delivered();
   }
 
   private notifyWriter(): void {
-    if (!this.writerWaits || !this.from.known || this.kept > SEND_BUFFER / 2) return;
+    if (!this.writerWaits || !this.from.known || this.buffered > SEND_BUFFER / 2) return;
     this.writerWaits = false;
     this.from.roomy();
   }
 
   private reopen(): void {
-    if (!this.full) return;
-    this.full = false;
-    this.asked = 0;
+    if (!this.isWindowClosed) return;
+    this.isWindowClosed = false;
+    this.windowProbes = 0;
     if (!this.stalled && this.unacknowledged === 0) this.retry.stop();
     this.push();
   }
 
   /** Requeues this segment and all later segments, because the receiver did not accept it. */
-  private takeBack(segment: Segment): void {
+  private requeue(segment: Segment): void {
     for (const { kind, bytes } of [segment, ...this.flight.drop()].reverse()) this.putBack(kind, bytes);
     this.stall();
   }
@@ -313,7 +313,7 @@ export class Flow {
     const { wires, from, to } = this;
     const at = wires.carry(to.host, from.host, BARE);
     if (at === LOST) {
-      this.takeBack(segment);
+      this.requeue(segment);
       return;
     }
     this.hasDiscarded = true;
@@ -322,7 +322,7 @@ export class Flow {
   }
 
   /** Resets both ends because of a link fault. */
-  private cutOff(): void {
+  private resetBothEnds(): void {
     const { wires, from, to } = this;
     this.flight.drop();
     this.stop();
@@ -332,7 +332,7 @@ export class Flow {
     });
   }
 
-  private tryAgain(): void {
+  private retransmit(): void {
     const { from, retry } = this;
     if (!from.known) return;
     const hasTimedOut = from.patience > 0 && this.wires.now >= retry.since + from.patience;
@@ -341,7 +341,7 @@ export class Flow {
       return;
     }
     retry.tries++;
-    if (this.unacknowledged > 0 || this.full) {
+    if (this.unacknowledged > 0 || this.isWindowClosed) {
       const sign = this.probe();
       if (sign === 'unknown') resetEnd(from);
       if (sign === 'silent') this.stall();
@@ -350,7 +350,7 @@ export class Flow {
       this.notifyWriter();
     }
     this.stalled = false;
-    this.full = false;
+    this.isWindowClosed = false;
     this.push();
   }
 }

@@ -35,19 +35,19 @@ export class KeepAlive {
     this.socket = socket;
     this.options = options;
     this.lastAnswer = wires.now;
-    this.alarm = wires.at(wires.now + options.idle, this.look);
+    this.alarm = wires.at(wires.now + options.idle, this.onTimer);
   }
 
   stop(): void {
     this.alarm.wake = null;
   }
 
-  private readonly look = (): void => {
+  private readonly onTimer = (): void => {
     const { wires, socket, options } = this;
     const { now } = wires;
     const lastActivity = Math.max(this.lastAnswer, socket.lastReceived);
     if (this.unanswered === 0 && now < lastActivity + options.idle) {
-      this.alarm = wires.at(lastActivity + options.idle, this.look);
+      this.alarm = wires.at(lastActivity + options.idle, this.onTimer);
       return;
     }
     if (this.unanswered >= options.count) {
@@ -63,6 +63,6 @@ export class KeepAlive {
       this.lastAnswer = now;
       this.unanswered = 0;
     } else this.unanswered++;
-    this.alarm = wires.at(now + (answer === 'alive' ? options.idle : options.interval), this.look);
+    this.alarm = wires.at(now + (answer === 'alive' ? options.idle : options.interval), this.onTimer);
   };
 }

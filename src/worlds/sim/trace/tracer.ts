@@ -62,9 +62,9 @@ export class Tracer {
   private readonly watchesStates: boolean;
   private messages = 0;
   /** The numbers of the messages in flight, by the sequence numbers of their events. */
-  private readonly underWay = new Map<number, number>();
+  private readonly inFlight = new Map<number, number>();
   /** The node whose handler is running, even across an `await`. */
-  private readonly atWork = new AsyncLocalStorage<NodeId>();
+  private readonly currentNode = new AsyncLocalStorage<NodeId>();
   private readonly reported = new Map<NodeId, ReportedState>();
 
   constructor(sim: Traced, listener: HappeningListener, watchesStates: boolean) {
@@ -80,17 +80,17 @@ export class Tracer {
   /** Records a send. Call it immediately after the message is queued or lost. */
   sent(from: Endpoint, to: Endpoint, arrives: number | null, content: unknown): void {
     const message = ++this.messages;
-    if (arrives !== null) this.underWay.set(this.sim.queue.newest, message);
+    if (arrives !== null) this.inFlight.set(this.sim.queue.newest, message);
     this.record({ what: 'sent', message, from, to, arrives, content });
     if (arrives === null) this.onPayload?.(from, to, content, undefined, false);
   }
 
   /** Tracks a message that was requeued because its receiver was paused. `order` is its previous sequence number. */
   postponed(order: number): void {
-    const message = this.underWay.get(order);
+    const message = this.inFlight.get(order);
     if (message === undefined) return;
-    this.underWay.delete(order);
-    this.underWay.set(this.sim.queue.newest, message);
+    this.inFlight.delete(order);
+    this.inFlight.set(this.sim.queue.newest, message);
   }
 
   /** Records an event of the queue that is about to take effect. */
@@ -122,14 +122,14 @@ export class Tracer {
 
   /** Creates a node's program, and wraps its handlers for tracing. */
   watched(node: NodeId, make: () => Program): Program {
-    const program = this.atWork.run(node, make);
-    const report = () => this.look(node, program);
+    const program = this.currentNode.run(node, make);
+    const report = () => this.reportState(node, program);
     this.reported.delete(node);
     const handlers = HANDLERS.flatMap((name) => {
       const handler = program[name] as ((...args: unknown[]) => Effect) | undefined;
       if (handler === undefined) return [];
       const watched = (...args: unknown[]): Effect => {
-        const effect = this.atWork.run(node, () => handler.apply(program, args));
+        const effect = this.currentNode.run(node, () => handler.apply(program, args));
         if (effect instanceof Promise) effect.then(report, report);
         report();
         return effect;
@@ -171,7 +171,7 @@ export class Tracer {
     const before = CONSOLE_LEVELS.map((level) => [level, console[level]] as const);
     for (const [level] of before)
       console[level] = (...args: unknown[]) =>
-        this.record({ what: 'console', node: this.atWork.getStore(), level, text: format(...args) });
+        this.record({ what: 'console', node: this.currentNode.getStore(), level, text: format(...args) });
     return () => {
       for (const [level, original] of before) console[level] = original;
     };
@@ -179,13 +179,13 @@ export class Tracer {
 
   private received(from: Endpoint, to: Endpoint, content: unknown): void {
     const { order } = this.sim.queue;
-    const message = this.underWay.get(order)!;
-    this.underWay.delete(order);
+    const message = this.inFlight.get(order)!;
+    this.inFlight.delete(order);
     this.record({ what: 'received', message, from, to, content });
     this.onPayload?.(from, to, content, undefined, true);
   }
 
-  private look(node: NodeId, program: Program): void {
+  private reportState(node: NodeId, program: Program): void {
     if (!this.watchesStates) return;
     const all: Record<string, number> = {};
     const state = stateOrError('state()', () => stateOf(program, all));

@@ -30,7 +30,7 @@ export class ByteChannel {
   /** The capacity in bytes. */
   size = DEFAULT_CAPACITY;
   /** Listeners for new data, and for free space. */
-  private readonly atEnds = { read: new Set<() => void>(), write: new Set<() => void>() };
+  private readonly listeners = { read: new Set<() => void>(), write: new Set<() => void>() };
 
   constructor({ readers = 1, writers = 1, hasMessages = false }: ChannelOptions = {}) {
     this.readers = readers;
@@ -79,16 +79,16 @@ export class ByteChannel {
   }
 
   onChange(end: 'read' | 'write', changed: () => void): void {
-    this.atEnds[end].add(changed);
+    this.listeners[end].add(changed);
   }
 
   leave(changed: () => void): void {
-    this.atEnds.read.delete(changed);
-    this.atEnds.write.delete(changed);
+    this.listeners.read.delete(changed);
+    this.listeners.write.delete(changed);
   }
 
   changed(end: 'read' | 'write'): void {
-    for (const act of [...this.atEnds[end]]) act();
+    for (const act of [...this.listeners[end]]) act();
   }
 }
 

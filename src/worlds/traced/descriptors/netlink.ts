@@ -25,7 +25,7 @@ export class NetlinkSocket extends Description implements Socket {
   readonly local: Buffer;
   private readonly cards: readonly NetworkCard[];
   private readonly port: number;
-  private answers: Buffer[] = [];
+  private responses: Buffer[] = [];
 
   /** `port` is the netlink port ID to which responses are addressed. */
   constructor(cards: readonly NetworkCard[], port: number) {
@@ -38,21 +38,21 @@ export class NetlinkSocket extends Description implements Socket {
   }
 
   get ready(): number {
-    return POLLOUT | (this.answers.length > 0 ? POLLIN : 0);
+    return POLLOUT | (this.responses.length > 0 ? POLLIN : 0);
   }
 
   override get readable(): number {
-    return this.answers[0]?.length ?? 0;
+    return this.responses[0]?.length ?? 0;
   }
 
   read(limit: number): Uint8Array | number {
     const answer = this.peek(limit);
-    this.answers.shift();
+    this.responses.shift();
     return answer;
   }
 
   peek(limit: number): Uint8Array | number {
-    return this.answers[0]?.subarray(0, limit) ?? ERRNO.EAGAIN;
+    return this.responses[0]?.subarray(0, limit) ?? ERRNO.EAGAIN;
   }
 
   write(bytes: Uint8Array): number {
@@ -71,13 +71,13 @@ export class NetlinkSocket extends Description implements Socket {
     };
     const { cards } = this;
     if (type === RTM_GETLINK)
-      this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWLINK, link(card)))));
+      this.responses.push(Buffer.concat(cards.map((card) => message(RTM_NEWLINK, link(card)))));
     else if (type === RTM_GETADDR)
-      this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWADDR, address(card)))));
+      this.responses.push(Buffer.concat(cards.map((card) => message(RTM_NEWADDR, address(card)))));
     if ([RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE].includes(type))
-      this.answers.push(message(NLMSG_DONE, numbers(0)));
+      this.responses.push(message(NLMSG_DONE, numbers(0)));
     else
-      this.answers.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), request.subarray(0, NLMSG_HDRLEN)));
+      this.responses.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), request.subarray(0, NLMSG_HDRLEN)));
     this.changed();
     return bytes.length;
   }

@@ -10,12 +10,12 @@ const MAX_COUNT = 0xffff_ffff_ffff_fffen;
 /** An eventfd(2). */
 export class EventCounter extends Description {
   private count: bigint;
-  private readonly oneByOne: boolean;
+  private readonly isSemaphore: boolean;
 
   constructor(count: number, oneByOne: boolean) {
     super();
     this.count = BigInt(count);
-    this.oneByOne = oneByOne;
+    this.isSemaphore = oneByOne;
   }
 
   get ready(): number {
@@ -25,7 +25,7 @@ export class EventCounter extends Description {
   read(limit: number): Uint8Array | number {
     if (limit < 8) return ERRNO.EINVAL;
     if (this.count === 0n) return ERRNO.EAGAIN;
-    const value = this.oneByOne ? 1n : this.count;
+    const value = this.isSemaphore ? 1n : this.count;
     this.count -= value;
     this.changed();
     return wordOf(value);
@@ -53,7 +53,7 @@ export class TimerDescription extends Description {
   private readonly now: () => Nanos;
   private expirations = 0n;
   private alarm: Alarm | null = null;
-  private rings: Nanos = 0;
+  private expiresAt: Nanos = 0;
 
   constructor(clock: number, now: () => Nanos) {
     super();
@@ -63,7 +63,7 @@ export class TimerDescription extends Description {
 
   /** Time until the next expiry, or 0 if the timer is disarmed. */
   get left(): Nanos {
-    return this.alarm === null ? 0 : Math.max(1, this.rings - this.now());
+    return this.alarm === null ? 0 : Math.max(1, this.expiresAt - this.now());
   }
 
   get ready(): number {
@@ -82,7 +82,7 @@ export class TimerDescription extends Description {
     const start = () => {
       const { alarm, at } = arm(expire);
       this.alarm = alarm;
-      this.rings = at;
+      this.expiresAt = at;
     };
     const expire = () => {
       this.expirations++;

@@ -27,7 +27,7 @@ export class UnixDatagrams extends Description implements Socket {
   lastFrom: Buffer | null = null;
   sender: Identity | null = null;
   private readonly mailboxes: Mailboxes<UnixDatagrams>;
-  private readonly letters: Message[] = [];
+  private readonly queue: Message[] = [];
   private name = '';
   /** The connected peer. The connection survives a rename of the peer's file. */
   private to: UnixDatagrams | null = null;
@@ -43,13 +43,13 @@ export class UnixDatagrams extends Description implements Socket {
 
   get ready(): number {
     // A write to a closed peer fails immediately, so it counts as ready.
-    const hasRoom = !this.to?.isOpen || this.to.letters.length < MAX_WAITING;
-    const isReadable = this.letters.length > 0 || this.isDeaf;
+    const hasRoom = !this.to?.isOpen || this.to.queue.length < MAX_WAITING;
+    const isReadable = this.queue.length > 0 || this.isDeaf;
     return (hasRoom ? POLLOUT : 0) | (isReadable ? POLLIN : 0) | (this.isDeaf ? POLLRDHUP : 0);
   }
 
   override get readable(): number {
-    return this.letters[0]?.bytes.length ?? 0;
+    return this.queue[0]?.bytes.length ?? 0;
   }
 
   bind({ address }: SocketAddress): number {
@@ -68,12 +68,12 @@ export class UnixDatagrams extends Description implements Socket {
 
   read(limit: number): Uint8Array | number {
     const bytes = this.peek(limit);
-    if (this.letters.shift() !== undefined) this.changed();
+    if (this.queue.shift() !== undefined) this.changed();
     return bytes;
   }
 
   peek(limit: number): Uint8Array | number {
-    const [message] = this.letters;
+    const [message] = this.queue;
     if (message === undefined) return this.isDeaf ? new Uint8Array(0) : ERRNO.EAGAIN;
     this.lastFrom = writeSocketAddress(AF_UNIX, { address: message.from, port: 0 });
     this.sender = message.sender;
@@ -93,11 +93,11 @@ export class UnixDatagrams extends Description implements Socket {
     }
     if (receiver.isDeaf) return ERRNO.EPIPE;
     if (bytes.length > MAX_MESSAGE_BYTES) return ERRNO.EMSGSIZE;
-    if (receiver.letters.length >= MAX_WAITING) {
+    if (receiver.queue.length >= MAX_WAITING) {
       receiver.watch(this.changed);
       return ERRNO.EAGAIN;
     }
-    receiver.letters.push({ from: this.name, bytes, sender: this.peer });
+    receiver.queue.push({ from: this.name, bytes, sender: this.peer });
     receiver.changed();
     return bytes.length;
   }

@@ -50,9 +50,9 @@ export class Copies {
   readonly folder: string;
   private readonly originals: Originals | null;
   /** Entries of the upper layer that redirect to their originals. */
-  private readonly standIns = new Set<string>();
+  private readonly placeholders = new Set<string>();
   /** Directories of the upper layer that exist only to hold copies below them. */
-  private readonly passages = new Set<string>();
+  private readonly ancestors = new Set<string>();
   /** Directories whose entries are defined by the upper layer. */
   private readonly owned = new Set<string>();
   /** Whether anything was copied. */
@@ -75,21 +75,21 @@ export class Copies {
     if (!existsSync(this.locate(dirname(path)))) return;
     this.own(dirname(path));
     const copy = this.copyOf(path);
-    if (this.standIns.has(path) || this.passages.has(path)) this.copy(path, copy);
+    if (this.placeholders.has(path) || this.ancestors.has(path)) this.copy(path, copy);
     if (how === 'moved' && lookAt(copy)?.isDirectory()) this.copyAllIn(path);
   }
 
   /** Removes the entry at a path, so that something else can be created there. */
   clear(path: string): void {
     this.own(dirname(path));
-    this.standIns.delete(path);
-    this.passages.delete(path);
+    this.placeholders.delete(path);
+    this.ancestors.delete(path);
     removeTree(this.copyOf(path));
   }
 
   /** Turns an entry of the upper layer into a placeholder for its original, as for a new mount point. */
   lead(path: string): void {
-    if (this.isAmongCopies(path)) this.standIns.add(path);
+    if (this.isInUpperLayer(path)) this.placeholders.add(path);
   }
 
   private copy(path: string, copy: string): void {
@@ -101,18 +101,18 @@ export class Copies {
     }
     // Check first, so that the entry still redirects to the original if it is unreadable.
     if (stats?.isFile()) accessSync(original, constants.R_OK);
-    this.standIns.delete(path);
+    this.placeholders.delete(path);
     if (stats === null) return;
     if (stats.isFile()) {
       removeFile(copy);
       copyFileSync(original, copy, constants.COPYFILE_FICLONE);
     }
-    this.takeOver(path, stats);
+    this.copyAttributes(path, stats);
   }
 
   /** Copies the whole content of a directory that is about to be renamed. */
   private copyAllIn(folder: string): void {
-    const below = [...this.standIns, ...this.passages].filter((path) => path.startsWith(`${folder}/`));
+    const below = [...this.placeholders, ...this.ancestors].filter((path) => path.startsWith(`${folder}/`));
     for (const path of below) this.change(path, 'moved');
   }
 
@@ -121,13 +121,13 @@ export class Copies {
   }
 
   private locate(path: string): string {
-    return this.isAmongCopies(path) ? this.copyOf(path) : this.original(path);
+    return this.isInUpperLayer(path) ? this.copyOf(path) : this.original(path);
   }
 
   /** Whether a path resolves in the upper layer. That includes paths below a removed directory. */
-  private isAmongCopies(path: string): boolean {
+  private isInUpperLayer(path: string): boolean {
     for (let at = path; ; at = dirname(at)) {
-      if (this.standIns.has(at) || this.passages.has(at)) return false;
+      if (this.placeholders.has(at) || this.ancestors.has(at)) return false;
       if (this.owned.has(at)) return true;
       if (at === '/') return false;
     }
@@ -139,11 +139,11 @@ export class Copies {
 
   /** Recreates all entries of a directory in the upper layer, which defines them from now on. */
   private own(folder: string): void {
-    if (this.isAmongCopies(folder)) return;
+    if (this.isInUpperLayer(folder)) return;
     this.areAny = true;
     const copy = this.copyOf(folder);
     for (let above = folder; !existsSync(this.copyOf(above)); above = dirname(above)) {
-      this.passages.add(above);
+      this.ancestors.add(above);
       if (above === '/') break;
     }
     mkdirSync(copy, { recursive: true });
@@ -151,17 +151,17 @@ export class Copies {
     for (const entry of readdirSync(original, { withFileTypes: true })) {
       const path = join(folder, entry.name);
       if (existsSync(this.copyOf(path))) continue;
-      this.standIns.add(path);
+      this.placeholders.add(path);
       makePlaceholder(entry, join(original, entry.name), this.copyOf(path));
     }
-    this.passages.delete(folder);
-    this.standIns.delete(folder);
+    this.ancestors.delete(folder);
+    this.placeholders.delete(folder);
     this.owned.add(folder);
-    this.takeOver(folder, lstatSync(original));
+    this.copyAttributes(folder, lstatSync(original));
   }
 
   /** Gives a copy the permissions and times of its original. */
-  private takeOver(path: string, original: Stats): void {
+  private copyAttributes(path: string, original: Stats): void {
     if (this.originals === null) return;
     const copy = this.copyOf(path);
     const { atime, mode, mtime } = original;

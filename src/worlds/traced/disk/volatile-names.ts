@@ -65,7 +65,7 @@ export class VolatileNames {
 
   /** Journals a new entry. `creates` is false for a hard link to an existing file. */
   created(stamp: Stamp, path: string, stats: Stats, creates: boolean): void {
-    const entry = this.placeOf(path);
+    const entry = this.entryOf(path);
     const made = stats.isDirectory() ? this.directoryAt(path) : null;
     const undo = () => {
       if (made === null) return removeFile(pathOf(entry));
@@ -78,7 +78,7 @@ export class VolatileNames {
 
   renamed(stamp: Stamp, from: string, to: string): void {
     const stats = lstatSync(to);
-    const [source, target] = [this.placeOf(from), this.placeOf(to)];
+    const [source, target] = [this.entryOf(from), this.entryOf(to)];
     if (stats.isDirectory()) this.move(from, to);
     const shared = {
       files: [idOf(stats)],
@@ -94,7 +94,7 @@ export class VolatileNames {
 
   /** Journals a `RENAME_EXCHANGE`. */
   exchanged(stamp: Stamp, first: string, second: string): void {
-    const entries = [this.placeOf(first), this.placeOf(second)] as const;
+    const entries = [this.entryOf(first), this.entryOf(second)] as const;
     const spare = join(this.options.removed, String(++this.count));
     const swap = (move: (from: string, to: string) => void): void => {
       const [a, b] = [pathOf(entries[0]), pathOf(entries[1])];
@@ -118,7 +118,7 @@ export class VolatileNames {
     const stats = lookAt(path);
     if (stats === null) return null;
     const id = idOf(stats);
-    const entry = this.placeOf(path);
+    const entry = this.entryOf(path);
     if (stats.isDirectory()) return this.keepDirectory(entry, stats);
     const kept = join(this.options.removed, String(++this.count));
     linkSync(path, kept);
@@ -180,7 +180,7 @@ export class VolatileNames {
     this.unsynced.addName(stamp, { ...change, folder: entry.directory.key, name: entry.name, path, undo });
   }
 
-  private placeOf(real: string): DirectoryEntry {
+  private entryOf(real: string): DirectoryEntry {
     return { directory: this.directoryAt(dirname(real)), name: basename(real) };
   }
 

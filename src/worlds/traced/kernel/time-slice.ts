@@ -27,7 +27,7 @@ export class TimeSlice {
   private generation = -1;
   private next = 0;
   /** The descriptor whose pending bytes are in the shared page, or -1. */
-  private brought = -1;
+  private prefetchedFd = -1;
   /** Whether calls on real files pass without a stop in this time slice. */
   private passes = false;
   /** The path query that the process has just made. */
@@ -79,7 +79,7 @@ export class TimeSlice {
     const lastRead = table.get(this.read);
     const reads = lastRead?.blocks === false && isIdle(lastRead);
     calls.begin(thread, reads ? this.read : NONE, isIdle(table.get(this.poll)) ? this.poll : NONE);
-    this.brought = -1;
+    this.prefetchedFd = -1;
     if (this.coversFiles) {
       page.lastQuestion.show(plain ? null : this.asked);
       this.passes = !plain && !isWatched;
@@ -104,8 +104,8 @@ export class TimeSlice {
     const fd = this.used[i]!;
     const isIdle = connection.isIdleWith(OUTGOING_BYTES);
     if (isIdle || connection.room >= OUTGOING_BYTES) calls.allow(i, fd);
-    if (!isIdle && this.brought < 0 && connection.waiting > 0 && calls.bring(fd, connection))
-      this.brought = fd;
+    if (!isIdle && this.prefetchedFd < 0 && connection.waiting > 0 && calls.bring(fd, connection))
+      this.prefetchedFd = fd;
   }
 
   end(): void {
@@ -115,8 +115,8 @@ export class TimeSlice {
     const calls = page.ownCalls;
     const taken = calls.taken();
     if (taken > 0) {
-      table.get(this.brought)!.read(taken);
-      this.read = this.brought;
+      table.get(this.prefetchedFd)!.read(taken);
+      this.read = this.prefetchedFd;
     }
     calls.written(this.write);
   }

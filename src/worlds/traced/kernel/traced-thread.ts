@@ -112,14 +112,14 @@ export class TracedThread {
   protected ask(changed: Readonly<Record<number, number>>, call: number): number {
     const { tracee } = this;
     const before = saved.copy(tracee.registers);
-    if (this.isMade) return this.askAgain(before, changed, call);
+    if (this.isMade) return this.injectCall(before, changed, call);
     this.prepare(changed, call);
     tracee.runToSyscall();
     return this.endCall(before);
   }
 
   /** Injects another call by re-executing the system call instruction, after the original call has completed. */
-  private askAgain(before: Registers, changed: Readonly<Record<number, number>>, call: number): number {
+  private injectCall(before: Registers, changed: Readonly<Record<number, number>>, call: number): number {
     const args = ARGUMENTS.map((register, i) => changed[i] ?? before.get(register));
     return this.tracee.inject(
       before.get(REGISTERS.counter) - PROCESSOR.instructions.call.length,

@@ -140,7 +140,7 @@ export abstract class WaitingThread extends TracedThread {
       this.restAt = 0;
       if (TIMED_FROM_RESTART.has(this.call)) {
         this.deadline = null;
-        this.until(null);
+        this.setAlarm(null);
       }
       this.wake();
     }
@@ -176,7 +176,7 @@ export abstract class WaitingThread extends TracedThread {
     this.keep(descriptions);
     this.watched = descriptions;
     for (const description of descriptions) description.watch(this.wake);
-    this.until(deadline);
+    this.setAlarm(deadline);
     return WAITS;
   }
 
@@ -191,7 +191,7 @@ export abstract class WaitingThread extends TracedThread {
 
   /** Reschedules the deadline after the machine's clocks have changed. */
   retime(): void {
-    if (this.isWaiting && this.deadline !== null) this.until(this.deadline);
+    if (this.isWaiting && this.deadline !== null) this.setAlarm(this.deadline);
   }
 
   hasten(): void {
@@ -270,7 +270,7 @@ export abstract class WaitingThread extends TracedThread {
     return WAKE + this.process.machine.schedule.int(WAKE_JITTER);
   }
 
-  private until(deadline: Deadline | null): void {
+  private setAlarm(deadline: Deadline | null): void {
     if (this.alarm !== null) this.alarm.wake = null;
     this.alarm = null;
     if (deadline === null) return;

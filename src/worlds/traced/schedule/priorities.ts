@@ -61,7 +61,7 @@ export class Priorities {
       this.threads.splice(this.random.int(this.threads.length + 1), 0, step.thread);
     }
     this.steps.push(step);
-    this.lookAt(step.due);
+    this.wakeBy(step.due);
     return step;
   }
 
@@ -121,7 +121,7 @@ export class Priorities {
     return undefined;
   }
 
-  private readonly look = (): void => {
+  private readonly dispatch = (): void => {
     invariant(this.next !== null, 'the scheduler wakes only for its current alarm');
     this.next = null;
     const step = this.choose();
@@ -134,14 +134,14 @@ export class Priorities {
     let soonest = this.firstOf(this.runnable())?.due ?? Number.POSITIVE_INFINITY;
     for (const { sleeps, due } of this.steps)
       soonest = Math.min(soonest, sleeps && due > now ? due : due + MAX_HELD);
-    if (this.steps.length > 0) this.lookAt(soonest);
+    if (this.steps.length > 0) this.wakeBy(soonest);
   };
 
   /** Ensures that the scheduler wakes no later than `time`. */
-  private lookAt(time: Nanos): void {
+  private wakeBy(time: Nanos): void {
     const at = Math.max(time, this.time.now);
     if (this.next !== null && this.next.at <= at) return;
     if (this.next !== null) this.next.alarm.wake = null;
-    this.next = { at, alarm: this.time.at(at, this.look) };
+    this.next = { at, alarm: this.time.at(at, this.dispatch) };
   }
 }

@@ -54,7 +54,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   readonly opened = new Set<{ end(): void }>();
   private readonly simulated: FileSystem;
   /** The project's mount points, /dev and their ancestors. These stay in memory. */
-  private readonly ways = new Set<Inode>();
+  private readonly inMemory = new Set<Inode>();
   private readonly inodes = new Map<string, Inode>();
   private readonly shared = new WeakSet<Inode>();
   private readonly watching: SharedWatching;
@@ -67,8 +67,8 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     const { root } = simulated;
     for (const mount of [...simulated.mounts, find(root, '/dev')])
       for (let ancestor: Inode | null = mount; ancestor !== null; ancestor = ancestor.parent)
-        this.ways.add(ancestor);
-    outside(() => this.take(root));
+        this.inMemory.add(ancestor);
+    outside(() => this.migrate(root));
     if (!machine.disk.isForgiving) machine.disk.syncNames();
     simulated.syncAll();
     root.names = new SharedNames(this, root, namesIn(root));
@@ -93,7 +93,9 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   }
 
   isUnchanged(path: string, own: Inode): boolean {
-    return this.ways.has(own) || own.device !== null || (this.isOfProject(own) && this.real(path) === path);
+    return (
+      this.inMemory.has(own) || own.device !== null || (this.isOfProject(own) && this.real(path) === path)
+    );
   }
 
   at(path: string, parent: Inode, name: string): Inode | undefined {
@@ -235,7 +237,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   }
 
   /** Migrates to the real disk the changes that simulated programs made before the first traced program started. */
-  private take(folder: Inode): void {
+  private migrate(folder: Inode): void {
     if (typeof folder.names === 'function') return;
     const names = namesIn(folder);
     if (this.isOfProject(folder) && this.simulated.renamedIn.has(folder))
@@ -245,15 +247,15 @@ export class SharedFiles implements OuterFiles, SharedDisk {
       const path = pathOf(inode);
       if (path === '/dev') continue;
       const exists = lookAt(this.real(path)) !== null;
-      if (!exists && !this.ways.has(inode)) this.make(path, inode);
-      if (isDirectory(inode)) this.take(inode);
-      else if (inode.data?.isOwn || (inode.data && !exists)) this.takeBytes(path, inode, inode.data);
-      if (!this.ways.has(inode) && !(exists && this.isOfProject(inode) && !inode.data?.isOwn))
+      if (!exists && !this.inMemory.has(inode)) this.make(path, inode);
+      if (isDirectory(inode)) this.migrate(inode);
+      else if (inode.data?.isOwn || (inode.data && !exists)) this.migrateContent(path, inode, inode.data);
+      if (!this.inMemory.has(inode) && !(exists && this.isOfProject(inode) && !inode.data?.isOwn))
         this.redirect(inode, path);
     }
   }
 
-  private takeBytes(path: string, inode: Inode, data: FileContent): void {
+  private migrateContent(path: string, inode: Inode, data: FileContent): void {
     const { disk, files } = this.machine;
     files.change(path);
     const real = this.real(path);

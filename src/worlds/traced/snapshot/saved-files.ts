@@ -52,7 +52,7 @@ export class SavedFiles {
 
   /** Restores all files. The inode of a removed directory cannot be restored, so this throws unless `mayRecreate` accepts a new inode. */
   restore(mayRecreate: (path: string) => boolean): void {
-    for (const root of this.roots) this.removeStrangers(root);
+    for (const root of this.roots) this.removeExtras(root);
     for (const [path, { about, content }] of this.entries) {
       if (lookAt(path) === null) {
         const kept = this.inAttic(about);
@@ -92,7 +92,7 @@ export class SavedFiles {
   }
 
   /** Removes every entry that is not part of the snapshot. Directories go to the attic, since this snapshot or another may need them. */
-  private removeStrangers(path: string, isInExtra = false): void {
+  private removeExtras(path: string, isInExtra = false): void {
     const about = lstatSync(path);
     const saved = this.entries.get(path)?.about;
     const isExtra = isInExtra || saved?.ino !== about.ino || saved.isDirectory() !== about.isDirectory();
@@ -100,7 +100,7 @@ export class SavedFiles {
       if (isExtra) removeFile(path);
       return;
     }
-    for (const name of readdirSync(path)) this.removeStrangers(join(path, name), isExtra);
+    for (const name of readdirSync(path)) this.removeExtras(join(path, name), isExtra);
     if (isExtra) renameSync(path, this.inAttic(about));
   }
 

@@ -151,7 +151,7 @@ export class Tracee {
     batch.run();
     const tid = batch.result(wait);
     if (tid === -EINTR) return null;
-    const stop = this.found(tid);
+    const stop = this.onWaitResult(tid);
     this.isRead = true;
     return stop;
   }
@@ -185,15 +185,15 @@ export class Tracee {
   /** Waits for the next stop. Returns null if a CPU tick comes first. */
   private waitForTick(): Stop | null {
     const tid = waitpid(this.tid, statusAt, __WALL);
-    return tid < 0 && wasInterrupted() ? null : this.found(tid);
+    return tid < 0 && wasInterrupted() ? null : this.onWaitResult(tid);
   }
 
   /** Checks for a stop without blocking. Returns null while the thread runs. */
   poll(): Stop | null {
-    return this.found(waitpid(this.tid, statusAt, __WALL | WNOHANG));
+    return this.onWaitResult(waitpid(this.tid, statusAt, __WALL | WNOHANG));
   }
 
-  private found(tid: number): Stop | null {
+  private onWaitResult(tid: number): Stop | null {
     if (tid === 0) return null;
     this.isRead = false;
     const stop = tid === this.tid ? this.read(status[0]!) : 'ended';

@@ -91,7 +91,7 @@ export class SignalTimer implements ProcessTimer {
       const taken = () => this.deliver(signal);
       this.isSent = process.signals.receive({ ...signal, taken }, notice?.to);
     }
-    if (!process.hasEnded && !this.isSent && this.interval > 0) this.runOn(MIN_IGNORED_INTERVAL);
+    if (!process.hasEnded && !this.isSent && this.interval > 0) this.rearm(MIN_IGNORED_INTERVAL);
   }
 
   private deliver({ info }: Signal): void {
@@ -99,12 +99,12 @@ export class SignalTimer implements ProcessTimer {
     const OVERRUNS = 20;
     this.isSent = false;
     this.overruns = 0;
-    if (this.interval > 0) this.runOn(0);
+    if (this.interval > 0) this.rearm(0);
     if (this.notice !== null) info.writeInt32LE(this.overruns, OVERRUNS);
   }
 
   /** Rearms the timer for the next multiple of its interval that is more than `minDelay` away. */
-  private runOn(minDelay: Nanos): void {
+  private rearm(minDelay: Nanos): void {
     const { expires, interval, now } = this;
     const missed = Math.max(0, Math.floor((now + minDelay - expires) / interval));
     this.overruns = Math.min(missed, DELAYTIMER_MAX);
