@@ -37,7 +37,7 @@ export function isService(frames: readonly NodeJS.CallSite[]): boolean {
 }
 
 /** The Node.js API that the program called, such as `http.request`, when the forbidden call happens deep inside it. */
-export function doorOf(frames: readonly NodeJS.CallSite[]): string | undefined {
+export function entryPointOf(frames: readonly NodeJS.CallSite[]): string | undefined {
   const program = frames.findIndex((frame) => !fileOf(frame).startsWith('node:'));
   const entry = frames[program < 0 ? frames.length - 1 : program - 1];
   const [, module] = /^node:([a-z]\w*)$/.exec(fileOf(entry)) ?? [];

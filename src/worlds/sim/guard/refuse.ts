@@ -1,7 +1,7 @@
 import { NondeterminismError } from '../../../core/determinism/nondeterminism-error.ts';
 import { outside, THREAD } from '../../../core/determinism/thread-state.ts';
-import { doorOf, framesAbove, isMachinery, isService, placeAbove } from './caller.ts';
-import type { AnyFunction, Stand } from './replace.ts';
+import { entryPointOf, framesAbove, isMachinery, isService, placeAbove } from './caller.ts';
+import type { AnyFunction, Replacer } from './replace.ts';
 
 /** Options for forbidding a function in simulated programs. */
 export interface Advice {
@@ -14,7 +14,7 @@ export interface Advice {
 }
 
 /** Builds a wrapper that throws in simulated programs, and calls the original function in all other code. */
-export function refusing(advice: Advice): Stand {
+export function refusing(advice: Advice): Replacer {
   const { when = () => true } = advice;
   return (original, call) => {
     // Defined as a method, because a plain function would have a `prototype` property.
@@ -42,7 +42,7 @@ export function refuse(call: string, { instead, deep = false }: Advice, callee: 
     const { user, dependency } = placeAbove(callee);
     const place = user ?? dependency;
     const by = user !== undefined && dependency !== undefined ? ` by ${dependency}` : '';
-    const called = (deep && doorOf(frames)) || call;
+    const called = (deep && entryPointOf(frames)) || call;
     const advice =
       instead === undefined
         ? 'no run with it could be repeated'

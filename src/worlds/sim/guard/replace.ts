@@ -4,13 +4,13 @@ export type AnyFunction = (...args: any[]) => any;
 type AnyClass = abstract new (...args: any[]) => any;
 
 /** Builds the replacement of a function. `call` is the function's name as users write it. */
-export type Stand = (original: AnyFunction, call: string) => AnyFunction;
+export type Replacer = (original: AnyFunction, call: string) => AnyFunction;
 
 /** Replacements by original, so that aliases, such as `timers.setTimeout` and the global `setTimeout`, stay identical. */
 const REPLACEMENTS = new WeakMap<object, object>();
 
 /** Replaces a function of `owner` or of its prototypes. Does nothing if there is no such function. */
-export function replaceFunction(owner: object, name: string, call: string, stand: Stand): void {
+export function replaceFunction(owner: object, name: string, call: string, stand: Replacer): void {
   redefine(owner, name, ({ value, get }) => {
     if (typeof value === 'function') return { value: replacementOf(value, call, stand) };
     return get && { get: wrapGetter(get, (f) => replacementOf(f, call, stand)) };
@@ -18,7 +18,7 @@ export function replaceFunction(owner: object, name: string, call: string, stand
 }
 
 /** Replaces the getter of a property of `owner` or of its prototypes. */
-export function replaceGetter(owner: object, name: string, call: string, stand: Stand): void {
+export function replaceGetter(owner: object, name: string, call: string, stand: Replacer): void {
   redefine(owner, name, ({ get }) => get && { get: replacementOf(get, call, stand) });
 }
 
@@ -34,7 +34,7 @@ export function replaceClass(owner: object, name: string, handler: ProxyHandler<
 }
 
 /** Builds a replacement with the name, the length and the other properties of the original. */
-function replacementOf(original: AnyFunction, call: string, stand: Stand): AnyFunction {
+function replacementOf(original: AnyFunction, call: string, stand: Replacer): AnyFunction {
   const known = REPLACEMENTS.get(original);
   if (known !== undefined) return known as AnyFunction;
   // Function-valued properties are replaced too, such as `process.hrtime.bigint` and the promisified form of `setTimeout`.

@@ -2,7 +2,7 @@ import crypto from 'node:crypto';
 import { THREAD } from '../../../core/determinism/thread-state.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
-import { type AnyFunction, replaceFunction, type Stand } from './replace.ts';
+import { type AnyFunction, type Replacer, replaceFunction } from './replace.ts';
 
 /** Draws a seeded result. The original function has already validated the arguments, and its `result` provides the type and size. */
 // biome-ignore lint/suspicious/noExplicitAny: each function has its own argument and result types
@@ -17,7 +17,7 @@ const RANGE = 2 ** 48;
 export function seedCrypto(): void {
   const { webcrypto } = crypto;
   const sync = crypto.randomFillSync;
-  const seed = (owner: object, name: string, stand: Stand) => replaceFunction(owner, name, name, stand);
+  const seed = (owner: object, name: string, stand: Replacer) => replaceFunction(owner, name, name, stand);
   for (const name of ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'])
     seed(crypto, name, seeded(fillWhole));
   seed(crypto, 'randomInt', seeded(integer));
@@ -28,7 +28,7 @@ export function seedCrypto(): void {
 }
 
 /** Builds a seeded replacement. `direct` is the synchronous form, for an original that only takes a callback. */
-function seeded(draw: Draw, direct?: AnyFunction): Stand {
+function seeded(draw: Draw, direct?: AnyFunction): Replacer {
   return (original) => {
     const { stand } = {
       stand(this: unknown, ...args: unknown[]): unknown {

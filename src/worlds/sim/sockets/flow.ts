@@ -158,7 +158,7 @@ export class Flow {
           this.retry.start(this.windowProbes++, this.from.patience);
           return;
         }
-        const maxSegment = this.wires.longest(this.from.host, this.to.host);
+        const maxSegment = this.wires.maxBurst(this.from.host, this.to.host);
         this.sendSegment(DATA, this.unsent.take(Math.min(window, maxSegment)));
       } else if (this.finishing) {
         this.finishing = false;
@@ -180,7 +180,7 @@ export class Flow {
       return;
     }
     const at = flight.inOrder(drawn);
-    const border = kind === DATA ? wires.border(from.host, to.host, bytes.length, at) : bytes.length;
+    const border = kind === DATA ? wires.splitPoint(from.host, to.host, bytes.length, at) : bytes.length;
     const first = border < bytes.length ? bytes.subarray(0, border) : bytes;
     flight.add({ kind, bytes: first, at, message: this.traceSegment(kind, first, at) });
     if (first === bytes) return;

@@ -125,7 +125,7 @@ export class Wires {
   }
 
   /** The maximum number of bytes to send at once. On a slow link, it is about 10 ms of bandwidth. */
-  longest(from: Peer, to: Peer): number {
+  maxBurst(from: Peer, to: Peer): number {
     if (from === to) return MAX_BURST;
     const { bandwidth } = this.links.policy(from.number, to.number);
     return bandwidth === 0 ? MAX_BURST : Math.min(MAX_BURST, Math.max(SEGMENT, Math.floor(bandwidth / 100)));
@@ -135,7 +135,7 @@ export class Wires {
    * Draws where to split data that arrives at `at`, and returns the length of the first part. Up to half of the multi-packet writes are split, and
    * the second part arrives later. This exposes programs that assume that one read returns a whole message, as real networks do.
    */
-  border(from: Peer, to: Peer, length: number, at: Nanos): number {
+  splitPoint(from: Peer, to: Peer, length: number, at: Nanos): number {
     const segment = from === to ? LOOPBACK_SEGMENT : SEGMENT;
     const packets = Math.ceil(length / segment);
     if (packets === 1) return length;

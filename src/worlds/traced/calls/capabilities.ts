@@ -15,7 +15,7 @@ import {
   withCapabilities,
 } from '../kernel/users/credentials.ts';
 import type { Answers } from './handler.ts';
-import { threadBy } from './processes/signals.ts';
+import { threadById } from './processes/signals.ts';
 
 /** The number of `struct __user_cap_data_struct` entries for each version of capget(2). */
 const CAPABILITY_SETS: ReadonlyMap<number, number> = new Map([
@@ -68,7 +68,7 @@ export const CAPABILITY_CALLS: Answers = {
     // With a null data pointer, the call only probes for the version.
     if (typeof header === 'number') return header === ERRNO.EINVAL && thread.argument(1) === 0 ? 0 : header;
     if (header.id < 0) return ERRNO.EINVAL;
-    const target = header.id === 0 ? thread : threadBy(thread, header.id);
+    const target = header.id === 0 ? thread : threadById(thread, header.id);
     if (target === null) return ERRNO.ESRCH;
     if (header.isProbe) return 0;
     thread.put(thread.argument(1), bytesOf(target.credentials.capabilities, header.parts));

@@ -14,13 +14,13 @@ import { takeSyncError } from './files/sync-errors.ts';
 import type { Answers, Handler } from './handler.ts';
 import { ioSignalCommand, O_ASYNC, setAsync, stopIoSignals } from './io-signals.ts';
 import { isOpen } from './open-descriptor.ts';
-import { askCards } from './sockets/interfaces.ts';
-import { makerOf } from './sockets/of-socket.ts';
+import { interfaceIoctl } from './sockets/interfaces.ts';
+import { creatorOf } from './sockets/of-socket.ts';
 
 /**
  * Binds an emulated description to a real descriptor. The real descriptor only reserves the number and holds options, and is never read or written.
  */
-export function standIn(thread: Thread, fd: number, description: Description, flags: number): number {
+export function bindDescription(thread: Thread, fd: number, description: Description, flags: number): number {
   if (fd < 0) return fd;
   description.blocks = (flags & O_NONBLOCK) === 0;
   if (thread.process.machine.files.owners !== null) description.ownership ??= ownershipBy(thread.credentials);
@@ -31,7 +31,7 @@ export function standIn(thread: Thread, fd: number, description: Description, fl
 const creating =
   (make: (thread: Thread) => Description, flags: number | null): Handler =>
   (thread) =>
-    standIn(thread, thread.native(), make(thread), flags === null ? 0 : thread.int(flags));
+    bindDescription(thread, thread.native(), make(thread), flags === null ? 0 : thread.int(flags));
 
 const pipe =
   (flags: number | null): Handler =>
@@ -44,7 +44,7 @@ const pipe =
 
 function bindBothEnds(thread: Thread, address: number, ends: readonly Description[], flags: number): void {
   const fds = thread.copy(address, 8);
-  for (const [i, end] of ends.entries()) standIn(thread, fds.readInt32LE(4 * i), end, flags);
+  for (const [i, end] of ends.entries()) bindDescription(thread, fds.readInt32LE(4 * i), end, flags);
 }
 
 const EFD_SEMAPHORE = 1;
@@ -70,7 +70,7 @@ export const DESCRIPTOR_CALLS: Answers = {
   socketpair(thread) {
     const result = thread.native();
     const SOCK_TYPE_MASK = 0xf;
-    const ends = newPair(thread.int(1) & SOCK_TYPE_MASK, makerOf(thread));
+    const ends = newPair(thread.int(1) & SOCK_TYPE_MASK, creatorOf(thread));
     if (result === 0) bindBothEnds(thread, thread.argument(3), ends, thread.int(1));
     return result;
   },
@@ -81,7 +81,12 @@ export const DESCRIPTOR_CALLS: Answers = {
   timerfd_create(thread) {
     const result = thread.native();
     const { machine } = thread.process;
-    return standIn(thread, result, new TimerDescription(thread.int(0), () => machine.now), thread.int(1));
+    return bindDescription(
+      thread,
+      result,
+      new TimerDescription(thread.int(0), () => machine.now),
+      thread.int(1),
+    );
   },
   timerfd_settime(thread) {
     const timer = timerOf(thread);
@@ -92,7 +97,7 @@ export const DESCRIPTOR_CALLS: Answers = {
     const KNOWN_FLAGS = 3;
     if (!isTime(times) || !isTime(first) || (thread.int(1) & ~KNOWN_FLAGS) !== 0) return ERRNO.EINVAL;
     const interval = durationOf(times);
-    if (thread.argument(3) !== 0) giveTimer(thread, thread.argument(3), timer);
+    if (thread.argument(3) !== 0) writeTimer(thread, thread.argument(3), timer);
     if (durationOf(first) === 0) {
       timer.set(null, interval);
       return 0;
@@ -109,7 +114,7 @@ export const DESCRIPTOR_CALLS: Answers = {
   },
   timerfd_gettime(thread) {
     const timer = timerOf(thread);
-    return typeof timer === 'number' ? timer : giveTimer(thread, thread.argument(1), timer);
+    return typeof timer === 'number' ? timer : writeTimer(thread, thread.argument(1), timer);
   },
   close(thread) {
     stopIoSignals(thread.process, thread.int(0));
@@ -143,7 +148,7 @@ function timerOf(thread: Thread): TimerDescription | number {
 }
 
 /** Writes a timer's interval and remaining time as a `struct itimerspec`, or as a `struct itimerval` if `unit` is 1,000. */
-export function giveTimer(
+export function writeTimer(
   thread: Thread,
   address: number,
   { interval, left }: Pick<TimerDescription, 'interval' | 'left'>,
@@ -270,6 +275,6 @@ function ioctl(thread: Thread): Outcome {
       thread.putInt(thread.argument(2), description.readable);
       return 0;
     default:
-      return description !== undefined && isSocket(description) ? askCards(thread) : PASS_THROUGH;
+      return description !== undefined && isSocket(description) ? interfaceIoctl(thread) : PASS_THROUGH;
   }
 }

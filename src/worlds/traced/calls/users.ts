@@ -5,10 +5,10 @@ import {
   type Changed,
   has,
   type Ids,
-  setForFiles,
+  setFsId,
   setId,
   setRealAndEffective,
-  setThree,
+  setResIds,
   UNCHANGED,
 } from '../kernel/users/credentials.ts';
 import type { Answers, Handler } from './handler.ts';
@@ -59,7 +59,7 @@ const setAll =
   (thread) =>
     applyChange(
       thread,
-      setThree(thread.credentials, kind, [idAt(thread, 0), idAt(thread, 1), idAt(thread, 2)]),
+      setResIds(thread.credentials, kind, [idAt(thread, 0), idAt(thread, 1), idAt(thread, 2)]),
     );
 
 const setFileSystemId =
@@ -67,7 +67,7 @@ const setFileSystemId =
   (thread) => {
     const before = thread.credentials[kind].files;
     const wanted = idAt(thread, 0);
-    if (wanted !== UNCHANGED) thread.credentials = setForFiles(thread.credentials, kind, wanted);
+    if (wanted !== UNCHANGED) thread.credentials = setFsId(thread.credentials, kind, wanted);
     return before;
   };
 

@@ -17,14 +17,14 @@ export class DatagramDescription extends Description implements Socket {
   lastFrom: Buffer | null = null;
   sharesPort = false;
   reusesAddress = false;
-  wishes?: Set<number>;
+  ancillaryOptions?: Set<number>;
   /** The most recently received datagram. */
   last: Datagram | null = null;
   /** IP header fields of outgoing datagrams, by IP version. `nextMarks` applies only to the next datagram. */
   readonly marks: Readonly<Record<4 | 6, Partial<Marks>>> = { 4: {}, 6: {} };
   nextMarks: Partial<Marks> = {};
   /** Whether shutdown(2) has closed the reading direction, and the writing direction. */
-  private isDeaf = false;
+  private isReadShut = false;
   private isFinished = false;
   private corked: { readonly bytes: Uint8Array; readonly to: SocketAddress | null } | null = null;
   private readonly network: NetworkStack;
@@ -39,9 +39,9 @@ export class DatagramDescription extends Description implements Socket {
   }
 
   get ready(): number {
-    const { socket, isDeaf } = this;
+    const { socket, isReadShut } = this;
     if (socket?.hasFailed) return POLLOUT | POLLERR;
-    return POLLOUT | (isDeaf ? POLLIN | POLLRDHUP : 0) | (socket?.isReady ? POLLIN : 0);
+    return POLLOUT | (isReadShut ? POLLIN | POLLRDHUP : 0) | (socket?.isReady ? POLLIN : 0);
   }
 
   override get readable(): number {
@@ -77,7 +77,7 @@ export class DatagramDescription extends Description implements Socket {
   read(limit: number): Uint8Array | number {
     const datagram = this.socket?.receive() ?? null;
     // After a shutdown, only a blocking read reports end of file.
-    if (datagram === null) return this.isDeaf && this.blocks ? new Uint8Array(0) : ERRNO.EAGAIN;
+    if (datagram === null) return this.isReadShut && this.blocks ? new Uint8Array(0) : ERRNO.EAGAIN;
     if (typeof datagram === 'string') return errnoOf(datagram);
     this.last = datagram;
     this.lastFrom = writeSocketAddress(this.family, datagram.from);
@@ -98,7 +98,7 @@ export class DatagramDescription extends Description implements Socket {
 
   shutdown(how: number): number {
     if (this.socket?.peer == null) return ERRNO.ENOTCONN;
-    if (how !== SHUT_WR) this.isDeaf = true;
+    if (how !== SHUT_WR) this.isReadShut = true;
     if (how !== SHUT_RD) this.isFinished = true;
     this.changed();
     return 0;

@@ -3,7 +3,7 @@ import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 /** An open end of a FIFO. */
 export class NamedEnd extends ChannelEnd {
   /** Whether the other side has been open at any time since this end was opened. */
-  isMet = false;
+  hasPeerOpened = false;
 }
 
 /** A FIFO (fifo(7)). A blocking open of one side waits for the other side. */
@@ -23,7 +23,7 @@ export class NamedPipe {
     const end = new NamedEnd(reads ? channel : null, writes ? channel : null);
     for (const other of this.ends) if (!other.isOpen) this.ends.delete(other);
     this.ends.add(end);
-    if (channel.readers > 0 && channel.writers > 0) for (const each of this.ends) each.isMet = true;
+    if (channel.readers > 0 && channel.writers > 0) for (const each of this.ends) each.hasPeerOpened = true;
     channel.changed('read');
     channel.changed('write');
     return end;

@@ -1,5 +1,5 @@
 import { ERRNO } from '../kernel/errno.ts';
-import { broadcastOf, type NetworkCard } from '../kernel/interfaces.ts';
+import { broadcastOf, type NetworkInterface } from '../kernel/interfaces.ts';
 import { Description, POLLIN, POLLOUT } from './description.ts';
 import type { Socket } from './socket.ts';
 import { AF_INET } from './socket-address.ts';
@@ -23,12 +23,12 @@ export class NetlinkSocket extends Description implements Socket {
   readonly remote: Buffer;
   readonly lastFrom: Buffer;
   readonly local: Buffer;
-  private readonly cards: readonly NetworkCard[];
+  private readonly cards: readonly NetworkInterface[];
   private readonly port: number;
   private responses: Buffer[] = [];
 
   /** `port` is the netlink port ID to which responses are addressed. */
-  constructor(cards: readonly NetworkCard[], port: number) {
+  constructor(cards: readonly NetworkInterface[], port: number) {
     super();
     this.cards = cards;
     this.port = port;
@@ -111,7 +111,7 @@ const IFLA_STATS64 = 23;
 const NO_TRAFFIC = new Uint8Array(192);
 
 /** A `struct ifinfomsg` and the interface's attributes. */
-function link(card: NetworkCard): Buffer {
+function link(card: NetworkInterface): Buffer {
   const head = Buffer.alloc(16);
   head.writeUInt16LE(card.kind, 2);
   head.writeInt32LE(card.index, 4);
@@ -128,7 +128,7 @@ function link(card: NetworkCard): Buffer {
 }
 
 /** A `struct ifaddrmsg` and the address attributes. */
-function address(card: NetworkCard): Buffer {
+function address(card: NetworkInterface): Buffer {
   const RT_SCOPE_HOST = 254;
   const head = Buffer.of(
     AF_INET,

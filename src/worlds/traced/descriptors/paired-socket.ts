@@ -26,7 +26,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
   /** The process that created the pair. */
   readonly peer: Identity;
   /** Whether shutdown(2) has closed the reading direction. */
-  private isDeaf = false;
+  private isReadShut = false;
 
   constructor(kind: number, incoming: ByteChannel, outgoing: ByteChannel, peer: Identity) {
     super(incoming, outgoing);
@@ -36,8 +36,8 @@ export class PairedSocket extends ChannelEnd implements Socket {
   }
 
   override get ready(): number {
-    const { incoming, outgoing, isDeaf } = this;
-    const [isPeerGone, isOver] = [outgoing.readers === 0, isDeaf || this.isOver];
+    const { incoming, outgoing, isReadShut } = this;
+    const [isPeerGone, isOver] = [outgoing.readers === 0, isReadShut || this.isOver];
     let ready = incoming.isEmpty ? 0 : POLLIN;
     if (isPeerGone || outgoing.room > 0) ready |= POLLOUT;
     if (this.isReset) ready |= POLLERR;
@@ -52,7 +52,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
       this.takeError();
       return ERRNO.ECONNRESET;
     }
-    return this.isDeaf || this.isOver || limit === 0 ? new Uint8Array(0) : ERRNO.EAGAIN;
+    return this.isReadShut || this.isOver || limit === 0 ? new Uint8Array(0) : ERRNO.EAGAIN;
   }
 
   peek(limit: number): Uint8Array | number {
@@ -84,8 +84,8 @@ export class PairedSocket extends ChannelEnd implements Socket {
 
   shutdown(how: number): number {
     if (how !== SHUT_RD) this.finish();
-    if (how !== SHUT_WR && !this.isDeaf) {
-      this.isDeaf = true;
+    if (how !== SHUT_WR && !this.isReadShut) {
+      this.isReadShut = true;
       this.incoming.readers--;
       this.incoming.changed('write');
     }
@@ -102,7 +102,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
   protected override close(): void {
     const { incoming } = this;
     if (!incoming.isEmpty && this.kind === SOCK_STREAM) incoming.isReset = true;
-    if (this.isDeaf) incoming.readers++;
+    if (this.isReadShut) incoming.readers++;
     super.close();
   }
 

@@ -20,7 +20,7 @@ export class SignalDescription extends Description {
   }
 
   /** Notifies watchers that a signal may have arrived. */
-  heed(): void {
+  notify(): void {
     this.changed();
   }
 

@@ -141,7 +141,7 @@ export class Output extends Description {
 }
 
 /** A seeded `/dev/urandom`. */
-export class Chance extends Description {
+export class RandomDevice extends Description {
   readonly ready = POLLIN | POLLOUT;
   private readonly random: RandomStream;
 

@@ -37,8 +37,8 @@ export interface Socket extends Description {
   readonly peer?: Identity | null;
   /** The sender of the last message, for sockets on which it can differ from `peer`. */
   readonly sender?: Identity | null;
-  /** The enabled options that request ancillary data (`noteWish`). */
-  wishes?: Set<number>;
+  /** The enabled options that request ancillary data (`setAncillaryOption`). */
+  ancillaryOptions?: Set<number>;
   /** The buffer sizes that the program has set, by option number. */
   buffers?: Map<number, number>;
   /** Returns and clears the pending error (`SO_ERROR`). */

@@ -32,7 +32,7 @@ export class UnixDatagrams extends Description implements Socket {
   /** The connected peer. The connection survives a rename of the peer's file. */
   private to: UnixDatagrams | null = null;
   /** Whether shutdown(2) has closed the reading direction. */
-  private isDeaf = false;
+  private isReadShut = false;
 
   /** `owner` is the process that creates the socket. */
   constructor(mailboxes: Mailboxes<UnixDatagrams>, owner: Identity) {
@@ -44,8 +44,8 @@ export class UnixDatagrams extends Description implements Socket {
   get ready(): number {
     // A write to a closed peer fails immediately, so it counts as ready.
     const hasRoom = !this.to?.isOpen || this.to.queue.length < MAX_WAITING;
-    const isReadable = this.queue.length > 0 || this.isDeaf;
-    return (hasRoom ? POLLOUT : 0) | (isReadable ? POLLIN : 0) | (this.isDeaf ? POLLRDHUP : 0);
+    const isReadable = this.queue.length > 0 || this.isReadShut;
+    return (hasRoom ? POLLOUT : 0) | (isReadable ? POLLIN : 0) | (this.isReadShut ? POLLRDHUP : 0);
   }
 
   override get readable(): number {
@@ -74,7 +74,7 @@ export class UnixDatagrams extends Description implements Socket {
 
   peek(limit: number): Uint8Array | number {
     const [message] = this.queue;
-    if (message === undefined) return this.isDeaf ? new Uint8Array(0) : ERRNO.EAGAIN;
+    if (message === undefined) return this.isReadShut ? new Uint8Array(0) : ERRNO.EAGAIN;
     this.lastFrom = writeSocketAddress(AF_UNIX, { address: message.from, port: 0 });
     this.sender = message.sender;
     return message.bytes.subarray(0, limit);
@@ -91,7 +91,7 @@ export class UnixDatagrams extends Description implements Socket {
       if (receiver === this.to) this.to = null;
       return ERRNO.ECONNREFUSED;
     }
-    if (receiver.isDeaf) return ERRNO.EPIPE;
+    if (receiver.isReadShut) return ERRNO.EPIPE;
     if (bytes.length > MAX_MESSAGE_BYTES) return ERRNO.EMSGSIZE;
     if (receiver.queue.length >= MAX_WAITING) {
       receiver.watch(this.changed);
@@ -104,7 +104,7 @@ export class UnixDatagrams extends Description implements Socket {
 
   shutdown(how: number): number {
     if (this.to === null) return ERRNO.ENOTCONN;
-    if (how !== SHUT_WR) this.isDeaf = true;
+    if (how !== SHUT_WR) this.isReadShut = true;
     this.changed();
     return 0;
   }

@@ -88,7 +88,7 @@ export class Copies {
   }
 
   /** Turns an entry of the upper layer into a placeholder for its original, as for a new mount point. */
-  lead(path: string): void {
+  redirectToOriginal(path: string): void {
     if (this.isInUpperLayer(path)) this.placeholders.add(path);
   }
 

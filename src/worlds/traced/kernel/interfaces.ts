@@ -1,5 +1,5 @@
 /** The attributes of a network interface (netdevice(7)). */
-export interface NetworkCard {
+export interface NetworkInterface {
   readonly index: number;
   readonly name: string;
   /** ARPHRD_ETHER or ARPHRD_LOOPBACK. */
@@ -14,7 +14,7 @@ export interface NetworkCard {
 }
 
 /** The interfaces that programs see on a machine with this IPv4 address. The real machine's interfaces are hidden. */
-export function networkCards(address: string): readonly NetworkCard[] {
+export function networkInterfaces(address: string): readonly NetworkInterface[] {
   const bytes = Uint8Array.from(address.split('.').map(Number));
   return [
     {
@@ -41,12 +41,12 @@ export function networkCards(address: string): readonly NetworkCard[] {
 }
 
 /** The netmask of an interface. */
-export function maskOf({ prefix }: NetworkCard): Uint8Array {
+export function maskOf({ prefix }: NetworkInterface): Uint8Array {
   return Uint8Array.from({ length: 4 }, (_, i) => 0xff00 >> Math.max(0, Math.min(8, prefix - 8 * i)));
 }
 
 /** The broadcast address of an interface. */
-export function broadcastOf(card: NetworkCard): Uint8Array {
+export function broadcastOf(card: NetworkInterface): Uint8Array {
   const mask = maskOf(card);
   return card.address.map((byte, i) => byte | ~mask[i]!);
 }

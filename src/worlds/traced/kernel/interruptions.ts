@@ -57,7 +57,7 @@ export function interruptionOf(
 }
 
 /** Calls that return how much they have transferred when a signal interrupts them halfway. */
-export const DONE_PARTLY = numbersOf(
+export const PARTIAL_RESULT_CALLS = numbersOf(
   'write',
   'writev',
   'pwritev2',

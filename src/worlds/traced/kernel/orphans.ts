@@ -16,7 +16,7 @@ export function endAll(processes: readonly Process[]): void {
 }
 
 /** Notifies a parent that its child with PID `id` has exited. */
-export function reportEnd(parent: Process, id: number, zombie: Zombie): void {
+export function notifyParent(parent: Process, id: number, zombie: Zombie): void {
   if (!parent.signals.actions.leavesNoZombies) parent.zombies.set(id, zombie);
   const { code, value } = endOf(zombie.status);
   parent.signals.receive(signalOfChild(zombie.identity, code, value));
@@ -24,7 +24,7 @@ export function reportEnd(parent: Process, id: number, zombie: Zombie): void {
 }
 
 /** Reparents the children of an exited process to the nearest subreaper, or else to PID 1 if there is one. */
-export function leaveChildren(process: Process): void {
+export function reparentChildren(process: Process): void {
   const { processes } = process.machine;
   const init = processes.get(INIT) ?? null;
   let reaper = process.parent;
@@ -37,6 +37,6 @@ export function leaveChildren(process: Process): void {
   }
   // Without a PID 1, no traced process reaps the zombies.
   if (reaper !== null && init !== null)
-    for (const [id, zombie] of process.zombies) reportEnd(reaper, id, zombie);
+    for (const [id, zombie] of process.zombies) notifyParent(reaper, id, zombie);
   else for (const { realId } of process.zombies.values()) reapOrphan(realId);
 }

@@ -8,7 +8,7 @@ import {
   SIGKILL,
   type Signal,
   type SignalActions,
-  STOPPING,
+  STOP_SIGNALS,
   signalOfChild,
 } from './signals.ts';
 import { identityOf } from './users/credentials.ts';
@@ -39,14 +39,14 @@ export class ProcessSignals implements Signals {
       return false;
     }
     if (number === SIGCONT) this.goOn();
-    else if ((bit & STOPPING) !== 0n) this.drop(bitOf(SIGCONT));
+    else if ((bit & STOP_SIGNALS) !== 0n) this.drop(bitOf(SIGCONT));
     const threads = to === null ? [...this.process.threads] : [to];
     const recipient = threads.find(({ blocked }) => (blocked & bit) === 0n);
     const effect = this.actions.effectOf(number);
     // A blocked signal is kept even if it is ignored now: its action may have changed when a thread takes it (sigtimedwait(2), too).
     if (recipient !== undefined && effect === 'nothing' && (recipient.awaited & bit) === 0n) return false;
     const isQueued = (to ?? this).pending.add(signal);
-    for (const reader of process.signalReaders) reader.heed();
+    for (const reader of process.signalReaders) reader.notify();
     if (effect === 'stop' && recipient !== undefined && (recipient.wanted & bit) === 0n) this.next(recipient);
     else recipient?.attend(number);
     return isQueued;
@@ -101,7 +101,7 @@ export class ProcessSignals implements Signals {
 
   /** Handles SIGCONT. */
   private goOn(): void {
-    this.drop(STOPPING);
+    this.drop(STOP_SIGNALS);
     if (this.stoppedBy === 0) return;
     this.stoppedBy = 0;
     const { machine } = this.process;

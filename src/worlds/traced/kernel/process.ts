@@ -9,7 +9,7 @@ import { startCpuTicks } from '../trace/cpu-ticks.ts';
 import { answerOwnCalls, type MapCode } from '../trace/fast-path-code.ts';
 import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
 import type { Equipment } from '../trace/launch.ts';
-import { giveWay, kill as sendSignal } from '../trace/libc.ts';
+import { kill as sendSignal, yieldCpu } from '../trace/libc.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
 import { INIT } from './files/process-files.ts';
@@ -25,7 +25,7 @@ import {
   type Thread,
   type Zombie,
 } from './kernel.ts';
-import { endAll, leaveChildren, reportEnd } from './orphans.ts';
+import { endAll, notifyParent, reparentChildren } from './orphans.ts';
 import { ProcessSignals } from './process-signals.ts';
 import { executableOf, startedAs } from './program-names.ts';
 import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
@@ -36,7 +36,7 @@ import { LinuxThread } from './thread.ts';
 import { enforceProcessorLimit } from './time/processor-limit.ts';
 import { ProcessorTime } from './time/processor-time.ts';
 import { IntervalTimer } from './time/timers.ts';
-import { PLAIN, TimeSlice } from './time-slice.ts';
+import { SLOW_PATH_ODDS, TimeSlice } from './time-slice.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
 import { type Credentials, identityOf } from './users/credentials.ts';
 
@@ -244,7 +244,7 @@ export class LinuxProcess implements Process {
   begin(thread: Thread): void {
     const { machine } = this;
     if (!this.answersCalls) return;
-    const stops = machine.scheduler.betweenInstructions || machine.schedule.int(PLAIN) === 0;
+    const stops = machine.scheduler.betweenInstructions || machine.schedule.int(SLOW_PATH_ODDS) === 0;
     this.stretch.begin(thread.id, stops, machine.watchers.size > 0 || this.isWatchedByDisk);
   }
 
@@ -263,7 +263,7 @@ export class LinuxProcess implements Process {
       const ends = [by, leader].map((thread) => ({ thread, stop: thread.tracee.poll() }));
       for (const { thread, stop } of ends) if (stop !== null && stop !== 'ended') return { thread, stop };
       if (ends.every(({ stop }) => stop === 'ended')) return { thread: leader, stop: 'ended' };
-      giveWay();
+      yieldCpu();
     }
   }
 
@@ -352,14 +352,14 @@ export class LinuxProcess implements Process {
     this.detachAll();
     this.release();
     if (this.id === INIT) endAll([...machine.processes.values()]);
-    leaveChildren(this);
+    reparentChildren(this);
     const cause = this.unsupported.causeOfDeath(code, this.job.finalOutput);
     if (this.job.process === this) machine.jobEnded(this.job, code, cause);
     if (parent === null) return;
     if (code !== 0) parent.unsupported.onChildFailed(cause);
     const dumps = this.limits.dumps(leader.tracee.status & 0x7f);
     const status = leader.tracee.status | (dumps ? WCOREFLAG : 0);
-    reportEnd(parent, this.id, {
+    notifyParent(parent, this.id, {
       realId: this.realId,
       identity: identityOf(this),
       group: this.group,

@@ -22,9 +22,9 @@ export function bitOf(signal: number): bigint {
 }
 
 /** Signals that do nothing by default: CHLD, URG, WINCH. */
-export const HARMLESS = bitOf(SIGCHLD) | bitOf(23) | bitOf(28);
+export const IGNORED_BY_DEFAULT = bitOf(SIGCHLD) | bitOf(23) | bitOf(28);
 /** Signals that stop a process by default: STOP, TSTP, TTIN, TTOU. */
-export const STOPPING = bitOf(SIGSTOP) | bitOf(20) | bitOf(21) | bitOf(22);
+export const STOP_SIGNALS = bitOf(SIGSTOP) | bitOf(20) | bitOf(21) | bitOf(22);
 /** Signals that can't be blocked, caught or ignored: KILL, STOP. */
 export const UNBLOCKABLE = bitOf(SIGKILL) | bitOf(SIGSTOP);
 
@@ -176,8 +176,8 @@ export class SignalActions {
     if (handler !== SIG_DFL) return 'handler';
     const bit = bitOf(signal);
     if (this.isInit && (bit & UNBLOCKABLE) === 0n) return 'nothing';
-    if ((bit & STOPPING) !== 0n) return 'stop';
-    return signal === SIGCONT || (bit & HARMLESS) !== 0n ? 'nothing' : 'end';
+    if ((bit & STOP_SIGNALS) !== 0n) return 'stop';
+    return signal === SIGCONT || (bit & IGNORED_BY_DEFAULT) !== 0n ? 'nothing' : 'end';
   }
 
   /** Whether interrupted calls restart after the signal's handler. */

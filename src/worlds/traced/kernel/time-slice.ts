@@ -7,7 +7,7 @@ import type { PathQuestion } from '../trace/stat-cache.ts';
 import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
 
 /** One time slice in this many disables the fast path for data transfers. Otherwise some interleavings could never occur. */
-export const PLAIN = 8;
+export const SLOW_PATH_ODDS = 8;
 
 /**
  * The time between two ptrace stops of a process, during which it may answer some system calls itself (`fast-path-code.ts`). `begin` publishes
@@ -31,7 +31,7 @@ export class TimeSlice {
   /** Whether calls on real files pass without a stop in this time slice. */
   private passes = false;
   /** The path query that the process has just made. */
-  private asked: PathQuestion | null = null;
+  private cachedQuery: PathQuestion | null = null;
 
   /** Without `coversFiles`, programs also stop when they use a real file, write to a pipe, or repeat a question about a path. */
   constructor(page: SharedPage, table: DescriptorTable, coversFiles: boolean) {
@@ -59,12 +59,12 @@ export class TimeSlice {
 
   /** Caches a path query, such as `stat`, for the next time slice. */
   ask(question: PathQuestion): void {
-    if (this.coversFiles) this.asked = question;
+    if (this.coversFiles) this.cachedQuery = question;
   }
 
   /** Drops the cached path query, because other threads will run first and may change its result. */
   forget(): void {
-    this.asked = null;
+    this.cachedQuery = null;
   }
 
   /** Updates the fast path after a descriptor was duplicated within the time slice, so that calls on the duplicate also stop. */
@@ -75,17 +75,17 @@ export class TimeSlice {
   /** Starts a time slice of the thread with this ID. With `plain`, only idle descriptors are published. With `isWatched`, calls on files must stop. */
   begin(thread: number, plain: boolean, isWatched: boolean): void {
     const { page, table, used, connections } = this;
-    const calls = page.ownCalls;
+    const calls = page.fastPath;
     const lastRead = table.get(this.read);
     const reads = lastRead?.blocks === false && isIdle(lastRead);
     calls.begin(thread, reads ? this.read : NONE, isIdle(table.get(this.poll)) ? this.poll : NONE);
     this.prefetchedFd = -1;
     if (this.coversFiles) {
-      page.lastQuestion.show(plain ? null : this.asked);
+      page.statCache.show(plain ? null : this.cachedQuery);
       this.passes = !plain && !isWatched;
       page.plainCalls.begin(this.passes ? table.first : null);
     }
-    this.asked = null;
+    this.cachedQuery = null;
     if (plain) return;
     if (this.generation !== table.generation)
       for (let i = 0; i < MOST; i++) connections[i] = table.get(used[i]!);
@@ -100,19 +100,19 @@ export class TimeSlice {
   }
 
   private offer(i: number, connection: StreamDescription): void {
-    const calls = this.page.ownCalls;
+    const calls = this.page.fastPath;
     const fd = this.used[i]!;
     const isIdle = connection.isIdleWith(OUTGOING_BYTES);
     if (isIdle || connection.room >= OUTGOING_BYTES) calls.allow(i, fd);
-    if (!isIdle && this.prefetchedFd < 0 && connection.waiting > 0 && calls.bring(fd, connection))
+    if (!isIdle && this.prefetchedFd < 0 && connection.waiting > 0 && calls.publishInput(fd, connection))
       this.prefetchedFd = fd;
   }
 
   end(): void {
     const { page, table } = this;
     // The call that ended the time slice may change the query's result.
-    this.asked = null;
-    const calls = page.ownCalls;
+    this.cachedQuery = null;
+    const calls = page.fastPath;
     const taken = calls.taken();
     if (taken > 0) {
       table.get(this.prefetchedFd)!.read(taken);

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { BEHIND_PLAIN } from '../trace/filter.ts';
+import { PLAIN_STUB_RETURN } from '../trace/filter.ts';
 import { readMemory, readShortText, readWords, writeMemory } from '../trace/libc.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import { badAddress, CallError } from './call-error.ts';
@@ -130,7 +130,7 @@ export class TracedThread {
 
   /** See `Thread.restoresPath` and `x86-64/stat-cache-code.ts`. */
   get restoresPath(): boolean {
-    return !this.isMade && this.tracee.registers.get(REGISTERS.counter) === BEHIND_PLAIN;
+    return !this.isMade && this.tracee.registers.get(REGISTERS.counter) === PLAIN_STUB_RETURN;
   }
 
   passWith(changed: Readonly<Record<number, number>>): typeof PASS_THROUGH {

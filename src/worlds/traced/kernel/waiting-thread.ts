@@ -7,13 +7,13 @@ import { numbersOf } from '../trace/calls.ts';
 import { blockedBy } from '../trace/signal-mask.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
-import { DONE_PARTLY, interruptionOf, TIMED_FROM_RESTART } from './interruptions.ts';
+import { interruptionOf, PARTIAL_RESULT_CALLS, TIMED_FROM_RESTART } from './interruptions.ts';
 import { type Outcome, type Process, TAKEN, WAITS } from './kernel.ts';
 import { PendingSignals } from './signals.ts';
 import { type Deadline, timespecOf } from './time/clock.ts';
 import { endOversleeping } from './time/short-sleeps.ts';
 import { TracedThread } from './traced-thread.ts';
-import { ONLY_USER } from './users/credentials.ts';
+import { SINGLE_USER } from './users/credentials.ts';
 
 /** The minimum latency of waking a blocked thread, and the maximum random addition (ns). */
 const WAKE = 2_000;
@@ -40,7 +40,7 @@ export abstract class WaitingThread extends TracedThread {
   readonly process: Process;
   readonly id: number;
   readonly pending = new PendingSignals();
-  credentials = ONLY_USER;
+  credentials = SINGLE_USER;
   hasEnded = false;
   done = 0;
   mark = 0;
@@ -131,12 +131,12 @@ export abstract class WaitingThread extends TracedThread {
 
   halt(): void {
     if (!this.isWaiting || this.isSyncing) return;
-    const isPartial = this.done > 0 && DONE_PARTLY.has(this.call);
+    const isPartial = this.done > 0 && PARTIAL_RESULT_CALLS.has(this.call);
     if (isPartial || interruptionOf(this, this.deadline !== null) === 'fails') this.interrupt(false);
     else {
       // The call starts over after SIGCONT. Until then it is in no wait queue.
       this.process.machine.futexes.remove(this);
-      this.writeRest();
+      this.writeRemaining();
       this.restAt = 0;
       if (TIMED_FROM_RESTART.has(this.call)) {
         this.deadline = null;
@@ -151,8 +151,8 @@ export abstract class WaitingThread extends TracedThread {
     const { call, deadline, done, meanwhile } = this;
     this.process.machine.futexes.remove(this);
     const kind = interruptionOf(this, deadline !== null);
-    const isRestWritten = this.writeRest();
-    const partial = this.onInterrupt?.() ?? (DONE_PARTLY.has(call) && done > 0 ? done : null);
+    const isRestWritten = this.writeRemaining();
+    const partial = this.onInterrupt?.() ?? (PARTIAL_RESULT_CALLS.has(call) && done > 0 ? done : null);
     this.settle();
     if (meanwhile !== null) {
       this.meanwhile = meanwhile;
@@ -163,7 +163,7 @@ export abstract class WaitingThread extends TracedThread {
   }
 
   /** Stores the remaining timeout at `restAt`. Returns false if that address is invalid. */
-  private writeRest(): boolean {
+  private writeRemaining(): boolean {
     const { deadline, restAt, restUnit } = this;
     if (restAt === 0 || deadline === null) return true;
     return this.write(restAt, timespecOf(this.process.machine.trueTimeUntil(deadline), restUnit));

@@ -38,8 +38,8 @@ export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
 /** The memory that all programs of a machine share with Momus. Only one of them runs at a time, so it needs no locks. */
 export class SharedPage {
   readonly path: string;
-  readonly ownCalls: SyscallFastPath;
-  readonly lastQuestion: StatCache;
+  readonly fastPath: SyscallFastPath;
+  readonly statCache: StatCache;
   readonly plainCalls: PlainCalls;
   private readonly mapped: ReturnType<typeof mapFile>;
   private readonly halves: Uint32Array;
@@ -52,8 +52,8 @@ export class SharedPage {
     this.mapped = mapFile(path, SHARED_BYTES);
     this.halves = new Uint32Array(this.mapped.bytes, 0, 4);
     this.free = new Int32Array(this.mapped.bytes, FREE_LOOKS_AT, 2);
-    this.ownCalls = new SyscallFastPath(this.mapped.bytes);
-    this.lastQuestion = new StatCache(this.mapped.bytes);
+    this.fastPath = new SyscallFastPath(this.mapped.bytes);
+    this.statCache = new StatCache(this.mapped.bytes);
     const { instructions } = PROCESSOR;
     this.plainCalls = new PlainCalls(
       this.mapped.bytes,

@@ -1,5 +1,5 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
-import { actOnSignal } from './libc.ts';
+import { sigaction } from './libc.ts';
 import { systemCall } from './system-calls.ts';
 
 const dlsym: (library: null, name: string) => number | bigint = openKoffi()
@@ -44,5 +44,5 @@ export function startCpuTicks(pid: number): () => void {
 function installHandler(): boolean {
   const action = Buffer.alloc(152);
   action.writeBigUInt64LE(BigInt(dlsym(null, 'getpid')));
-  return actOnSignal(SIGURG, action, null) === 0;
+  return sigaction(SIGURG, action, null) === 0;
 }

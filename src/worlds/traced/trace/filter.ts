@@ -62,14 +62,14 @@ const TERMINALS: readonly Line[] = [
 ];
 
 /** The instruction pointer that the kernel reports for the system call instruction in the shared page. */
-export const BEHIND_PLAIN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
+export const PLAIN_STUB_RETURN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
 
 /** Allows `read`, `close` and `dup` from that instruction, which the fast path uses for real files (`plain-calls.ts`). */
 const plain = (stopsForReads: boolean): readonly Line[] => [
   [BPF_LD_W_ABS, 0, 0, IP_LOW],
-  [BPF_JMP_JEQ_K, 0, 7, BEHIND_PLAIN % 2 ** 32],
+  [BPF_JMP_JEQ_K, 0, 7, PLAIN_STUB_RETURN % 2 ** 32],
   [BPF_LD_W_ABS, 0, 0, IP_HIGH],
-  [BPF_JMP_JEQ_K, 0, 5, Math.floor(BEHIND_PLAIN / 2 ** 32)],
+  [BPF_JMP_JEQ_K, 0, 5, Math.floor(PLAIN_STUB_RETURN / 2 ** 32)],
   [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
   [BPF_JMP_JEQ_K, 2, 0, stopsForReads ? CALL.close : CALL.read],
   [BPF_JMP_JEQ_K, 1, 0, CALL.close],

@@ -80,12 +80,12 @@ export function limitOf(pid: number, resource: number, next?: ResourceLimit): Re
 }
 
 /** Yields the CPU. */
-export function giveWay(): void {
+export function yieldCpu(): void {
   systemCall(CALL.sched_yield, 0, 0, 0, 0);
 }
 
 /** sigaction(2), with glibc's `struct sigaction`. */
-export const actOnSignal: (signal: number, action: Uint8Array | null, before: Uint8Array | null) => number =
+export const sigaction: (signal: number, action: Uint8Array | null, before: Uint8Array | null) => number =
   libc.func('int sigaction(int signal, void *action, void *before)');
 
 /**
@@ -97,9 +97,9 @@ export function ignoreStops(): void {
   const FLAGS = 136;
   const SA_NOCLDSTOP = 1;
   const action = Buffer.allocUnsafeSlow(152);
-  actOnSignal(SIGCHLD, null, action);
+  sigaction(SIGCHLD, null, action);
   action.writeInt32LE(action.readInt32LE(FLAGS) | SA_NOCLDSTOP, FLAGS);
-  actOnSignal(SIGCHLD, action, null);
+  sigaction(SIGCHLD, action, null);
 }
 
 const vmRead: VmCall = libc.func(

@@ -1,5 +1,5 @@
 /** The offset of the cached path query in the shared page, and the offsets of its fields. */
-export const QUESTION_AT = 61_440;
+export const QUERY_AT = 61_440;
 export const PARTS = { times: 0, call: 4, flags: 8, length: 12, result: 16, path: 32, attributes: 512 };
 
 /** Force a stop after this many cache hits, because the program may be waiting for another process to change the file. */
@@ -24,8 +24,8 @@ export class StatCache {
   private readonly bytes: Buffer;
 
   constructor(shared: ArrayBuffer) {
-    this.words = new Int32Array(shared, QUESTION_AT, PARTS.path / 4);
-    this.bytes = Buffer.from(shared, QUESTION_AT);
+    this.words = new Int32Array(shared, QUERY_AT, PARTS.path / 4);
+    this.bytes = Buffer.from(shared, QUERY_AT);
   }
 
   /** Publishes the cached query before a thread resumes. Null clears the cache. */

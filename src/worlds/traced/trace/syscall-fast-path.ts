@@ -24,7 +24,7 @@ export const HEADER = 8;
 export const MAX_WRITTEN = 4_096;
 
 /** The virtual duration of a call on the fast path, ns. */
-export const TAKES = 600;
+export const FAST_CALL_NANOS = 600;
 
 /** Marks an unused descriptor slot. It is not -1, because programs do pass -1, and must then get an error. */
 export const NONE = -(2 ** 31);
@@ -69,7 +69,7 @@ export class SyscallFastPath {
   }
 
   /** Publishes all unread bytes of a connection. Returns false if they do not fit. */
-  bring(fd: number, connection: Waiting): boolean {
+  publishInput(fd: number, connection: Waiting): boolean {
     const { waiting } = connection;
     if (waiting > MAX_INCOMING) return false;
     connection.copy(this.incoming);

@@ -4,7 +4,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { SIGPIPE, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
-import { gather, type Piece, roomOf, scatter } from './pieces.ts';
+import { gather, type IoBuffer, scatter, totalLength } from './pieces.ts';
 
 /** Blocks until the description is readable or its SO_RCVTIMEO expires. */
 export function waitToRead(thread: Thread, description: Description): Outcome {
@@ -26,8 +26,8 @@ function waitAtMost(thread: Thread, description: Description, timeout: Nanos): O
 }
 
 /** Reads the available bytes, or blocks if there are none and the description is blocking. */
-export function readFrom(thread: Thread, description: Description, into: readonly Piece[]): Outcome {
-  const bytes = description.read(roomOf(into));
+export function readFrom(thread: Thread, description: Description, into: readonly IoBuffer[]): Outcome {
+  const bytes = description.read(totalLength(into));
   if (typeof bytes === 'number')
     return bytes === ERRNO.EAGAIN && description.blocks ? waitToRead(thread, description) : bytes;
   scatter(thread, into, bytes);
@@ -39,10 +39,10 @@ export function readFrom(thread: Thread, description: Description, into: readonl
 export function writeTo(
   thread: Thread,
   description: Description,
-  from: readonly Piece[],
+  from: readonly IoBuffer[],
   { quiet = false, write = (bytes: Uint8Array) => description.write(bytes) } = {},
 ): Outcome {
-  const total = roomOf(from);
+  const total = totalLength(from);
   for (;;) {
     const bytes = gather(thread, from, thread.done);
     if (bytes.length === 0 && thread.done < total) return thread.done || ERRNO.EFAULT;

@@ -14,7 +14,7 @@ import { CALL } from '../../trace/calls.ts';
 import type { Answers } from '../handler.ts';
 import { writeTo } from './bytes.ts';
 import { drawIoError } from './io-errors.ts';
-import { gather, inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
+import { gather, type IoBuffer, readIovecs, singleBuffer, totalLength } from './pieces.ts';
 import { beginSync, finishSync, type SyncTarget } from './sync.ts';
 
 /** An open file on the simulated disk. `path` is its `/proc/PID/fd` link, which survives renames. */
@@ -80,7 +80,7 @@ export function roomBelowLimit({ process }: Thread, begin: number): number {
 const synchronousWrites = new WeakMap<Thread, SyncTarget>();
 
 /** Writes to a file through the disk's undo journal instead of the real kernel, so that a power loss can undo the write. */
-export function writeFile(thread: Thread, from: readonly Piece[], options: Write): Outcome {
+export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Write): Outcome {
   const fd = thread.int(0);
   const { disk, files } = thread.process.machine;
   const { policy } = disk;
@@ -92,7 +92,7 @@ export function writeFile(thread: Thread, from: readonly Piece[], options: Write
   // The bytes are written already.
   if (thread.isSyncing) return WAITS;
   const begin = file.appends || options.appends ? file.size : (options.at ?? file.position);
-  const wanted = roomOf(from);
+  const wanted = totalLength(from);
   const fitting = disk.admit(file.about, begin, wanted);
   if (disk.space.fails(wanted, fitting)) return ERRNO.ENOSPC;
   if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
@@ -164,13 +164,13 @@ const RWF_APPEND = 16;
 const KNOWN_FLAGS = 0xff;
 
 export const FILE_WRITE_CALLS: Answers = {
-  pwrite64: (thread) => writeFile(thread, inOnePiece(thread), { at: thread.long(3) }),
+  pwrite64: (thread) => writeFile(thread, singleBuffer(thread), { at: thread.long(3) }),
   pwritev: (thread) =>
-    writeFile(thread, pieces(thread, thread.argument(1), thread.int(2)), { at: thread.long(3) }),
+    writeFile(thread, readIovecs(thread, thread.argument(1), thread.int(2)), { at: thread.long(3) }),
   pwritev2(thread) {
     const flags = thread.int(5);
     if ((flags & ~KNOWN_FLAGS) !== 0) return ERRNO.EOPNOTSUPP;
-    const from = pieces(thread, thread.argument(1), thread.int(2));
+    const from = readIovecs(thread, thread.argument(1), thread.int(2));
     const at = thread.long(3) === -1 ? null : thread.long(3);
     const syncs = (flags & RWF_SYNC) !== 0 ? 'all' : (flags & RWF_DSYNC) !== 0 ? 'data' : null;
     const { description } = thread;

@@ -3,7 +3,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 
 /** A buffer in a program's memory, as in a `struct iovec`. */
-export interface Piece {
+export interface IoBuffer {
   readonly address: number;
   readonly length: number;
 }
@@ -11,7 +11,7 @@ export interface Piece {
 export const UIO_MAXIOV = 1024;
 
 /** Reads an array of `struct iovec`, or fails the call if it is not valid. */
-export function pieces(thread: Thread, address: number, count: number): Piece[] {
+export function readIovecs(thread: Thread, address: number, count: number): IoBuffer[] {
   if (count < 0 || count > UIO_MAXIOV) throw new CallError(ERRNO.EINVAL);
   const vector = thread.copy(address, 16 * count);
   return Array.from({ length: count }, (_, i) => {
@@ -22,12 +22,12 @@ export function pieces(thread: Thread, address: number, count: number): Piece[] 
 }
 
 /** The total length of the buffers. */
-export function roomOf(into: readonly Piece[]): number {
+export function totalLength(into: readonly IoBuffer[]): number {
   return into.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** The buffers without their first `done` bytes. */
-export function after(pieces: readonly Piece[], done: number): Piece[] {
+export function after(pieces: readonly IoBuffer[], done: number): IoBuffer[] {
   let skip = done;
   return pieces.flatMap(({ address, length }) => {
     const skipped = Math.min(skip, length);
@@ -37,7 +37,7 @@ export function after(pieces: readonly Piece[], done: number): Piece[] {
 }
 
 /** Writes bytes to the buffers, in order. */
-export function scatter(thread: Thread, into: readonly Piece[], bytes: Uint8Array): void {
+export function scatter(thread: Thread, into: readonly IoBuffer[], bytes: Uint8Array): void {
   let at = 0;
   for (const { address, length } of into) {
     if (at >= bytes.length) break;
@@ -47,7 +47,7 @@ export function scatter(thread: Thread, into: readonly Piece[], bytes: Uint8Arra
 }
 
 /** Copies up to 1 MiB from the buffers, starting at byte `from`. Stops at the first unmapped address. */
-export function gather(thread: Thread, pieces: readonly Piece[], from = 0): Buffer {
+export function gather(thread: Thread, pieces: readonly IoBuffer[], from = 0): Buffer {
   const MAX_BYTES = 1 << 20;
   const parts: Buffer[] = [];
   let skip = from;
@@ -66,6 +66,6 @@ export function gather(thread: Thread, pieces: readonly Piece[], from = 0): Buff
 }
 
 /** The single buffer of a call such as `read` or `write`. */
-export function inOnePiece(thread: Thread): Piece[] {
+export function singleBuffer(thread: Thread): IoBuffer[] {
   return [{ address: thread.argument(1), length: thread.argument(2) }];
 }

@@ -8,33 +8,33 @@ import type { Answers } from '../handler.ts';
 import { readSignals } from '../processes/signals.ts';
 import { readFrom, writeTo } from './bytes.ts';
 import { writeFile } from './file-writes.ts';
-import { inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
+import { type IoBuffer, readIovecs, singleBuffer, totalLength } from './pieces.ts';
 
 /** The buffers of a call such as `readv` or `writev`. */
-const inPieces = (thread: Thread): Piece[] => pieces(thread, thread.argument(1), thread.int(2));
+const inPieces = (thread: Thread): IoBuffer[] => readIovecs(thread, thread.argument(1), thread.int(2));
 
 /** Passes a file read to the real kernel, unless it includes a bad block. `at` is the offset, or null for the file position. */
-function readFile(thread: Thread, into: (thread: Thread) => readonly Piece[], at: number | null): Outcome {
+function readFile(thread: Thread, into: (thread: Thread) => readonly IoBuffer[], at: number | null): Outcome {
   const { disk } = thread.process.machine;
   if (!disk.hasBadBlocks) return PASS_THROUGH;
   const fd = thread.int(0);
   const stats = outside(() => lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`));
   if (!stats?.isFile()) return PASS_THROUGH;
   const from = at ?? outside(() => openState(thread, fd)).position;
-  const bad = disk.firstUnreadable(stats, from, roomOf(into(thread)));
+  const bad = disk.firstUnreadable(stats, from, totalLength(into(thread)));
   if (bad === null) return PASS_THROUGH;
   // Linux returns the bytes before the bad block, and fails the next read.
-  return bad > from && into === inOnePiece ? thread.native({ 2: bad - from }) : ERRNO.EIO;
+  return bad > from && into === singleBuffer ? thread.native({ 2: bad - from }) : ERRNO.EIO;
 }
 
 export const READ_CALLS: Answers = {
-  pread64: (thread) => readFile(thread, inOnePiece, thread.long(3)),
+  pread64: (thread) => readFile(thread, singleBuffer, thread.long(3)),
   preadv: (thread) => readFile(thread, inPieces, thread.long(3)),
   read(thread) {
     const { description } = thread;
-    if (description === undefined) return readFile(thread, inOnePiece, null);
+    if (description === undefined) return readFile(thread, singleBuffer, null);
     if (description instanceof SignalDescription) return readSignals(thread, description);
-    return readFrom(thread, description, inOnePiece(thread));
+    return readFrom(thread, description, singleBuffer(thread));
   },
   readv(thread) {
     const { description } = thread;
@@ -43,9 +43,9 @@ export const READ_CALLS: Answers = {
   },
   write(thread) {
     const { description } = thread;
-    if (description === undefined) return writeFile(thread, inOnePiece(thread), { at: null });
+    if (description === undefined) return writeFile(thread, singleBuffer(thread), { at: null });
     thread.process.stretch.use(thread.int(0));
-    return writeTo(thread, description, inOnePiece(thread));
+    return writeTo(thread, description, singleBuffer(thread));
   },
   writev(thread) {
     const { description } = thread;

@@ -3,7 +3,7 @@ import { LINES_FILE } from '../../../../core/world/program-lines.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { LineSink } from '../../descriptors/line-sink.ts';
 import { NamedEnd, NamedPipe } from '../../descriptors/named-pipe.ts';
-import { Chance } from '../../descriptors/small.ts';
+import { RandomDevice } from '../../descriptors/small.ts';
 import { isSocket } from '../../descriptors/socket.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
@@ -45,7 +45,7 @@ export function openSpecial(thread: Thread, pathArg: number, how: number): Outco
     const { process } = thread;
     return openEmulated(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
   }
-  if (RANDOM_DEVICES.includes(path)) return openEmulated(thread, new Chance(machine.random), how);
+  if (RANDOM_DEVICES.includes(path)) return openEmulated(thread, new RandomDevice(machine.random), how);
   const library = openVoidstar(thread, path, how);
   if (library !== null) return library;
   const about = path.startsWith('/proc/')
@@ -95,5 +95,5 @@ function openPipe(thread: Thread, path: string, inode: string, how: number): Out
 /** Blocks the open(2) of a FIFO until its other end is open too. */
 function waitForOtherEnd(thread: Thread, fd: number): Outcome {
   const end = thread.process.table.get(fd);
-  return end instanceof NamedEnd && !end.isMet ? thread.waitFor([end]) : fd;
+  return end instanceof NamedEnd && !end.hasPeerOpened ? thread.waitFor([end]) : fd;
 }

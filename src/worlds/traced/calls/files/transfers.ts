@@ -14,7 +14,7 @@ import type { Answers } from '../handler.ts';
 import { accessOf } from '../open-descriptor.ts';
 import { readFrom, waitToRead, waitToWrite } from './bytes.ts';
 import { putInFile } from './file-writes.ts';
-import { gather, pieces } from './pieces.ts';
+import { gather, readIovecs } from './pieces.ts';
 
 /** The maximum number of bytes per transfer. */
 const MAX_BYTES = 1 << 18;
@@ -161,7 +161,7 @@ export const TRANSFER_CALLS: Answers = {
   vmsplice(thread) {
     const { description: end } = thread;
     if (!(end instanceof ChannelEnd) || isSocket(end)) return ERRNO.EBADF;
-    const memory = pieces(thread, thread.argument(1), thread.int(2));
+    const memory = readIovecs(thread, thread.argument(1), thread.int(2));
     if (end.outgoing === null) return readFrom(thread, end, memory);
     const written = end.write(gather(thread, memory));
     const waits = end.blocks && (thread.int(3) & SPLICE_F_NONBLOCK) === 0;

@@ -27,7 +27,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_CREAT, O_PATH, O_TRUNC } from '../../kernel/files/open-flags.ts';
 import { type Kernel, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
-import { standIn } from '../descriptors.ts';
+import { bindDescription } from '../descriptors.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { isOpen } from '../open-descriptor.ts';
 import { seenPath } from './real-paths.ts';
@@ -39,7 +39,7 @@ const initHandler =
     const { watchers } = thread.process.machine;
     const watcher = new Watcher((closed) => watchers.delete(closed));
     watchers.add(watcher);
-    return standIn(thread, thread.native(), watcher, flags === null ? 0 : thread.int(flags));
+    return bindDescription(thread, thread.native(), watcher, flags === null ? 0 : thread.int(flags));
   };
 
 export const WATCHING_CALLS: Answers = {

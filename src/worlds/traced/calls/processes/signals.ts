@@ -15,7 +15,7 @@ import {
 } from '../../kernel/signals.ts';
 import { CAP_KILL } from '../../kernel/users/capabilities.ts';
 import { has, identityOf } from '../../kernel/users/credentials.ts';
-import { standIn } from '../descriptors.ts';
+import { bindDescription } from '../descriptors.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { timeoutAt, within } from '../time-outs.ts';
 
@@ -45,7 +45,7 @@ function signalfdHandler(flags: number | null): Handler {
       [...process.threads].reduce((all, other) => all | other.pending.mask, process.signals.pending.mask);
     const description = new SignalDescription(mask & ~UNBLOCKABLE, pending, (other) => readers.delete(other));
     readers.add(description);
-    return standIn(thread, result, description, flags === null ? 0 : thread.int(flags));
+    return bindDescription(thread, result, description, flags === null ? 0 : thread.int(flags));
   };
 }
 
@@ -137,20 +137,20 @@ function pendingOf({ signals, threads }: Process): number {
 }
 
 /** Finds a live process by its PID or by the ID of one of its threads. */
-export function livingBy(thread: Thread, id: number): Process | undefined {
-  return thread.process.machine.processes.get(id) ?? threadBy(thread, id)?.process;
+export function liveProcessById(thread: Thread, id: number): Process | undefined {
+  return thread.process.machine.processes.get(id) ?? threadById(thread, id)?.process;
 }
 
-/** Like `livingBy`, but returns 'zombie' for an unreaped process, on which signals have no effect. */
+/** Like `liveProcessById`, but returns 'zombie' for an unreaped process, on which signals have no effect. */
 function processBy(thread: Thread, id: number): Process | null | 'zombie' {
   const { processes } = thread.process.machine;
-  const process = livingBy(thread, id);
+  const process = liveProcessById(thread, id);
   if (process !== undefined) return process;
   return [...processes.values()].some(({ zombies }) => zombies.has(id)) ? 'zombie' : null;
 }
 
 /** Finds a thread by its ID, optionally only in the process `pid`. */
-export function threadBy({ process }: Thread, id: number, pid: number | null = null): Thread | null {
+export function threadById({ process }: Thread, id: number, pid: number | null = null): Thread | null {
   for (const { id: owner, threads } of process.machine.processes.values())
     for (const thread of threads) if (thread.id === id && (pid === null || owner === pid)) return thread;
   return null;
@@ -164,7 +164,7 @@ function sendToThread(
   info?: Signal,
 ): Outcome {
   if (id <= 0 || (pid ?? 1) <= 0) return ERRNO.EINVAL;
-  const to = threadBy(thread, id, pid);
+  const to = threadById(thread, id, pid);
   return send(thread, to?.process ?? null, signal, {
     ...(to !== null && { alone: to }),
     ...(info && { info }),

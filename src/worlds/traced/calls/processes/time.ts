@@ -5,10 +5,10 @@ import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
 import { durationOf, isTime, timespec, timespecOf } from '../../kernel/time/clock.ts';
 import { sleepDeadline } from '../../kernel/time/short-sleeps.ts';
 import { isProcessorClock } from '../../kernel/time/timers.ts';
-import { giveTimer } from '../descriptors.ts';
+import { writeTimer } from '../descriptors.ts';
 import type { Answers } from '../handler.ts';
 import { forbidden } from '../refusals.ts';
-import { livingBy } from './signals.ts';
+import { liveProcessById } from './signals.ts';
 
 const TIMER_ABSTIME = 1;
 
@@ -71,14 +71,14 @@ export const TIME_CALLS: Answers = {
     const [interval, first] = [timespan(wanted), timespan(wanted.subarray(16))];
     if (interval === null || first === null) return ERRNO.EINVAL;
     const timer = thread.process.intervalTimers[kind]!;
-    if (thread.argument(2) !== 0) giveTimer(thread, thread.argument(2), timer, 1_000);
+    if (thread.argument(2) !== 0) writeTimer(thread, thread.argument(2), timer, 1_000);
     timer.set(first, interval);
     return 0;
   },
   getitimer(thread) {
     const kind = thread.int(0);
     if (kind < ITIMER_REAL || kind > ITIMER_PROF) return ERRNO.EINVAL;
-    return giveTimer(thread, thread.argument(1), thread.process.intervalTimers[kind]!, 1_000);
+    return writeTimer(thread, thread.argument(1), thread.process.intervalTimers[kind]!, 1_000);
   },
   clock_settime: forbidden,
 };
@@ -92,7 +92,7 @@ export function checkClock(clock: number): void {
 /** The process whose CPU time a clock measures. A negative clock ID encodes a PID or thread ID (clock_getcpuclockid(3)). */
 function processOf(thread: Thread, clock: number): Process | undefined {
   const id = clock < 0 ? ~(clock >> 3) : 0;
-  return id === 0 ? thread.process : livingBy(thread, id);
+  return id === 0 ? thread.process : liveProcessById(thread, id);
 }
 
 interface Sleep {

@@ -5,7 +5,7 @@ import type { Kernel, ProcessTimer, Thread } from '../../kernel/kernel.ts';
 import { SIGALRM } from '../../kernel/signals.ts';
 import { durationOf, isTime } from '../../kernel/time/clock.ts';
 import { isProcessorClock, type Notice, SignalTimer } from '../../kernel/time/timers.ts';
-import { giveTimer } from '../descriptors.ts';
+import { writeTimer } from '../descriptors.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { checkClock } from './time.ts';
 
@@ -61,7 +61,7 @@ export const TIMER_CALLS: Answers = {
     const { machine } = thread.process;
     const wanted = thread.copy(thread.argument(2), 32);
     if (!isTime(wanted) || !isTime(wanted.subarray(16))) throw new CallError(ERRNO.EINVAL);
-    if (thread.argument(3) !== 0) giveTimer(thread, thread.argument(3), timer);
+    if (thread.argument(3) !== 0) writeTimer(thread, thread.argument(3), timer);
     timer.stop();
     const [interval, first] = [durationOf(wanted), durationOf(wanted.subarray(16))];
     if (first === 0) return;
@@ -71,7 +71,7 @@ export const TIMER_CALLS: Answers = {
     else if (isAbsolute) timer.start(timeUntil(machine, timer.clock, wanted.subarray(16)), interval);
     else timer.start(machine.trueTimeUntil(machine.after(first)), interval);
   }),
-  timer_gettime: withTimer((thread, timer) => giveTimer(thread, thread.argument(1), timer)),
+  timer_gettime: withTimer((thread, timer) => writeTimer(thread, thread.argument(1), timer)),
   timer_getoverrun: (thread) => thread.process.timers.get(thread.int(0))?.overruns ?? ERRNO.EINVAL,
   timer_delete: withTimer((thread, timer) => {
     timer.stop();

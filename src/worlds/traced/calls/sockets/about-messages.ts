@@ -32,14 +32,14 @@ const ANCILLARY_OPTIONS: ReadonlyMap<number, readonly number[]> = new Map([
 const keyOf = (level: number, option: number): number => level * 1_000 + option;
 
 /** Turns a request for ancillary data on or off. Returns false for any other option. */
-export function noteWish(
+export function setAncillaryOption(
   socket: Socket,
   { level, option, isOn }: { readonly level: number; readonly option: number; readonly isOn: boolean },
 ): boolean {
   if (!ANCILLARY_OPTIONS.get(level)?.includes(option)) return false;
-  socket.wishes ??= new Set();
-  if (isOn) socket.wishes.add(keyOf(level, option));
-  else socket.wishes.delete(keyOf(level, option));
+  socket.ancillaryOptions ??= new Set();
+  if (isOn) socket.ancillaryOptions.add(keyOf(level, option));
+  else socket.ancillaryOptions.delete(keyOf(level, option));
   return true;
 }
 
@@ -55,7 +55,7 @@ const HEADER_OPTIONS: ReadonlyMap<number, { readonly version: 4 | 6; readonly fi
 );
 
 /** Sets an IP header field for the socket or, with `once`, only for its next datagram. */
-export function noteMark(
+export function setHeaderField(
   socket: DatagramDescription,
   { level, type, content }: ControlMessage,
   once = false,
@@ -70,20 +70,20 @@ export function noteMark(
 
 /** Applies the IP header fields in the control messages of an outgoing datagram. */
 export function markNext(thread: Thread, socket: DatagramDescription, control: Control): void {
-  for (const message of controlMessages(thread, control)) noteMark(socket, message, true);
+  for (const message of controlMessages(thread, control)) setHeaderField(socket, message, true);
 }
 
 /** Writes the requested ancillary data for the message just received (ip(7), ipv6(7), unix(7)). */
 export function describeMessage(thread: Thread, socket: Socket, control: ControlWriter): void {
-  const { wishes } = socket;
-  if (wishes === undefined) return;
+  const { ancillaryOptions } = socket;
+  if (ancillaryOptions === undefined) return;
   const { machine } = thread.process;
-  if (socket.family === AF_UNIX && wishes.has(keyOf(SOL_SOCKET, SO_PASSCRED)))
+  if (socket.family === AF_UNIX && ancillaryOptions.has(keyOf(SOL_SOCKET, SO_PASSCRED)))
     control.put(SOL_SOCKET, SCM_CREDENTIALS, bytesOfIdentity(socket.sender ?? socket.peer));
   if (!(socket instanceof DatagramDescription) || socket.last === null) return;
   const { last } = socket;
   putTime(machine, socket, control);
-  const wants = (level: number, option: number) => wishes.has(keyOf(level, option));
+  const wants = (level: number, option: number) => ancillaryOptions.has(keyOf(level, option));
   const { service, hops } = last.marks;
   const interfaceIndex = bytesOf(interfaceIndexOf(machine, last.to));
   if (socket.family === AF_INET6 && wants(SOL_IPV6, IPV6_RECVPKTINFO))
@@ -101,9 +101,13 @@ export function describeMessage(thread: Thread, socket: Socket, control: Control
 }
 
 /** Writes the arrival time on the machine's clock (SO_TIMESTAMP, SO_TIMESTAMPNS). */
-function putTime(machine: Kernel, { wishes, last }: DatagramDescription, control: ControlWriter): void {
+function putTime(
+  machine: Kernel,
+  { ancillaryOptions, last }: DatagramDescription,
+  control: ControlWriter,
+): void {
   for (const option of [...TIMESTAMPS, ...PRECISE_TIMESTAMPS]) {
-    if (!wishes?.has(keyOf(SOL_SOCKET, option))) continue;
+    if (!ancillaryOptions?.has(keyOf(SOL_SOCKET, option))) continue;
     const now = machine.readClock(0);
     const nanos = now.readBigInt64LE(0) * 1_000_000_000n + now.readBigInt64LE(8);
     const arrived = nanos - BigInt(machine.now - last!.at);

@@ -59,7 +59,7 @@ export function neededAddress(thread: Thread, { family }: Socket): SocketAddress
 }
 
 /** Writes an address to the `addr` and `addrlen` arguments at `argIndex`, as accept(2) does: the address is truncated to fit, but its full length is stored. */
-export function giveAddress(thread: Thread, argIndex: number, bytes: Buffer | null): void {
+export function writeAddress(thread: Thread, argIndex: number, bytes: Buffer | null): void {
   const [into, length] = [thread.argument(argIndex), thread.argument(argIndex + 1)];
   const room = thread.readInt(length);
   if (room < 0) throw new CallError(ERRNO.EINVAL);

@@ -1,6 +1,6 @@
 import { AF_INET } from '../../descriptors/socket-address.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { broadcastOf, maskOf, type NetworkCard, networkCards } from '../../kernel/interfaces.ts';
+import { broadcastOf, maskOf, type NetworkInterface, networkInterfaces } from '../../kernel/interfaces.ts';
 import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 
 /** A `struct ifreq` consists of the interface name and then the value. */
@@ -20,7 +20,7 @@ function address(bytes: Uint8Array, family = AF_INET): Buffer {
 }
 
 /** The ioctl(2) queries about one interface, by request number (netdevice(7)). */
-const QUERIES: Readonly<Record<number, (card: NetworkCard) => Buffer>> = {
+const QUERIES: Readonly<Record<number, (card: NetworkInterface) => Buffer>> = {
   35091: ({ flags }) => Buffer.from(Uint16Array.of(flags).buffer), // SIOCGIFFLAGS
   35093: (card) => address(card.address), // SIOCGIFADDR
   35097: (card) => address(broadcastOf(card)), // SIOCGIFBRDADDR
@@ -31,9 +31,9 @@ const QUERIES: Readonly<Record<number, (card: NetworkCard) => Buffer>> = {
 };
 
 /** Handles a socket ioctl(2) that queries the machine's network interfaces. */
-export function askCards(thread: Thread): Outcome {
+export function interfaceIoctl(thread: Thread): Outcome {
   const [request, at] = [thread.argument(1), thread.argument(2)];
-  const cards = networkCards(thread.process.machine.network.address);
+  const cards = networkInterfaces(thread.process.machine.network.address);
   if (request === SIOCGIFCONF) return listCards(thread, cards);
   const answer = QUERIES[request];
   if (answer === undefined) return PASS_THROUGH;
@@ -45,7 +45,7 @@ export function askCards(thread: Thread): Outcome {
 }
 
 /** SIOCGIFCONF. Its `struct ifconf` holds the size and the address of the output buffer. */
-function listCards(thread: Thread, cards: readonly NetworkCard[]): number {
+function listCards(thread: Thread, cards: readonly NetworkInterface[]): number {
   const at = thread.argument(2);
   const list = thread.copy(at, 16);
   const into = Number(list.readBigUInt64LE(8));

@@ -8,12 +8,20 @@ import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { waitToRead, writeTo } from '../files/bytes.ts';
-import { after, inOnePiece, type Piece, pieces, roomOf, scatter, UIO_MAXIOV } from '../files/pieces.ts';
+import {
+  after,
+  type IoBuffer,
+  readIovecs,
+  scatter,
+  singleBuffer,
+  totalLength,
+  UIO_MAXIOV,
+} from '../files/pieces.ts';
 import type { Answers } from '../handler.ts';
 import { missPart } from '../refusals.ts';
 import { timeoutAt, within } from '../time-outs.ts';
 import { describeMessage, markNext } from './about-messages.ts';
-import { addressAt, giveAddress, isMissing } from './addresses.ts';
+import { addressAt, isMissing, writeAddress } from './addresses.ts';
 import { ControlWriter } from './control-messages.ts';
 import { ofSocket } from './of-socket.ts';
 import { MSG_CMSG_CLOEXEC, passedDescriptors, takeDescriptors } from './passing.ts';
@@ -38,15 +46,15 @@ function isStream(socket: Socket): boolean {
 }
 
 /** Receives a datagram, or bytes of a stream, according to the flags of recv(2). */
-function receive(thread: Thread, socket: Socket, into: readonly Piece[], flags: number): Outcome {
+function receive(thread: Thread, socket: Socket, into: readonly IoBuffer[], flags: number): Outcome {
   if ((flags & MSG_OOB) !== 0) return socket instanceof StreamDescription ? ERRNO.EINVAL : ERRNO.EOPNOTSUPP;
   if ((flags & MSG_ERRQUEUE) !== 0) return ERRNO.EAGAIN;
   const blocks = socket.blocks && (flags & MSG_DONTWAIT) === 0;
   const length = socket.readable;
   let bytes: Uint8Array | number;
-  if ((flags & MSG_PEEK) !== 0) bytes = socket.peek(roomOf(into));
+  if ((flags & MSG_PEEK) !== 0) bytes = socket.peek(totalLength(into));
   else if ((flags & MSG_WAITALL) !== 0 && blocks) return receiveAll(thread, socket, into);
-  else bytes = socket.read(roomOf(into));
+  else bytes = socket.read(totalLength(into));
   if (typeof bytes === 'number') return bytes === ERRNO.EAGAIN && blocks ? waitToRead(thread, socket) : bytes;
   // On TCP, MSG_TRUNC discards the data.
   const isDropped =
@@ -57,8 +65,8 @@ function receive(thread: Thread, socket: Socket, into: readonly Piece[], flags: 
   return (flags & MSG_TRUNC) !== 0 && !isStream(socket) ? length : bytes.length;
 }
 
-function receiveAll(thread: Thread, socket: Socket, into: readonly Piece[]): Outcome {
-  const length = roomOf(into);
+function receiveAll(thread: Thread, socket: Socket, into: readonly IoBuffer[]): Outcome {
+  const length = totalLength(into);
   for (;;) {
     const bytes = socket.read(length - thread.done);
     if (bytes === ERRNO.EAGAIN) return waitToRead(thread, socket);
@@ -78,7 +86,7 @@ function send(
     flags,
     passed = [],
   }: {
-    readonly from: readonly Piece[];
+    readonly from: readonly IoBuffer[];
     readonly to: SocketAddress | null;
     readonly flags: number;
     readonly passed?: readonly Description[];
@@ -107,7 +115,7 @@ function messageAt(thread: Thread, address: number) {
   return {
     name: word(0),
     nameLength: header.readUInt32LE(8),
-    pieces: pieces(thread, word(2), word(3)),
+    pieces: readIovecs(thread, word(2), word(3)),
     control: { address: word(4), length: word(5) },
     finish(nameLength: number, controlLength: number, flags: number) {
       header.writeUInt32LE(nameLength, 8);
@@ -120,7 +128,7 @@ function messageAt(thread: Thread, address: number) {
 
 function receiveMessage(thread: Thread, socket: Socket, address: number, flags: number): Outcome {
   const message = messageAt(thread, address);
-  const isTruncated = !isStream(socket) && socket.readable > roomOf(message.pieces);
+  const isTruncated = !isStream(socket) && socket.readable > totalLength(message.pieces);
   const result = receive(thread, socket, message.pieces, flags);
   if (typeof result !== 'number' || result < 0) return result;
   const from = socket.lastFrom;
@@ -183,14 +191,14 @@ const sendMessage = (thread: Thread, socket: Socket, address: number, flags: num
 
 export const MESSAGE_CALLS: Answers = {
   recvfrom: ofSocket((thread, socket) => {
-    const result = receive(thread, socket, inOnePiece(thread), thread.int(3));
+    const result = receive(thread, socket, singleBuffer(thread), thread.int(3));
     if (typeof result === 'number' && result >= 0 && thread.argument(4) !== 0)
-      giveAddress(thread, 4, socket.lastFrom);
+      writeAddress(thread, 4, socket.lastFrom);
     return result;
   }),
   sendto: ofSocket((thread, socket) => {
     const to = addressAt(thread, thread.argument(4), thread.int(5));
-    return send(thread, socket, { from: inOnePiece(thread), to, flags: thread.int(3) });
+    return send(thread, socket, { from: singleBuffer(thread), to, flags: thread.int(3) });
   }),
   recvmsg: ofSocket((thread, socket) => receiveMessage(thread, socket, thread.argument(1), thread.int(2))),
   sendmsg: ofSocket((thread, socket) => sendMessage(thread, socket, thread.argument(1), thread.int(2))),

@@ -17,6 +17,6 @@ export const ofSocket =
   };
 
 /** The effective identity of the process that creates a socket. */
-export function makerOf({ process: { id }, credentials }: Thread): Identity {
+export function creatorOf({ process: { id }, credentials }: Thread): Identity {
   return identityOf({ id, credentials }, 'effective');
 }

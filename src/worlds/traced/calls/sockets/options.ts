@@ -6,7 +6,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { durationOf } from '../../kernel/time/clock.ts';
 import type { Answers } from '../handler.ts';
-import { bytesOfIdentity, noteMark, noteWish } from './about-messages.ts';
+import { bytesOfIdentity, setAncillaryOption, setHeaderField } from './about-messages.ts';
 import { ofSocket } from './of-socket.ts';
 
 /** SO_RCVTIMEO and SO_SNDTIMEO, by their old and new option numbers. Their value is a `struct timeval`. */
@@ -59,9 +59,13 @@ export const SOCKET_OPTION_CALLS: Answers = {
     const [SOL_TCP, TCP_USER_TIMEOUT] = [6, 18];
     const [SOL_IPV6, IPV6_V6ONLY] = [41, 26];
     const timeout = level === SOL_SOCKET ? TIMEOUTS.get(option) : undefined;
-    if (noteWish(socket, { level, option, isOn: isOn() })) return 0;
+    if (setAncillaryOption(socket, { level, option, isOn: isOn() })) return 0;
     if (socket instanceof DatagramDescription)
-      noteMark(socket, { level, type: option, content: thread.copy(thread.argument(3), thread.int(4)) });
+      setHeaderField(socket, {
+        level,
+        type: option,
+        content: thread.copy(thread.argument(3), thread.int(4)),
+      });
     if (level === SOL_SOCKET && BUFFERS.includes(option)) {
       const size = thread.readInt(thread.argument(3)) >>> 0;
       socket.buffers ??= new Map();

@@ -10,18 +10,18 @@ import { StreamDescription } from '../../descriptors/stream.ts';
 import { UnixDatagrams } from '../../descriptors/unix-datagrams.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { networkCards } from '../../kernel/interfaces.ts';
+import { networkInterfaces } from '../../kernel/interfaces.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { W_OK } from '../../kernel/users/permissions.ts';
 import { AT_FDCWD, CALL } from '../../trace/calls.ts';
-import { standIn } from '../descriptors.ts';
+import { bindDescription } from '../descriptors.ts';
 import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
 import { noteMaker } from '../files/owners.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { missPart, unsupported } from '../refusals.ts';
-import { giveAddress, neededAddress } from './addresses.ts';
-import { makerOf, ofSocket } from './of-socket.ts';
+import { neededAddress, writeAddress } from './addresses.ts';
+import { creatorOf, ofSocket } from './of-socket.ts';
 
 const SOCK_TYPE_MASK = 0xf;
 
@@ -38,10 +38,10 @@ const accept = (flags: number | null): Handler =>
     const accepted = socket.accept();
     if (typeof accepted === 'number')
       return accepted === ERRNO.EAGAIN && socket.blocks ? waitToRead(thread, socket) : accepted;
-    accepted.owner = makerOf(thread);
-    standIn(thread, fd, accepted, wanted);
+    accepted.owner = creatorOf(thread);
+    bindDescription(thread, fd, accepted, wanted);
     try {
-      if (thread.argument(1) !== 0) giveAddress(thread, 1, accepted.remote);
+      if (thread.argument(1) !== 0) writeAddress(thread, 1, accepted.remote);
     } catch (error) {
       thread.process.table.close(fd);
       thread.native({ 0: fd }, CALL.close);
@@ -56,10 +56,10 @@ export const SOCKET_CALLS: Answers = {
     const NETLINK_ROUTE = 0;
     if (family === AF_NETLINK && protocol === NETLINK_ROUTE) {
       const { machine, id } = thread.process;
-      return standIn(
+      return bindDescription(
         thread,
         thread.native(),
-        new NetlinkSocket(networkCards(machine.network.address), id),
+        new NetlinkSocket(networkInterfaces(machine.network.address), id),
         type,
       );
     }
@@ -72,7 +72,7 @@ export const SOCKET_CALLS: Answers = {
     const fd = thread.native();
     if (fd < 0) return fd;
     if (kind === SOCK_STREAM || kind === SOCK_DGRAM)
-      return standIn(thread, fd, newSocket(thread, kind, family), type);
+      return bindDescription(thread, fd, newSocket(thread, kind, family), type);
     thread.native({ 0: fd }, CALL.close);
     if (kind === SOCK_SEQPACKET && family === AF_UNIX) return ERRNO.EOPNOTSUPP;
     return unsupported(thread, `socket type ${kind}`, ERRNO.EOPNOTSUPP);
@@ -125,13 +125,13 @@ export const SOCKET_CALLS: Answers = {
     return how < 0 || how > SHUT_RDWR ? ERRNO.EINVAL : socket.shutdown(how);
   }),
   getsockname: ofSocket((thread, socket) => {
-    giveAddress(thread, 1, socket.local);
+    writeAddress(thread, 1, socket.local);
     return 0;
   }),
   getpeername: ofSocket((thread, socket) => {
     const { remote } = socket;
     if (remote === null) return ERRNO.ENOTCONN;
-    giveAddress(thread, 1, remote);
+    writeAddress(thread, 1, remote);
     return 0;
   }),
 };
@@ -141,10 +141,10 @@ function newSocket(thread: Thread, kind: number, family: number): Socket {
   const { network } = machine;
   if (kind === SOCK_DGRAM)
     return family === AF_UNIX
-      ? new UnixDatagrams(machine.mailboxes, makerOf(thread))
+      ? new UnixDatagrams(machine.mailboxes, creatorOf(thread))
       : new DatagramDescription(network, family);
   const socket = new StreamDescription(network, family);
-  socket.owner = makerOf(thread);
+  socket.owner = creatorOf(thread);
   return socket;
 }
 

@@ -4,7 +4,7 @@ import { removeTree } from '../../../../core/runtime/remove.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import type { ResourceLimits } from '../resource-limits.ts';
-import { type Credentials, type Ids, ONLY_USER } from '../users/credentials.ts';
+import { type Credentials, type Ids, SINGLE_USER } from '../users/credentials.ts';
 import { type MountTables, REAL_MOUNTS } from './mount-tables.ts';
 
 /** The data that /proc shows about a process. */
@@ -89,7 +89,7 @@ export const MADE_UP_INIT: ShownProcess = {
   executable: 'init',
   state: 'S',
   threadIds: new Map([[INIT, INIT]]),
-  credentials: ONLY_USER,
+  credentials: SINGLE_USER,
   masks: {},
 };
 

@@ -210,7 +210,7 @@ export class RootFiles {
     if (mount.owners !== undefined) this.owners.mount(original, mount.owners);
     this.make(target, isFolder);
     this.mounts.push({ ...mount, target, original, folder });
-    if (isCovering && kind === 'disk') this.copies.lead(target);
+    if (isCovering && kind === 'disk') this.copies.redirectToOriginal(target);
   }
 
   /** The real directory with the initial content of a mount that has no source. */

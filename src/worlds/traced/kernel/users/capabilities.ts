@@ -18,10 +18,10 @@ export const CAP_MKNOD = capability(27);
 export const CAP_LAST_CAP = 40;
 
 /** Docker's default capabilities for root in a container. */
-export const OF_CONTAINERS = 0xa80425fbn;
+export const CONTAINER_CAPABILITIES = 0xa80425fbn;
 
 /** The file system capabilities, which follow the file system UID (setfsuid(2)). */
-export const OF_FILES =
+export const FILE_CAPABILITIES =
   CAP_CHOWN | CAP_DAC_OVERRIDE | CAP_DAC_READ_SEARCH | CAP_FOWNER | CAP_FSETID | CAP_MKNOD | capability(9);
 
 /** The capability sets of a thread (capabilities(7)). */

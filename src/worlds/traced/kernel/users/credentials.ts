@@ -3,9 +3,9 @@ import {
   CAP_SETGID,
   CAP_SETUID,
   type Capabilities,
+  CONTAINER_CAPABILITIES,
+  FILE_CAPABILITIES,
   NO_CAPABILITIES,
-  OF_CONTAINERS,
-  OF_FILES,
 } from './capabilities.ts';
 
 /** A thread's user IDs, or its group IDs. */
@@ -54,7 +54,7 @@ export function identityOf(
 }
 
 /** The credentials of all programs on a single-user machine. */
-export const ONLY_USER: Credentials = {
+export const SINGLE_USER: Credentials = {
   user: same(USER),
   group: same(USER),
   groups: [],
@@ -64,12 +64,12 @@ export const ONLY_USER: Credentials = {
 
 /** The initial credentials of a container's process. */
 export function credentialsOf(user: number, group: number, groups: readonly number[] = []): Credentials {
-  const own = user === ROOT ? OF_CONTAINERS : 0n;
+  const own = user === ROOT ? CONTAINER_CAPABILITIES : 0n;
   return {
     user: same(user),
     group: same(group),
     groups: [...new Set([group, ...groups])].sort((a, b) => a - b),
-    capabilities: { ...NO_CAPABILITIES, permitted: own, effective: own, bounding: OF_CONTAINERS },
+    capabilities: { ...NO_CAPABILITIES, permitted: own, effective: own, bounding: CONTAINER_CAPABILITIES },
     securebits: 0,
   };
 }
@@ -122,7 +122,7 @@ export function setRealAndEffective(
 }
 
 /** setresuid(2) and setresgid(2). */
-export function setThree(
+export function setResIds(
   current: Credentials,
   kind: Kind,
   [real, effective, saved]: readonly [number, number, number],
@@ -140,15 +140,16 @@ export function setThree(
 }
 
 /** setfsuid(2) and setfsgid(2), which never fail. */
-export function setForFiles(current: Credentials, kind: Kind, id: number): Credentials {
+export function setFsId(current: Credentials, kind: Kind, id: number): Credentials {
   const ids = current[kind];
   if (!maySetAnyId(current, kind) && !Object.values(ids).includes(id)) return current;
   const next = { ...current, [kind]: { ...ids, files: id } };
   if (kind === 'group' || (current.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
   const { effective, permitted } = current.capabilities;
-  if (ids.files === ROOT && id !== ROOT) return withCapabilities(next, { effective: effective & ~OF_FILES });
+  if (ids.files === ROOT && id !== ROOT)
+    return withCapabilities(next, { effective: effective & ~FILE_CAPABILITIES });
   if (ids.files !== ROOT && id === ROOT)
-    return withCapabilities(next, { effective: effective | (permitted & OF_FILES) });
+    return withCapabilities(next, { effective: effective | (permitted & FILE_CAPABILITIES) });
   return next;
 }
 

@@ -1,8 +1,9 @@
 import { load } from '../../../local/clock/arm64/assemble.ts';
 import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
-import { PARTS, QUESTION_AT } from '../../trace/stat-cache.ts';
+import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import {
+  FAST_CALL_NANOS,
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
@@ -10,7 +11,6 @@ import {
   OUTGOING_AT,
   OUTGOING_BYTES,
   OWN_CALLS_AT,
-  TAKES,
   WORDS,
   WRITABLE,
 } from '../../trace/syscall-fast-path.ts';
@@ -58,7 +58,7 @@ plain:
   blr x9
   b spend
 question:
-  ${load('x13', SHARED_AT + QUESTION_AT)}
+  ${load('x13', SHARED_AT + QUERY_AT)}
   ldr w9, ${asked('call')}
   cmp w8, w9
   b.ne stop
@@ -184,7 +184,7 @@ thread:
   ldr w0, ${word('thread')}
 spend:                              // at once, since the thread may be switched away anywhere
   ldxr x9, [x16]
-  add x9, x9, #${TAKES}
+  add x9, x9, #${FAST_CALL_NANOS}
   stxr w10, x9, [x16]
   cbnz w10, spend
   b end

@@ -1,6 +1,7 @@
 import { assemble, JUMP_BYTES } from '../../../local/clock/x86-64/assemble.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import {
+  FAST_CALL_NANOS,
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
@@ -8,7 +9,6 @@ import {
   OUTGOING_AT,
   OUTGOING_BYTES,
   OWN_CALLS_AT,
-  TAKES,
   WORDS,
   WRITABLE,
 } from '../../trace/syscall-fast-path.ts';
@@ -16,7 +16,7 @@ import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
 import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 import { PLAIN_CALLS, plainSites } from './plain-call-code.ts';
-import { questionSites } from './stat-cache-code.ts';
+import { pathQuerySites } from './stat-cache-code.ts';
 
 /** The offset from r11 of the save area for registers. */
 const SAVED = 4 * (WORDS.writable + WRITABLE + 1);
@@ -127,7 +127,7 @@ poll:
   mov dword ptr [r11+${word('idlePoll')}], ${NONE}
   xor eax, eax
 spend:
-  add qword ptr [r11-${OWN_CALLS_AT}], ${TAKES} # the monotonic clock
+  add qword ptr [r11-${OWN_CALLS_AT}], ${FAST_CALL_NANOS} # the monotonic clock
   jmp end
 call:
   ${beforeCall}
@@ -174,7 +174,7 @@ function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
   if (!coversFiles) return ownCallSites(code, STOPPING);
   const calls = ownCallSites(code, PASSING);
   const known = new Set(calls.map(({ at }) => at));
-  const more = [...questionSites(code), ...plainSites(code)];
+  const more = [...pathQuerySites(code), ...plainSites(code)];
   return [...calls, ...more.filter(({ at }) => !known.has(at))];
 }
 

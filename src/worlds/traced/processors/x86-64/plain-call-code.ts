@@ -1,6 +1,6 @@
 import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
-import { OWN_CALLS_AT, TAKES } from '../../trace/syscall-fast-path.ts';
+import { FAST_CALL_NANOS, OWN_CALLS_AT } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 
@@ -30,7 +30,7 @@ plain:
   js stop
   ${PASS}
   movabs r11, ${SHARED_AT}          # the monotonic clock
-  add qword ptr [r11], ${TAKES}
+  add qword ptr [r11], ${FAST_CALL_NANOS}
   jmp end
 stop:`;
 

@@ -1,8 +1,8 @@
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
 import { PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
-import { PARTS, QUESTION_AT } from '../../trace/stat-cache.ts';
-import { TAKES } from '../../trace/syscall-fast-path.ts';
+import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
+import { FAST_CALL_NANOS } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 import { LAYOUT } from './layout.ts';
@@ -22,7 +22,7 @@ const listing =
     `
   cmp eax, ${call}
   {disp32} jne call
-  movabs r11, ${SHARED_AT + QUESTION_AT}
+  movabs r11, ${SHARED_AT + QUERY_AT}
   cmp [r11+${PARTS.call}], eax
   jne call
   ${flags}
@@ -41,7 +41,7 @@ const listing =
   mov rsi, [r11+${SAVED + 8}]
   mov rdi, [r11+${SAVED}]
   movsxd rax, dword ptr [r11+${PARTS.result}]
-  add qword ptr [r11-${QUESTION_AT}], ${TAKES} # the monotonic clock
+  add qword ptr [r11-${QUERY_AT}], ${FAST_CALL_NANOS} # the monotonic clock
   jmp end
 other:
   mov rsi, [r11+${SAVED + 8}]
@@ -88,7 +88,7 @@ const QUERIES = [
 const MAX_LOOKBACK = 24;
 
 /** Finds the sites of path queries. */
-export function questionSites(code: Buffer): CallSite[] {
+export function pathQuerySites(code: Buffer): CallSite[] {
   return QUERIES.flatMap(([call, behind, listing]) => {
     const move = Buffer.from(assemble(`mov eax, ${call}`).code);
     const length = lengthOf(`syscall\n${behind}`);
