@@ -1,5 +1,5 @@
-// PostgreSQL compiled to WebAssembly, as a server on port 5432. This program runs on a simulated machine; with the argument `init` it
-// only makes the files of a new database.
+// PostgreSQL compiled to WebAssembly, as a server on port 5432. This program runs on a simulated machine. With the
+// argument `init`, it only initializes a new database.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { DatabaseReports } from './transactions/database-watch.ts';
@@ -12,7 +12,7 @@ interface Database {
   close(): Promise<void>;
 }
 
-/** The part of `@electric-sql/pglite-socket` that it uses. */
+/** The part of `@electric-sql/pglite-socket` that this program uses. */
 interface Server {
   start(): Promise<void>;
   getStats(): { readonly queuedQueries: number };
@@ -22,16 +22,19 @@ interface Server {
   };
 }
 
-/** Types of messages that clients send in groups: Parse, Bind, Describe, Execute, Close, Flush, and the parts of a COPY. */
+/**
+ * The types of messages that clients send in groups: Parse, Bind, Describe, Execute, Close, Flush, and the parts of a
+ * COPY.
+ */
 const PARTS = new Set('PBDECHdcf');
 
-/** Marks a prepared statement in messages that are about either that or a portal. */
+/** In a Describe or Close message, selects a prepared statement rather than a portal. */
 const STATEMENT = 'S'.charCodeAt(0);
 
-/** PostgreSQL's flag for no fsync. The package sets it by default; here a power failure would then lose committed data. */
+/** PostgreSQL's flag that disables fsync. The package sets it by default, so a power loss would lose committed data. */
 const NO_SYNCS = '-F';
 
-/** The message ReadyForQuery in the state idle: it ends the answer to a client that has no transaction open. */
+/** The ReadyForQuery message with the status idle, which ends a response to a client without an open transaction. */
 const READY = 'Z\0\0\0\x05I';
 
 const require = createRequire(join(process.cwd(), 'test'));
@@ -53,14 +56,14 @@ async function serve(): Promise<void> {
   await server.start();
 }
 
-/** Keeps the prepared statements of clients apart, which may give them the same names. */
+/** Gives each client its own namespace for prepared statements, since all clients share one session. */
 function keepNamesApart({ queryQueue }: Server): void {
   const { enqueue } = queryQueue;
   queryQueue.enqueue = (client, message, onData) =>
     enqueue.call(queryQueue, client, withOwnName(message, `${client}/`), onData);
 }
 
-/** The message with this before the name of the prepared statement that it is about, if it has one. */
+/** Prefixes the name of the prepared statement that a message refers to, if any. */
 function withOwnName(message: Uint8Array, prefix: string): Uint8Array {
   const bytes = Buffer.from(message);
   const type = String.fromCharCode(bytes[0]!);
@@ -74,7 +77,7 @@ function withOwnName(message: Uint8Array, prefix: string): Uint8Array {
   return new Uint8Array(named);
 }
 
-/** Keeps the messages of a client together that belong together: all clients share one session. */
+/** Keeps a client's group of messages from being interleaved with other clients', since all share one session. */
 function keepTogether(database: Database): void {
   const { isInTransaction, execProtocolRawStream, exec } = database;
   let isPart = false;
@@ -89,11 +92,11 @@ function keepTogether(database: Database): void {
   };
 }
 
-/** Reports what each client asks, and when it has its answers and no transaction open. */
+/** Reports each client's statements, and when it has received all responses and has no open transaction. */
 function watchStatements({ queryQueue }: Server, reports: DatabaseReports): void {
   const { enqueue, clearQueueForHandler } = queryQueue;
   const prepared = new Map<string, string>();
-  /** Messages of each client that are not answered yet. */
+  /** Number of unanswered messages of each client. */
   const waiting = new Map<number, number>();
   queryQueue.enqueue = async (client, message, onData) => {
     const sql = statementOf(message, `${client}/`, prepared);
@@ -117,7 +120,10 @@ function watchStatements({ queryQueue }: Server, reports: DatabaseReports): void
   };
 }
 
-/** The statement that a message asks to be executed, empty where it only prepares one; `prepared` keeps prepared statements by their client and name. */
+/**
+ * Returns the SQL that a message executes, or '' if it only prepares a statement. `prepared` stores prepared statements
+ * by client and name.
+ */
 function statementOf(message: Uint8Array, client: string, prepared: Map<string, string>): string | undefined {
   const type = String.fromCharCode(message[0]!);
   const [first = '', second = ''] = Buffer.from(message.subarray(5)).toString().split('\0', 2);
@@ -129,7 +135,7 @@ function statementOf(message: Uint8Array, client: string, prepared: Map<string, 
   return type === 'B' ? prepared.get(`${client}${second}`) : undefined;
 }
 
-/** Reports when a client has to wait for another one's transaction, as it would not have to with a real server. */
+/** Reports when a client has to wait for another client's transaction, which a real server would run concurrently. */
 function watchTurns(database: Database, server: Server, reports: DatabaseReports): void {
   const { isInTransaction } = database;
   const look = () => {

@@ -1,5 +1,5 @@
-// A server that speaks Redis, Lua included. This program runs on a simulated machine. `--port`, `--appendonly yes` and `--appendfsync` mean what
-// they mean to redis-server; without `--appendonly yes` it keeps its data in memory only.
+// A Redis-compatible server with Lua support. This program runs on a simulated machine. `--port`, `--appendonly yes`
+// and `--appendfsync` work as in redis-server. Without `--appendonly yes`, data is kept only in memory.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { closeSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -25,7 +25,7 @@ interface Mutations {
 }
 interface Value {
   readonly type: string;
-  /** Of a list. */
+  /** The elements, if this is a list. */
   readonly values?: Buffer[];
 }
 interface Command {
@@ -35,7 +35,7 @@ interface Command {
   };
 }
 
-/** A change of one key, with all that it then has. */
+/** A change to one key, with its complete new value. */
 interface Change {
   readonly type: 'write' | 'delete' | 'evict' | 'expire' | 'persist' | 'flush';
   readonly database: number;
@@ -44,7 +44,7 @@ interface Change {
   readonly expiresAt?: number | undefined;
 }
 
-/** A change of a list of which much stays. */
+/** A partial change to a list, logged instead of the whole list. */
 interface Splice {
   readonly type: 'splice';
   readonly database: number;
@@ -54,14 +54,14 @@ interface Splice {
   readonly added: readonly Buffer[];
 }
 
-/** The value of a key that is restored from the file. */
+/** A key as it is restored from the append-only file. */
 interface Kept {
   readonly key: Buffer;
   readonly value: Value;
   expiresAt: number | undefined;
 }
 
-/** The changes of one command, or of one transaction. */
+/** The changes of one command or transaction. */
 interface Batch {
   readonly changes: Buffer[];
   isOver: boolean;
@@ -71,7 +71,7 @@ interface Batch {
 const FOLDER = '/var/lib/redis';
 const EVERY_SECOND = 1_000;
 const DATABASES = 16;
-/** Bytes before each record of the file that hold its length. */
+/** Size in bytes of the length prefix of each record in the file. */
 const LENGTH = 4;
 
 const core = createRequire(join(process.cwd(), 'test'))('js-redis-server/core');
@@ -90,12 +90,12 @@ if (options.appendonly === 'yes') appendChanges(state.databases, executor, optio
 await new core.Resp2Server({ server: state, executor }).listen(Number(options.port));
 
 /**
- * Makes the package pass values on without copying them. It copies the value of a key for each listener of a change, and a list for each command
- * that reads it, so work on a long list would take the square of its length. Nothing here changes or keeps such a value.
+ * Stops the package from copying values. It copies a key's value for each change listener, and a list for each command
+ * that reads it, which makes work on a long list quadratic. Nothing here modifies or retains those values.
  */
 function shareValues(database: Database): void {
   const { mutations, keyspace } = database;
-  // Another version may keep them elsewhere; it works as it is, but slower.
+  // Other versions may have different internals. They still work, but more slowly.
   if (!('globalListeners' in mutations && 'keyListeners' in mutations && 'getLiveEntry' in keyspace)) return;
   const { globalListeners, keyListeners } = mutations;
   mutations.emit = (change) => {
@@ -112,7 +112,7 @@ function shareValues(database: Database): void {
   };
 }
 
-/** Defines commands that clients of queues and locks use and the package lacks. */
+/** Defines the commands that queue and lock clients use but the package lacks. */
 function missingCommands(): object[] {
   const { defineCommand, redisCommandDefinitions, t, RedisResult, RedisValue } = core;
   const move: Command = redisCommandDefinitions.find(({ name }: Command) => name === 'blmove');
@@ -131,7 +131,7 @@ function missingCommands(): object[] {
       keys: () => [],
       execute: ({ text }: { text: Buffer }) => answer(RedisValue.bulkString(text)),
     }),
-    // It has no replicas.
+    // There are no replicas, so WAIT returns 0.
     defineCommand({
       name: 'wait',
       schema: t.object({ replicas: t.integer(), timeout: t.integer() }),
@@ -142,7 +142,10 @@ function missingCommands(): object[] {
   ];
 }
 
-/** Restores the data from the file, then appends each change to it before its client gets the answer. Transactions are written whole. */
+/**
+ * Restores the data from the append-only file, then logs each change before its client gets the response. Transactions
+ * are logged atomically.
+ */
 function appendChanges(databases: readonly Database[], commands: Executor, fsync: string): void {
   mkdirSync(FOLDER, { recursive: true });
   const path = join(FOLDER, 'appendonly.aof');
@@ -153,7 +156,7 @@ function appendChanges(databases: readonly Database[], commands: Executor, fsync
   closeSync(folder);
 
   const current = new AsyncLocalStorage<Batch>();
-  /** In the order of their first changes. */
+  /** The unwritten batches, in the order of their first changes. */
   const open: Batch[] = [];
   const writeOn = () => {
     while (open[0]?.isOver) {
@@ -172,7 +175,7 @@ function appendChanges(databases: readonly Database[], commands: Executor, fsync
     database.subscribe((change) => {
       const batch = current.getStore() ?? { changes: [], isOver: true, written() {} };
       if (batch.changes.length === 0) open.push(batch);
-      // As it is now: the value goes on changing.
+      // Serialize now, because the value may change later.
       batch.changes.push(serialize(shortened(change)));
       if (batch.isOver) writeOn();
     });
@@ -194,7 +197,7 @@ function appendChanges(databases: readonly Database[], commands: Executor, fsync
   if (fsync === 'everysec') setInterval(() => fsyncSync(file), EVERY_SECOND).unref();
 }
 
-/** Reduces changes of long lists to the elements that have changed since the last one. */
+/** Returns a function that reduces a change to a list to the elements that differ from its previous version. */
 function splices(): (change: Change) => Change | Splice {
   const lists = new Map<string, readonly Buffer[]>();
   return (change) => {
@@ -218,7 +221,9 @@ function splices(): (change: Change) => Change | Splice {
   };
 }
 
-/** Restores all records, and returns the length of the file without the last one, if that was written only in part. */
+/**
+ * Replays all records. Returns the length of the valid prefix of the file, which excludes a partially written record.
+ */
 function restore(bytes: Buffer, databases: readonly Database[]): number {
   const kept = databases.map(() => new Map<string, Kept>());
   let at = 0;
@@ -235,7 +240,7 @@ function restore(bytes: Buffer, databases: readonly Database[]): number {
   return at;
 }
 
-/** Null for a record in which a power loss has left zeros. */
+/** Decodes a record. Returns null if a power loss has left zeros in it. */
 function changesIn(record: Buffer): (Change | Splice)[] | null {
   try {
     return (deserialize(record) as Buffer[]).map((change) => deserialize(change));
