@@ -33,7 +33,7 @@ export class SeedsOfTest {
     const remarks = remarkLines(this.spots).map((line) => `${this.name}: ${line}`);
     const all = [...(lines.length > 0 ? [`${this.name}: ${BLIND_SPOTS}`] : []), ...lines, ...remarks];
     this.spots = new BlindSpots();
-    // Not by `console`, whose output reporters may hide for tests that pass.
+    // Bypass `console`, whose output reporters may hide for passing tests.
     if (all.length > 0) process.stderr.write(`${harmless(all.join('\n'))}\n`);
   };
 }

@@ -1,6 +1,6 @@
 import type { Servers } from '../core/spec/outcome.ts';
 
-/** Lists the servers of some runs, each once: `db: PostgreSQL 15.18`. Undefined where there were none. */
+/** Lists the distinct servers of some runs: `db: PostgreSQL 15.18`. Undefined if there were none. */
 export function serversText(all: readonly (Servers | undefined)[]): string | undefined {
   const each = all.flatMap((servers = {}) =>
     Object.entries(servers).map(([host, what]) => `${host}: ${what}`),

@@ -7,7 +7,7 @@ import { NEWEST_SEMANTICS } from '../core/world/semantics.ts';
 import { nameText, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** The test that is about to run, in two lines or so. */
+/** Describes the test that is about to run, in about two lines. */
 export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width }: Style): string {
   const { spec } = resolved;
   const sabotage = spec.sabotage === undefined ? [] : [`sabotaged on purpose: ${spec.sabotage}`];
@@ -33,7 +33,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
   return `${paint.bold(nameText(`${spec.system}${bugs}`))}\n${paint.dim(wrapBetween(details.map(nameText), width))}`;
 }
 
-/** Details in as many lines as they need, none of them broken but a list at its commas. */
+/** Wraps a list of details, breaking lines only between details or after a comma. */
 function wrapBetween(details: readonly string[], width: number): string {
   const unbroken = details.map((detail) => detail.replace(/(?<!,) /g, '\u00a0'));
   return wrap(unbroken.join('\u00a0· '), width).replaceAll('\u00a0', ' ');

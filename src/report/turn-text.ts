@@ -6,20 +6,20 @@ import { faultName } from './browser/format/names.ts';
 import { describeFault } from './fault-table.ts';
 import { messageName } from './message-name.ts';
 
-/** Leaders of a run, as far as nodes say whether they lead, and corrections of clocks. */
+/** Which nodes reported being leader when, and when clocks were corrected. */
 export interface Reigns {
   led(node: NodeId, time: Nanos): boolean;
   /** When the clock of a node was next corrected. */
   correctedAfter(node: NodeId, time: Nanos): Nanos | undefined;
 }
 
-/** An event that chance decided, as a sentence without its time: `the network cut n5, the leader, off`. */
+/** Describes a random event in a sentence, without its time: `the network cut n5, the leader, off`. */
 export function turnText(happening: Happening, reigns: Reigns): string {
   const named = (node: NodeId) => (reigns.led(node, happening.time) ? `${node}, the leader,` : node);
   switch (happening.what) {
     case 'fault': {
       const { fault, time } = happening;
-      // The correction of a fast clock is a jump backwards, which is often what does the harm.
+      // Correcting a fast clock makes it jump backwards, which is often the real cause.
       const back =
         fault.kind === 'clock/step' && fault.by > 0 ? reigns.correctedAfter(fault.node, time) : undefined;
       return `${faultText(fault, named)}${back === undefined ? '' : `, and set back at ${inSeconds(back)}`}`;
@@ -45,7 +45,7 @@ function endName(end: Endpoint): string {
 function faultText(fault: Fault, named: (node: NodeId) => string): string {
   switch (fault.kind) {
     case 'network/cut': {
-      const alone = aloneIn(fault.grudge);
+      const alone = isolatedNode(fault.grudge);
       if (alone !== undefined) return `the network cut ${named(alone)} off`;
       return `the network was cut: ${describeFault({ kind: fault.kind, value: fault })}`;
     }
@@ -71,14 +71,16 @@ function faultText(fault: Fault, named: (node: NodeId) => string): string {
   }
 }
 
-/** The only node that a cut separates from all others; undefined where it does something else. */
-function aloneIn(grudge: Grudge): NodeId | undefined {
+/** The node that a partition isolates from all others, or undefined for any other kind of partition. */
+function isolatedNode(grudge: Grudge): NodeId | undefined {
   const nodes = Object.keys(grudge);
   if (nodes.length < 3) return undefined;
   return nodes.find((node) =>
     nodes.every((other) => {
-      const deafTo = grudge[other]!;
-      return other === node ? deafTo.length === nodes.length - 1 : deafTo.length === 1 && deafTo[0] === node;
+      const blocked = grudge[other]!;
+      return other === node
+        ? blocked.length === nodes.length - 1
+        : blocked.length === 1 && blocked[0] === node;
     }),
   );
 }

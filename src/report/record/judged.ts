@@ -46,7 +46,7 @@ export interface Judged {
   readonly checks: readonly Check[];
   /** Programs that exited without being killed, grouped by cause, most frequent first. */
   readonly crashes: readonly Crash[];
-  /** The last lines that each host has printed, where they were kept. */
+  /** The last lines that each host printed, if they were kept. */
   readonly output: LastOutput;
   /** How often each kind of fault was injected, the most frequent first. */
   readonly injected: Readonly<Record<string, number>>;
@@ -60,7 +60,7 @@ export interface Finding extends Proof {
   readonly checker: string;
   /** The name of the anomaly: `stale-read`, `G1c`, `crashed` ... */
   readonly kind: string;
-  /** The meaning of the kind, in a clause; absent where a checker of your own gave it. */
+  /** A short definition of the kind; absent for a kind from a custom checker. */
   readonly meaning?: string | undefined;
   /** Safety: something bad happened. Liveness: something good did not, in time. */
   readonly property: 'safety' | 'liveness';
@@ -127,16 +127,16 @@ export interface Crash {
   readonly hosts: Readonly<Record<string, number>>;
 }
 
-/** Crashes, output and faults, which a history shows besides its verdicts. */
+/** The crashes, output and fault counts in a history. */
 export type Traces = Pick<Judged, 'crashes' | 'output' | 'injected'>;
 
-/** The findings of all checkers with the rest that a history shows. */
+/** Combines the findings of all checkers with the crashes, output and faults in the history. */
 export function judgedOf(verdicts: readonly Verdict[], history: History): Judged {
   const findings = verdicts.map((verdict) => findingOf(verdict, history));
   return judgedWith(verdicts, findings, tracesOf(history));
 }
 
-/** Puts together findings and traces that were worked out before; `findings`: one for each verdict. */
+/** Like `judgedOf`, from findings and traces that were already computed. `findings` has one entry per verdict. */
 export function judgedWith(
   verdicts: readonly Verdict[],
   findings: readonly (Finding | undefined)[],
@@ -168,7 +168,7 @@ export function tracesOf(history: History): Traces {
   return { crashes, output: lastOutput(history), injected: mostFirst(injected) };
 }
 
-/** The smallest anomaly of a verdict with its proof. */
+/** The smallest anomaly of a verdict, with its counterexample. */
 export function findingOf({ checker, anomalies: [first] }: Verdict, history: History): Finding | undefined {
   if (first === undefined) return undefined;
   const { kind, message, loss, keys, stack, since, values } = first;
@@ -194,7 +194,7 @@ export function findingOf({ checker, anomalies: [first] }: Verdict, history: His
   };
 }
 
-/** Events as places among the operations of the proof. */
+/** Converts the event indices in edges and witnesses to indices into the counterexample's operations. */
 function placed({ edges, witnesses }: Anomaly, { operations }: Proof): Pick<Finding, 'edges' | 'witnesses'> {
   const placeOf = (event: number) =>
     operations.findIndex(({ first, last }) => first === event || last === event);
@@ -220,7 +220,7 @@ function checkOf(verdict: Verdict): Check {
   };
 }
 
-/** How many anomalies of each kind; of many a checker counts more than it keeps. */
+/** Counts the anomalies of each kind. A checker may count more anomalies than it keeps. */
 function tally(anomalies: readonly Anomaly[], counts: Verdict['counts']): Readonly<Record<string, number>> {
   const totals = new Map<string, number>();
   for (const { kind } of anomalies) totals.set(kind, (totals.get(kind) ?? 0) + 1);

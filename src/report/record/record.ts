@@ -13,14 +13,14 @@ import type { Judged } from './judged.ts';
 import { testedOf } from './tested.ts';
 
 /**
- * The record of a run: `momus show RUN --json` prints it, and every other report of a run is made from it. Plain data; times
- * in ns since the run began. Fields may be added; none changes its meaning.
+ * The record of a run. `momus show RUN --json` prints it, and every other report is derived from it. Plain data; times
+ * are in ns since the run began. Fields may be added, but existing fields keep their meaning.
  */
 export interface RunRecord extends Judged {
   /** In words: `raft with stale-leader-read: workload register, nemesis partition, 5 nodes, seed 6`. */
   readonly tested: string;
   readonly seed: Seed;
-  /** Why there is no verdict, where the run was cut short. */
+  /** Why there is no verdict, if the run was cut short. */
   readonly reason?: string | undefined;
   /** The system model of the test. Absent for a function test. */
   readonly model?: string | undefined;
@@ -43,7 +43,7 @@ export interface RunRecord extends Judged {
   readonly programs?: Outcome['programs'];
   /** A hash of the history. A faithful replay has the same fingerprint. */
   readonly fingerprint?: string | undefined;
-  /** Its id in the store, where it was kept. */
+  /** Its id in the store, if it was stored. */
   readonly run?: string | undefined;
   /** The run's directory, with `history.jsonl`, `verdict.json` and `spec.yaml`. */
   readonly folder?: string | undefined;
@@ -56,7 +56,7 @@ export interface RunRecord extends Judged {
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
-/** The known facts of a run. One that was cut short has no verdicts, and a reason. */
+/** The known facts of a run. A run that was cut short has a `reason` instead of verdicts. */
 export type Known = Pick<
   Outcome,
   'spec' | 'beyond' | 'endedBy' | 'output' | 'counts' | 'servers' | 'programs'
@@ -66,7 +66,7 @@ export type Known = Pick<
   readonly why?: Inevitability | undefined;
 };
 
-/** The record of a run, from what came of it, what its history shows, and where it is kept. */
+/** Builds the record of a run from its outcome, its checkers' results, and its place in the store. */
 export function recordOf(known: Known, judged: Judged, place: Place): RunRecord {
   const { spec, beyond, endedBy, counts, fingerprint, reason, servers } = known;
   const { run, folder, report, versions } = place;

@@ -2,7 +2,7 @@ import { printable } from '../../../histories/text/printable.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
 
-/** The test of a run in a line; its spec has all of it. */
+/** Summarizes a run's spec in one line. */
 export function testedOf(spec: TestSpec): string {
   const { system, bugs, workload, nemeses, nodes, script, steering, world } = spec;
   const seed = steering === undefined || script !== undefined ? spec.seed : `${spec.seed}, steered`;

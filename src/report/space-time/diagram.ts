@@ -3,7 +3,7 @@ import type { Judged } from '../record/judged.ts';
 import { type Observed, sceneOfBeginning, sceneOfProof } from './scene.ts';
 import { spaceTimeSvg } from './svg.ts';
 
-/** The picture of a run: the first violation, or where there is none the first operations. */
+/** The space-time diagram of a run's first violation, or of its first operations if it has none. */
 export function diagramOf(
   { system, bugs, seed }: TestSpec,
   { findings }: Judged,

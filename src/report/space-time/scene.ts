@@ -8,13 +8,13 @@ import { describeFault } from '../fault-table.ts';
 import type { Proof } from '../proof.ts';
 import { type ProofRow, rowOf } from '../proof-row.ts';
 
-/** Messages that a picture can bear; of more, the last ones are left out. */
+/** The most messages in a diagram. Later ones are omitted. */
 const MAX_MESSAGES = 160;
 
-/** Operations of a picture of a run in which nothing is wrong. */
+/** How many operations a diagram shows of a run without violations. */
 const FEW_OPERATIONS = 6;
 
-/** A part of a run as it is to be drawn: who did what when, with what messages, under what faults. */
+/** The part of a run to draw: its operations, messages and faults. */
 export interface Scene {
   readonly begin: Nanos;
   readonly end: Nanos;
@@ -27,7 +27,7 @@ export interface Scene {
 
 export interface SceneFault {
   readonly kind: string;
-  /** The node that it hit; absent where it hit links, or many. */
+  /** The affected node; undefined for a fault on links or on several nodes. */
   readonly node: NodeId | undefined;
   readonly begin: Nanos;
   readonly end: Nanos;
@@ -41,7 +41,7 @@ export interface Observed {
   readonly nodes: readonly NodeId[];
 }
 
-/** The operations that prove an anomaly, with the messages that were sent while one of them was under way. */
+/** The scene of a counterexample: its operations, and the messages sent while one of them was in flight. */
 export function sceneOfProof({ operations }: Proof, observed: Observed): Scene {
   return sceneOf(operations, observed);
 }
@@ -65,10 +65,10 @@ function sceneOf(operations: readonly ProofRow[], { history, messages, nodes }: 
     (a, b) => Number(a) - Number(b),
   );
   const lanes: Endpoint[] = [...clients.filter((process) => typeof process === 'number'), ...nodes];
-  const underWay = (time: Nanos) =>
+  const isDuringOperation = (time: Nanos) =>
     operations.some((row) => time >= row.start && time <= (row.end ?? row.start));
   const shown = messages.filter(
-    ({ from, to, time }) => underWay(time) && lanes.includes(from) && lanes.includes(to),
+    ({ from, to, time }) => isDuringOperation(time) && lanes.includes(from) && lanes.includes(to),
   );
   return {
     begin,

@@ -13,10 +13,10 @@ const RIGHT = WIDTH - 30;
 const LANE = 46;
 const FAULT_ROW = 16;
 const MAX_FAULT_ROWS = 5;
-/** Columns that have room beside a lane, and above the picture. */
+/** The maximum length of a lane's name and of the title, in characters. */
 const LONGEST_LANE = 13;
 const LONGEST_TITLE = 140;
-/** With more messages than these their names would cover each other. */
+/** Messages are labelled only up to this number; more labels would overlap. */
 const MAX_LABELS = 30;
 
 const INK = '#1b1f24';
@@ -25,12 +25,12 @@ const MESSAGE = '#5b7fb5';
 const REQUEST = '#3a8f5c';
 const LOST = '#cf222e';
 const OPERATION = '#ddf4e4';
-/** Background of the time in which a process did nothing. */
+/** Background colours for the time in which a process was killed or paused. */
 const DOWN = { killed: '#ffd8d3', paused: '#e6e8eb' } as const;
 
 /**
- * A space-time diagram (Lamport 1978, figure 1), time from left to right: a line for each client and node, a bar for
- * each operation, an arrow for each message, and above them the faults. Quiet time is drawn shorter than it was.
+ * A space-time diagram (Lamport 1978, figure 1), with time from left to right: a line for each client and node, a bar
+ * for each operation, an arrow for each message, and the faults above them. Idle time is compressed.
  */
 export function spaceTimeSvg(scene: Scene, title: string): string {
   const overhead = scene.faults.filter(({ kind, node }) => node === undefined || !faultCalled(kind)?.process);
@@ -69,7 +69,7 @@ function operationBar(row: Scene['operations'][number], scene: Scene, x: TimeAxi
   const to = row.end === undefined ? RIGHT + 10 : x(row.end);
   const said = `${askedOf(row)}: ${answerOf(row)}`;
   const bar = `<rect x="${round(from)}" y="${round(y - 7)}" width="${round(Math.max(4, to - from))}" height="14" rx="3" fill="${OPERATION}" stroke="${REQUEST}"><title>${xmlText(said)}</title></rect>`;
-  // Near the right edge a text that begins at its bar would be cut off.
+  // In the right half, align the label with the end of its bar, so that it is not cut off.
   const last = from > (LEFT + RIGHT) / 2;
   const alone = scene.operations.filter(({ process }) => process === row.process).length === 1;
   const shown = cut(said, alone ? 60 : 24);
@@ -85,7 +85,7 @@ function arrow(
   const request = typeof from === 'number' || typeof to === 'number';
   const ink = arrives === null ? LOST : request ? REQUEST : MESSAGE;
   const [x0, y0, y1] = [x(time), y(from), y(to)];
-  // What is lost ends halfway, and is crossed out.
+  // A lost message ends halfway, at a cross.
   const x1 = arrives === null ? x0 + 10 : x(arrives);
   const end = arrives === null ? y0 + (y1 - y0) * 0.45 : y1;
   const marker = arrives === null ? ' stroke-dasharray="3 3"' : ` marker-end="url(#${request ? 'r' : 'm'})"`;
@@ -114,7 +114,7 @@ function down(
   return `<rect x="${round(from)}" y="${round(y(node) - LANE / 2 + 4)}" width="${round(Math.max(3, to - from))}" height="${LANE - 8}" fill="${DOWN[state]}"><title>${xmlText(about)}</title></rect>`;
 }
 
-/** The time at both ends, and where an operation begins if there is room. */
+/** Time labels at both ends of the diagram and of each operation, except those that would overlap. */
 function ticks({ begin, end, operations }: Scene, x: TimeAxis, y: number): string[] {
   const out: string[] = [];
   let free = Number.NEGATIVE_INFINITY;

@@ -1,12 +1,12 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { Scene } from './scene.ts';
 
-/** Where each moment of a scene stands on paper. */
+/** Maps a time in a scene to an x coordinate. */
 export type TimeAxis = (time: Nanos) => number;
 
 /**
- * An axis on which quiet time takes little room: between two moments at which something happens lies the cube root of
- * the time between them, so that a message's milliseconds can be seen beside a partition's seconds.
+ * An axis that compresses idle time. The distance between two successive events is proportional to the cube root of
+ * the time between them, so that a message's milliseconds remain visible next to a partition's seconds.
  */
 export function timeAxis({ begin, end, operations, messages }: Scene, left: number, right: number): TimeAxis {
   const moments = [

@@ -40,7 +40,7 @@ export class Observations {
     return this.faults.find((one) => one.time >= from && one.time <= to && crashes(one.fault, node));
   }
 
-  /** The last fault up to a time that fits. */
+  /** The last matching fault at or before a time. */
   lastFault(time: Nanos, fits: (fault: Fault) => boolean): InjectedFault | undefined {
     return this.faults.findLast((one) => one.time <= time && fits(one.fault));
   }
@@ -50,7 +50,7 @@ export function crashes(fault: Fault, node: NodeId): boolean {
   return (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced') && fault.node === node;
 }
 
-/** The last name of the file of a copy. */
+/** The final name of the file that holds a copy, after any rename. */
 export function fileOf({ file, renamed }: FileCopy): string {
   return renamed?.to ?? file;
 }

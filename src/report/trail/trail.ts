@@ -6,11 +6,14 @@ import { messageName } from '../message-name.ts';
 import { conclusionOf } from './conclusion.ts';
 import { type Copy, fileOf, type Message, type Observations } from './observations.ts';
 
-/** Nodes and dropped messages that a trail shows, and files of each node. */
+/** The most nodes (and dropped messages) in a trail, and the most files per node. */
 const MAX_NODES = 5;
 const MAX_FILES = 2;
 
-/** Summarizes what happened to a lost value. Undefined if there is nothing to say, or no sign that a value that a check names was lost at all. */
+/**
+ * Summarizes what happened to a lost value. Undefined if no node is known to have had it, or if a failed check merely
+ * names the value and nothing shows that a fault destroyed it.
+ */
 export function trailOf(lost: LostWrite, seen: Observations): DataTrail | undefined {
   const { copies, messages } = seen;
   const { operation } = lost;
@@ -67,7 +70,7 @@ function holdersOf({ node, operation }: LostWrite, { messages, copies }: Observa
   return holders;
 }
 
-/** The copies of one node that explain the most: the first, and the one that lasted longest, unless it is the same story in the same file. */
+/** The most informative copies on one node: the first, and the one that lasted longest. */
 function mostRelevant(copies: readonly Copy[]): Copy[] {
   const endOf = ({ gone }: Copy) => gone?.time ?? Number.MAX_SAFE_INTEGER;
   const isLost = ({ gone }: Copy) => Number(gone?.how === 'lost');
@@ -76,7 +79,7 @@ function mostRelevant(copies: readonly Copy[]): Copy[] {
   if (!first.isMatch) return copies.toSorted((a, b) => isLost(b) - isLost(a)).slice(0, MAX_FILES);
   const last = copies.reduce((best, copy) => (endOf(copy) > endOf(best) ? copy : best));
   if (last === first) return [first];
-  // That the program replaced its first copy by a later one is no news.
+  // If the program itself replaced the first copy with a later one, that step is not worth showing.
   return [isLost(first) ? first : { ...first, gone: undefined, renamed: undefined }, last];
 }
 

@@ -4,7 +4,7 @@ import { ask as askHttp, type Question } from '../shared/http.ts';
 
 export const PORT = 2379;
 
-/** Errors that Antietcd answers. Any other leaves the outcome of a write open. */
+/** Antietcd's known errors. After any other error, the outcome of a write is indeterminate. */
 export const ERRORS: readonly KnownError[] = [
   { match: 'Quorum not available', name: 'no-quorum', definite: true },
   { match: 'Leader is unavailable', name: 'no-leader', definite: true },
@@ -14,7 +14,7 @@ export const ERRORS: readonly KnownError[] = [
   ...CONNECTION_ERRORS,
 ];
 
-/** Asks the HTTP interface, which is a part of etcd's. Throws an `Error` that bears the server's message. */
+/** Calls the HTTP API, which is a subset of etcd's. Throws an `Error` with the server's message. */
 export async function ask<T>(
   { address }: NodeSite,
   method: string,
@@ -39,7 +39,7 @@ export function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
 
-/** The values that were found. */
+/** Decodes the values in a range response. */
 export function valuesOf({ kvs = [] }: RangeAnswer): unknown[] {
   return kvs.map(({ value }) => JSON.parse(Buffer.from(value, 'base64').toString()));
 }

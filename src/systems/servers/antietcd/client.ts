@@ -4,7 +4,7 @@ import { HttpClient } from '../shared/http-client.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import { ask, base64, ERRORS, type RangeAnswer, type TxnAnswer, valuesOf } from './api.ts';
 
-/** Registers and a set in one node's Antietcd. */
+/** A client for registers and a set, connected to one Antietcd node. */
 export class AntietcdClient extends HttpClient {
   constructor(context: ServerClientContext) {
     super(context, ERRORS);
@@ -15,7 +15,7 @@ export class AntietcdClient extends HttpClient {
     const register = base64(`register/${key}`);
     switch (f) {
       case 'read': {
-        // A folder is read from its slash to the sign after the slash.
+        // The range from `set/` to `set0` covers the prefix, since `0` follows `/` in ASCII.
         const wanted =
           key === undefined ? { key: base64('set/'), range_end: base64('set0') } : { key: register };
         const values = valuesOf(await this.ask<RangeAnswer>('kv/range', wanted));
@@ -28,7 +28,7 @@ export class AntietcdClient extends HttpClient {
         const [from, to] = value as readonly [unknown, unknown];
         const read = await this.readAtLeader(register);
         if ((valuesOf(read)[0] ?? null) !== from) return { type: 'fail', error: 'mismatch' };
-        // Version 1.3.1 can't compare values, which it forgets to decode. What was never written has the revision 0.
+        // Version 1.3.1 can't compare values, because it doesn't decode them. A key that was never written has revision 0.
         const revision = read.kvs?.[0]?.mod_revision ?? 0;
         const { succeeded } = await this.ask<TxnAnswer>('kv/txn', {
           compare: [{ key: register, target: 'MOD', mod_revision: revision }],
@@ -45,8 +45,8 @@ export class AntietcdClient extends HttpClient {
   }
 
   /**
-   * Reads a key at the leader: a transaction that compares goes there, also where the node at hand answers
-   * reads by itself. A mismatch that was read there would be none.
+   * Reads a key at the leader. A transaction with a comparison is always forwarded there, even if this node serves
+   * reads locally. A stale local read could make a compare-and-set report a false mismatch.
    */
   private async readAtLeader(key: string): Promise<RangeAnswer> {
     const { responses } = await this.ask<TxnAnswer>('kv/txn', {

@@ -22,8 +22,8 @@ export const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** How often the time is asked for until it is another, ms. */
-const LOOK_EVERY = 20;
+/** The interval at which the `Date` header is polled until it changes, ms. */
+const POLL_INTERVAL = 20;
 
 type Settings = ParameterValues<typeof PARAMETERS>;
 
@@ -34,7 +34,7 @@ export function antietcdDeployment({ parameters }: DeployOptions): ProcessDeploy
     requires: [],
     npm: [{ name: 'antietcd', version: '1.3.1', oldest: '1.1.4' }],
     nodes: { default: 5, min: 1, max: 9 },
-    // An election takes five seconds, and as many again where votes split.
+    // An election takes five seconds, and five more after a split vote.
     defaults: { settle: 20 * SECOND },
     startsWithin: 60 * SECOND,
     processes: (node, nodes) => [
@@ -53,14 +53,14 @@ export function antietcdDeployment({ parameters }: DeployOptions): ProcessDeploy
   };
 }
 
-/** Node keeps its `Date` for up to a second, so a new one is waited for. */
+/** Waits for a fresh `Date` header, since Node caches it for up to a second. */
 async function newDate(node: NodeSite): Promise<Nanos> {
   const date = async () => dateOf(await askHttp(`http://${node.address}:${PORT}/v3/maintenance/status`));
   const first = await date();
   for (;;) {
     const next = await date();
     if (next !== first) return next;
-    await sleep(LOOK_EVERY);
+    await sleep(POLL_INTERVAL);
   }
 }
 

@@ -5,7 +5,7 @@ import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts'
 
 export const CLIENT_PORT = 2379;
 
-/** Errors that etcd answers. Any other leaves the outcome of a write open. */
+/** etcd's known errors. After any other error, the outcome of a write is indeterminate. */
 export const ERRORS: readonly ServerError[] = [
   { match: 'request timed out', name: 'timed-out', definite: false },
   { match: 'leader changed', name: 'leader-changed', definite: false },
@@ -22,7 +22,7 @@ export function urlOf({ address }: NodeSite): string {
   return `http://${address}:${CLIENT_PORT}`;
 }
 
-/** Asks the HTTP gateway of the gRPC interface, version 3. Throws an `Error` that bears etcd's message. */
+/** Calls the HTTP gateway of the v3 gRPC API. Throws an `Error` with etcd's message. */
 export async function ask<T>(node: NodeSite, method: string, body: object, how: Question = {}): Promise<T> {
   const { ok, status, text } = await askHttp(`${urlOf(node)}/v3/${method}`, { ...how, body });
   const answer = JSON.parse(text) as T & { readonly error?: string; readonly message?: string };
@@ -30,7 +30,7 @@ export async function ask<T>(node: NodeSite, method: string, body: object, how: 
   throw new Error(answer.message ?? answer.error ?? `HTTP ${status}`);
 }
 
-/** A key with its value; numbers are texts in JSON. */
+/** A key with its value. The gateway encodes 64-bit numbers as strings. */
 export interface KeyValue {
   readonly key: string;
   readonly value?: string;
@@ -48,7 +48,7 @@ export interface Status {
 
 export interface TxnAnswer {
   readonly header: { readonly revision: string };
-  /** Absent where it is false. */
+  /** Omitted when false. */
   readonly succeeded?: boolean;
   readonly responses?: readonly { readonly response_range?: RangeAnswer }[];
 }
@@ -61,13 +61,13 @@ export function unbase64(text: string): string {
   return Buffer.from(text, 'base64').toString();
 }
 
-/** The value stored under a key, as JSON; null where there is none. */
+/** The decoded value of the first key in a range response, or null if there is none. */
 export function storedValue(answer: RangeAnswer | undefined): unknown {
   const value = answer?.kvs?.[0]?.value;
   return value === undefined ? null : JSON.parse(unbase64(value));
 }
 
-/** The revision that last changed a key; 0 where there is none. */
+/** The revision that last changed a key, or 0 if the key doesn't exist. */
 export function revisionOf(answer: RangeAnswer | undefined): string {
   return answer?.kvs?.[0]?.mod_revision ?? '0';
 }

@@ -24,7 +24,7 @@ const SET = 'set/';
 
 type MicroOperation = readonly [f: 'r' | 'append', key: string, value: unknown];
 
-/** Registers, lists, a set and locks in one node's etcd. */
+/** A client for registers, lists, a set and locks, connected to one etcd node. */
 export class EtcdClient extends HttpClient {
   private readonly serializable: boolean;
   private readonly locks: LeasedLocks<number>;
@@ -37,7 +37,7 @@ export class EtcdClient extends HttpClient {
   }
 
   protected async perform({ f, key, value }: Invocation, attempt: Attempt): Promise<Completion> {
-    attempt.changes = !reads(f, value);
+    attempt.changes = !isReadOnly(f, value);
     const register = `register/${key}`;
     switch (f) {
       case 'read':
@@ -71,7 +71,7 @@ export class EtcdClient extends HttpClient {
     return storedValue(await this.ask<RangeAnswer>('kv/range', request));
   }
 
-  /** Everything from `set/` to the first key that no longer begins so. */
+  /** Reads all keys with the prefix `set/`. */
   private async readSet(): Promise<unknown[]> {
     const request = { key: base64(SET), range_end: base64('set0'), serializable: this.serializable };
     const { kvs = [] } = await this.ask<RangeAnswer>('kv/range', request);
@@ -110,8 +110,8 @@ export class EtcdClient extends HttpClient {
   }
 }
 
-/** Whether an operation changes nothing, however it ends. */
-function reads(f: string, value: unknown): boolean {
+/** Whether an operation is read-only. */
+function isReadOnly(f: string, value: unknown): boolean {
   return (
     f === 'read' || (f === 'txn' && (value as readonly MicroOperation[]).every(([kind]) => kind === 'r'))
   );
