@@ -52,6 +52,8 @@ export interface RunManifest {
   readonly servers?: Outcome['servers'];
   /** As in the outcome. */
   readonly programs?: Outcome['programs'];
+  /** As in the outcome. */
+  readonly files?: Outcome['files'];
   /** How many of the runs failed that were started together with this one. */
   readonly rate?: FailureRate | undefined;
 }
@@ -233,12 +235,12 @@ function makeFolder(runs: string, id: string): { path: string; id: string } {
 
 function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   const { valid, verdicts, beyond, endedBy, output, ...others } = outcome;
-  const { spec, fingerprint, platform, counts, replay, faults, servers, programs } = others;
+  const { spec, fingerprint, platform, counts, replay, faults, servers, programs, files } = others;
   const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform, programs };
   const looks = spec.looks === undefined && ({ looks: 'free' } as const);
   const record: RunManifest = { id, fingerprint, ...versions, ...looks, counts, replay, faults, servers };
   writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));
-  writeAtomically(join(path, RUN_FILE), asJson(record));
+  writeAtomically(join(path, RUN_FILE), asJson({ ...record, files }));
 }
 
 /** Adds to a run that is over how many of those started together with it failed. */

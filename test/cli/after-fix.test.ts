@@ -46,7 +46,7 @@ beforeAll(async () => {
 test('a mended program is tried under other seeds, and held against how often the old one failed', async () => {
   const { code, out } = await momus('replay', id, '--runs', '4', '--store', store);
   expect(out).toMatch(
-    /! not the same run: .* has changed since it was recorded\n +the histories diverge at event \d/,
+    /! not the same run: server.mjs has changed: it was sha256:\w{16}, and is now sha256:\w{16}\n +the histories diverge at event \d/,
   );
   expect(out).toContain('✓ no violation in 5 runs; the old program failed in 2 of 2');
   expect(out).toContain('its own seed, 2 with the recorded faults under other seeds, 2 with other faults');

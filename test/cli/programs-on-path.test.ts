@@ -122,5 +122,5 @@ test('a replay names other versions of servers and other commits of Momus', () =
   expect(whatChanged(built('a'.repeat(40)), built(`${'b'.repeat(40)}-dirty`), true)).toBe(
     'Momus has changed: it was recorded by 0.3.0 (commit aaaaaaaa), and this is 0.3.0 (commit bbbbbbbb-dirty)',
   );
-  expect(whatChanged(built(), built('b'.repeat(40)), true)).toMatch(/^the program, a package or Momus/);
+  expect(whatChanged(built(), built('b'.repeat(40)), true)).toMatch(/^the cause is unknown/);
 });

@@ -74,7 +74,7 @@ test('a replay that differs says so, and where', async () => {
   writeFileSync(history, lines.join('\n'));
   writeFileSync(run, goodRun.replace(/"fingerprint": "\w+"/, '"fingerprint": "0"'));
   const { out } = await momus('replay', id, '--store', store);
-  expect(out).toContain('! not the same run: the program, a package or Momus has changed since');
+  expect(out).toContain('! not the same run: the cause is unknown: the recorded versions match');
   expect(out).toMatch(/diverge at event 4\n +recorded .*"n9.*\n +replayed .*"n[1-5]/);
   const { code } = await momus('replay', id, '--store', store, '--json');
   expect(code).toBe(1);

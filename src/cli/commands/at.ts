@@ -59,7 +59,7 @@ function differenceText(
 ): string {
   const [before, now] = cutToDifference(recorded, replayed, width - 14);
   return [
-    `${paintErr.red.bold('✗ this is not the stored run')}: the program, a package or Momus has changed since, or it is not deterministic. What follows comes from a different run`,
+    `${paintErr.red.bold('✗ this is not the stored run')}: momus replay ${run} names what differs. What follows comes from a different run`,
     `    ${run} diverges at event ${index}`,
     `    ${paintErr.dim('recorded')}  ${before}`,
     `    ${paintErr.dim('replayed')}  ${now}`,

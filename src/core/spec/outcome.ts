@@ -1,7 +1,7 @@
 import type { Validity, Verdict } from '../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
 import type { Nanos } from '../world/nanos.ts';
-import type { UsedProgram } from '../world/used-program.ts';
+import type { FileHashes, UsedProgram } from '../world/used-program.ts';
 import type { ScriptedFault } from './script.ts';
 import type { TestSpec } from './test-spec.ts';
 
@@ -46,6 +46,8 @@ export interface Outcome {
   readonly platform?: Readonly<Record<string, string>> | undefined;
   /** The installed programs that the run started. */
   readonly programs?: readonly UsedProgram[] | undefined;
+  /** Hashes of the files that a run in virtual time has read, such as scripts and libraries. */
+  readonly files?: FileHashes | undefined;
   /** The random faults of a function test. Its history also contains the faults that it injected manually. */
   readonly faults?: readonly ScriptedFault[] | undefined;
   /** A hash over the history. */

@@ -82,6 +82,11 @@ export interface Semantics {
   readonly coarseDisk: boolean;
   /** A spec test without nemeses does not poll its servers for leaders, so its report shows none. */
   readonly unwatchedLeaders: boolean;
+  /**
+   * Runs see details of the real machine: the paths of the project and of programs, the shell's PATH, the owners, modes and times of files, the
+   * kernel's version and settings, and the CPU model.
+   */
+  readonly showsHost: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -121,6 +126,7 @@ export const NEWEST: Semantics = {
   legacyOperations: false,
   coarseDisk: false,
   unwatchedLeaders: false,
+  showsHost: false,
   wording: [],
 };
 
@@ -181,6 +187,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     legacyOperations: true,
     coarseDisk: true,
     unwatchedLeaders: true,
+    showsHost: true,
   }),
 ];
 

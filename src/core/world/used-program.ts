@@ -8,3 +8,6 @@ export interface UsedProgram {
   /** The first digits of a SHA-256 hash of the file's content. */
   readonly hash: string;
 }
+
+/** Hashes of the files of this machine that a run has read, by the paths that runs see (`PathView`). */
+export type FileHashes = Readonly<Record<string, string>>;

@@ -31,6 +31,8 @@ export interface Artifacts {
   readonly features?: ReadonlySet<number> | undefined;
   /** Container images that the nodes used, by their names. */
   readonly images?: Readonly<Record<string, string>> | undefined;
+  /** Hashes of the real machine's files that programs have read, by path. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
   /** Uncaught exceptions and traced events of the programs, if the simulated world kept them. */
   readonly trace?: readonly TraceEvent[] | undefined;
 }

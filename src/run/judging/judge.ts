@@ -28,7 +28,7 @@ import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutImpatience } from './impatient-clients.ts';
-import { usedProgramsOf } from './programs-of.ts';
+import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
 
 /** Results of a run that is not yet judged. */
 export interface Performed {
@@ -62,6 +62,7 @@ export interface Performed {
   readonly traced?: readonly string[] | undefined;
   readonly servers?: Outcome['servers'];
   readonly programs?: Outcome['programs'];
+  readonly files?: Outcome['files'];
   /** The result of a crash-point search. */
   readonly crash?: CrashReport | undefined;
   /** Likely causes, in case the run fails. */
@@ -112,7 +113,7 @@ const CRASH_LOOP =
 /** The outcome of a run with these verdicts. */
 export function outcomeOf(
   resolved: SystemTest,
-  { history, counts, endedBy, images, ledger = [], hints }: Performed,
+  { history, counts, endedBy, images, ledger = [], hints, files }: Performed,
   given: readonly Verdict[],
 ): Outcome {
   const found = withHints([...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger], hints);
@@ -132,6 +133,7 @@ export function outcomeOf(
     endedBy,
     platform: resolved.spec.world === 'virtual' ? platformOf(programsOf(resolved)) : undefined,
     programs: usedProgramsOf(resolved),
+    files: files ?? importedFilesOf(resolved),
     fingerprint: fingerprint(history),
     counts,
   };

@@ -1,11 +1,16 @@
-import { isAbsolute } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
+import { PathView } from '../../core/runtime/path-view.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { deploy } from '../../core/world/deploy.ts';
 import { firstCommands, nodeScript } from '../../core/world/node-script.ts';
-import type { UsedProgram } from '../../core/world/used-program.ts';
+import type { FileHashes, UsedProgram } from '../../core/world/used-program.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { describePrograms } from '../../worlds/local/programs/describe-program.ts';
 import { commandsWith, placeOf } from '../../worlds/local/programs/required.ts';
+import { hashesOf } from '../../worlds/servers/run-inputs.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
+import { importedFiles } from '../user-files/import-own.ts';
+import { isPath } from '../user-files/user-module.ts';
 
 /** The local programs that a system requires or runs at its first start. Undefined for actors and remote hosts. */
 export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): UsedProgram[] | undefined {
@@ -28,3 +33,13 @@ export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): 
   }
   return describePrograms(versions);
 }
+
+/** Hashes of the user's modules, for a system whose actors run in this thread. */
+export function importedFilesOf({ spec }: SystemTest): FileHashes | undefined {
+  if (!isPath(spec.system) || !isSimulated(spec.world)) return undefined;
+  const view = views.get(spec.system) ?? new PathView(resolve(spec.system));
+  views.set(spec.system, view);
+  return hashesOf(importedFiles(), view);
+}
+
+const views = new Map<string, PathView>();

@@ -136,6 +136,7 @@ async function performHere(
     endedBy: failFast.end,
     moments: coverage?.moments,
     images: artifacts.images,
+    files: artifacts.files,
     ledger: [...ledger.verdicts(history), ...integrity.verdicts()],
     sabotaged: saboteur?.log,
     hints: findings?.hints,
@@ -182,6 +183,7 @@ function resultOf({
   hints,
   crash,
   readyAt,
+  files,
 }: Performed): SpecResult {
-  return { counts, endedBy, moments, ledger, sabotaged, hints, crash, readyAt };
+  return { counts, endedBy, moments, ledger, sabotaged, hints, crash, readyAt, files };
 }

@@ -42,6 +42,11 @@ export async function importOwn(file: string): Promise<object> {
   }
 }
 
+/** The user's files that this thread has imported. */
+export function importedFiles(): Iterable<string> {
+  return stamps.keys();
+}
+
 function forget(): void {
   version++;
   imported.clear();

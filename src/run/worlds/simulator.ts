@@ -8,6 +8,7 @@ import { semanticsOf } from '../../core/world/semantics.ts';
 import { refuseMissing } from '../../worlds/local/npm-packages.ts';
 import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts';
 import { simWorld } from '../../worlds/sim/world.ts';
+import { registry } from '../registry.ts';
 import { isPath } from '../user-files/user-module.ts';
 import type { WorldMaker, WorldSetting } from './world-factory.ts';
 
@@ -51,6 +52,7 @@ export function serversOptions(
     semantics: semanticsOf(spec),
     fileSystem: spec.fileSystem,
     module: moduleOf(resolved),
+    isOfUser: !Object.values(registry.systems).includes(system),
     system: system.name,
     workload: spec.workload,
     bugs: spec.bugs,

@@ -1,6 +1,11 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { PathView } from '../../core/runtime/path-view.ts';
 import { LINE_VARIABLES } from '../../core/world/program-lines.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
+import { SYSTEM_FOLDERS } from '../servers/program-folders.ts';
+import { SHELL_PROGRAMS } from './kernel/files/host-files.ts';
 
 /** Variables in the environment of every traced program. Python must not leave files beside its programs: the next run would find them. */
 export const ENVIRONMENT = { LANG: 'C.UTF-8', TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1' } as const;
@@ -22,4 +27,14 @@ export function serverEnvironmentOf(
   if (semantics.serialGo || cores > 1) return environmentOf(semantics);
   const parallel = run.fork('cores').int(PARALLEL_GO) === 0 ? 2 : 1;
   return { ...environmentOf(semantics), GOMAXPROCS: String(parallel) };
+}
+
+/** A PATH that finds the same programs as `directories`, and has the same text in every shell. */
+export function portablePath(directories: readonly string[], view: PathView): string {
+  // Python finds its virtual environment only through the directory in which the PATH has it.
+  const environments = directories.filter((directory) => existsSync(join(directory, '../pyvenv.cfg')));
+  for (const directory of environments) view.addProgram(join(directory, 'python'));
+  return [...environments.map((directory) => view.seen(directory)), SHELL_PROGRAMS, ...SYSTEM_FOLDERS].join(
+    ':',
+  );
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { lstatSync, lutimesSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
+import { visibleCpu } from '../../core/runtime/cpu-model.ts';
 import { MINUTE } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { NEWEST } from '../../core/world/semantics.ts';
@@ -35,11 +36,12 @@ export function placeMade(
     return [file, size, mtimeMs];
   });
   const { path, args, env } = command;
+  const showsHost = files.host === null;
   const name = createHash('sha256')
-    .update(JSON.stringify([folder, path, args, env, versions]))
+    .update(JSON.stringify([folder, path, args, env, versions, ...(showsHost ? [] : [visibleCpu()])]))
     .digest('hex');
   const kept = keptFolder(join(OWN_CACHE, `made-${name.slice(0, 16)}`), (into) =>
-    make(folder, command, into),
+    make(folder, command, into, showsHost),
   );
   const target = files.real(folder);
   mkdirSync(dirname(target), { recursive: true });
@@ -53,12 +55,14 @@ export interface AloneOptions {
   /** Its name, and those of all machines of its network, on which nothing runs: so it has the address that it gets among them. */
   readonly name?: string;
   readonly neighbours?: readonly string[];
+  /** As in `Semantics`. Default: true. */
+  readonly showsHost?: boolean;
 }
 
 /** Makes a machine that is alone in a world of its own, the same each time. `folder`: for its files. */
 export function machineAlone(
   folder: string,
-  { root, date = BEGINNING, name = 'alone', neighbours = [name] }: AloneOptions = {},
+  { root, date = BEGINNING, name = 'alone', neighbours = [name], showsHost = true }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
   // Runs of all versions share the directory, so its content must not depend on how later versions schedule programs.
   const semantics = {
@@ -68,6 +72,7 @@ export function machineAlone(
     serialGo: true,
     unlimitedWork: true,
     stopsForFiles: true,
+    showsHost,
   };
   const sim = new Simulation({ random: randomOf(1), semantics });
   const lan = lanIn(sim);
@@ -83,9 +88,9 @@ export function machineAlone(
 /** Virtual time that such a command may take. */
 const LONGEST = 10 * MINUTE;
 
-function make(folder: string, command: Omit<Command, 'folder'>, into: string): void {
+function make(folder: string, command: Omit<Command, 'folder'>, into: string, showsHost: boolean): void {
   const place = newRunFolder();
-  const { machine, sim } = machineAlone(place);
+  const { machine, sim } = machineAlone(place, { showsHost });
   let output = '';
   let ended: number | undefined;
   const { HOME = '/node', TMPDIR = HOME } = command.env;

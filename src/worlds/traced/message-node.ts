@@ -5,7 +5,7 @@ import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { SECOND } from '../../core/world/nanos.ts';
 import type { NodeSite } from '../../core/world/process-deployment.ts';
 import { lineFrom } from '../../core/world/program-lines.ts';
-import { findProgram } from '../local/programs/search-path.ts';
+import { findProgram, searchPath } from '../local/programs/search-path.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
 import { lastLines } from '../servers/last-words.ts';
 import { unexpectedExit } from '../servers/unexpected-exit.ts';
@@ -14,10 +14,11 @@ import type { Simulation } from '../sim/simulation.ts';
 import type { NetworkStack } from '../sim/sockets/network-stack.ts';
 import { lineReader } from '../stdio/line-reader.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
-import { environmentOf } from './environment.ts';
+import { environmentOf, portablePath } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import { reportOddities } from './report-oddities.ts';
+import { resetModes } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 
 export interface MessageNodeOptions {
@@ -71,6 +72,8 @@ export class MessageNode {
     sim.machines.set(site.id, this.machine);
     for (const path of [site.data, site.home])
       outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
+    // These nodes run in the user's own process, with the user's umask.
+    if (!sim.semantics.showsHost) outside(() => resetModes(folder));
   }
 
   get alive(): boolean {
@@ -116,7 +119,9 @@ export class MessageNode {
       onEnd: (code) => this.exited(code),
     };
     this.input = input;
-    const { PATH = '', HOME = '/' } = process.env;
+    const { PATH: shellPath = '', HOME = '/' } = process.env;
+    const { host } = this.machine.files;
+    const PATH = host === null ? shellPath : outside(() => portablePath(searchPath(), host.view));
     const surroundings = { ...environmentOf(sim.semantics), PATH, HOME, ...env };
     this.machine.run({ path, args: command, env: surroundings, folder: process.cwd() }, job);
     onStart();

@@ -12,6 +12,7 @@ import type { NodeSite } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
 import type { World } from '../../core/world/world.ts';
+import { searchPath } from '../local/programs/search-path.ts';
 import { BEGINNING } from '../node/machine/host.ts';
 import { lanIn } from '../node/machine/lan-in.ts';
 import { haltIn } from '../sim/moments/halt.ts';
@@ -50,6 +51,10 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
   const folder = newRunFolder();
   const leaveCore = stayOnCore();
   const sim = new Simulation({ random, steady, semantics, fileSystem, ...(onHappening && { onHappening }) });
+  const { inputs, counts: limits } = runStateOf(sim);
+  inputs.entry = process.cwd();
+  inputs.searchPath = searchPath();
+  if (process.env.HOME) inputs.paths.add('home', process.env.HOME);
   haltIn({ sim }, options.halt);
   const sites = options.nodes.map((id, i): NodeSite => {
     return { id, number: i + 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
@@ -148,7 +153,8 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       try {
         const { counts } = await world.stop();
         return {
-          counts: { ...counts, ...runStateOf(sim).counts, messages: network.sent, lost: network.lost },
+          counts: { ...counts, ...limits, messages: network.sent, lost: network.lost },
+          files: inputs.hashes(),
         };
       } finally {
         for (const node of nodes.values()) node.close();

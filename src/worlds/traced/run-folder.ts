@@ -32,3 +32,11 @@ function allowChanges(folder: string): void {
   for (const entry of readdirSync(folder, { withFileTypes: true }))
     if (entry.isDirectory()) allowChanges(join(folder, entry.name));
 }
+
+/** Gives everything in a directory the permissions that it would have with umask 022. */
+export function resetModes(folder: string): void {
+  chmodSync(folder, 0o755);
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) resetModes(join(folder, entry.name));
+    else if (entry.isFile() && !entry.name.startsWith('.')) chmodSync(join(folder, entry.name), 0o644);
+}

@@ -91,7 +91,7 @@ export class TracedServers implements NodeServers {
     const file = this.machine.files.real(path);
     outside(() => {
       mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, content);
+      writeFileSync(file, this.machine.files.host?.view.seenIn(content) ?? content);
     });
   }
 
@@ -194,6 +194,7 @@ export class TracedServers implements NodeServers {
     const { file: path, PATH } = outside(() => this.findCommand(args[0]!, version));
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
     const { home } = this.options.site;
+    outside(() => this.machine.files.host?.view.addProgram(path));
     return {
       path,
       args,

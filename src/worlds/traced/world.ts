@@ -53,8 +53,8 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
     },
     async stop() {
       try {
-        const { counts } = await world.stop();
-        return { counts: { ...counts, ...state?.counts } };
+        const { counts, files } = await world.stop();
+        return { counts: { ...counts, ...state?.counts }, files };
       } finally {
         stopAdopting();
         run.leaveCore();

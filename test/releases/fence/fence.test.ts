@@ -32,7 +32,15 @@ test('each field keeps its old value up to the same version', () => {
     ],
     ['unbrokenClockLoops'],
     ['defaultFileLimit'],
-    ['coarseDisk', 'incompleteTracing', 'legacyOperations', 'looseCompose', 'pastEvents'],
+    [
+      'coarseDisk',
+      'incompleteTracing',
+      'legacyOperations',
+      'looseCompose',
+      'pastEvents',
+      'showsHost',
+      'unwatchedLeaders',
+    ],
   ]);
 });
 

@@ -35,6 +35,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   compose: { command: `${FUNCTIONS} compose`, fences: ['legacyCompose'], needs: 'image' },
   braces: { command: './braces.test.mjs --seed 1', fences: ['looseCompose'], needs: 'image' },
   ticks: { command: './ticks.test.mjs --seed 1', fences: ['incompleteTracing'], needs: 'ticks' },
+  host: { command: './host.test.mjs --seed 1', fences: ['showsHost'], needs: 'probe' },
   'checked-server': {
     command: `./checked-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['timedLogging', 'skipsIntegrity'],

@@ -126,7 +126,7 @@ test.runIf(can)('a program may be a link, also to one that its machine has chang
   symlinkSync('/bin/sh', join(folder, 'shell'));
   withMachine(1, (_, run) => {
     const shell = (script: string) => run(join(folder, 'shell'), '-c', script).output;
-    expect(shell('echo $0')).toBe(`${folder}/shell\n`);
+    expect(shell('echo $0')).toBe('/_shell/_/_/shell/shell\n');
     shell('rm /bin/sh; cp /bin/echo /bin/sh');
     expect(shell('this')).toBe('-c this\n');
   });

@@ -5,12 +5,11 @@ import { grouped } from '../../../core/text/counts.ts';
 import { cutToDifference } from '../../../report/layout.ts';
 import type { Comparison } from '../../../run/stored-runs/compare-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
-import { COMMIT, VERSION } from '../../../version.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { whatChanged } from './what-changed.ts';
+import { circumstancesOf, whatChanged } from './what-changed.ts';
 
 /** Results of the replay that the comparison needs. */
-interface Replayed extends Pick<Outcome, 'platform' | 'servers' | 'programs' | 'fingerprint'> {
+interface Replayed extends Outcome {
   /** Whether two runs of the current program are identical. */
   readonly repeats: boolean;
 }
@@ -20,9 +19,10 @@ export function comparisonText(
   compared: Comparison,
   { record, specFile }: RecordedRun,
   resolved: ResolvedSpec,
-  { repeats, platform, servers, programs, fingerprint }: Replayed,
+  replay: Replayed,
   { momus, paint, width }: Terminal,
 ): string {
+  const { repeats, fingerprint } = replay;
   if (compared.same && compared.events === 0)
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares all that happens`;
   if (compared.same) {
@@ -34,7 +34,7 @@ export function comparisonText(
   }
   const { index, recorded = 'has ended', replayed = 'has ended' } = compared.difference;
   const [before, now] = cutToDifference(recorded, replayed, width - 14);
-  const used = { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs };
+  const used = circumstancesOf(replay);
   const why = repeats
     ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, used, resolved.kind === 'function' || resolved.servers)}`
     : `${paint.red.bold('✗ not deterministic')}: two runs of the program as it is now differ as well; ${momus} test --spec ${quoted(specFile)} --verify-determinism shows where`;

@@ -71,6 +71,7 @@ export async function performConfirming(
 /** Result of running a changed program under other seeds. */
 export interface ConfirmedFix {
   readonly confirmation: Confirmation;
+  readonly results: readonly RunResult[];
   readonly text: string;
   /** The exit code. */
   readonly code: number;
@@ -110,7 +111,7 @@ export async function confirmFix(
     doubt === undefined ? '' : wrap(paint.yellow(`! ${doubt}`), width),
   ];
   const text = parts.filter((part) => part !== '').join('\n\n');
-  return { confirmation, text, code: interrupted ? EXIT.interrupted : worst(results) };
+  return { confirmation, results, text, code: interrupted ? EXIT.interrupted : worst(results) };
 }
 
 function markOf({ failed, open }: Confirmation, isStopped: boolean, { paint }: Terminal): string {

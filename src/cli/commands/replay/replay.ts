@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { together } from '../../../../checkers/compose.ts';
 import { fingerprint } from '../../../../histories/fingerprint.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import type { Outcome } from '../../../core/spec/outcome.ts';
+import { anomalyKinds, type Outcome } from '../../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { allOf, keepSent, type Sent } from '../../../core/world/happening.ts';
 import { isSimulated } from '../../../core/world/world.ts';
@@ -29,8 +29,10 @@ import { comparisonText } from './comparison.ts';
 import { confirmFix, extraRunsAsked } from './confirm.ts';
 import { eventLog } from './event-log.ts';
 import { inspector } from './inspect.ts';
+import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
 import { openSaved } from './open-spec.ts';
 import { replayPage, showRecorded } from './replay-page.ts';
+import { changesBetween, circumstancesOf } from './what-changed.ts';
 
 /** `momus replay`: replays a run and, if a changed program now passes, also tries other seeds. Returns the exit code. */
 export async function replay(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
@@ -87,14 +89,29 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
   const isInspected =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;
-  const fix =
-    passesNow && repeats && extra.most > 0 && !isInspected
-      ? await confirmFix(resolved, recorded === undefined ? past : await pastFailureOf(recorded), {
-          extra,
-          store,
-          terminal,
-        })
+  const isLost =
+    compared?.same === false &&
+    recorded!.anomalies.length > 0 &&
+    !hasFinding(anomalyKinds(outcome), recorded!);
+  const failure = recorded !== undefined && (passesNow || isLost) ? await pastFailureOf(recorded) : past;
+  const changes =
+    compared?.same === false && recorded?.record
+      ? changesBetween(
+          recorded.record,
+          circumstancesOf(outcome),
+          resolved.kind === 'function' || resolved.servers,
+        )
       : undefined;
+  // Nothing can have been fixed if only the kernel or the CPU differs.
+  const isOtherMachine = changes?.software.length === 0 && changes.machine.length > 0;
+  const maySearch = repeats && extra.most > 0 && !isInspected;
+  const search = { extra, store, terminal };
+  const fix =
+    passesNow && maySearch && !isOtherMachine ? await confirmFix(resolved, failure, search) : undefined;
+  let nearby: Nearby | undefined;
+  if (fix !== undefined && fix.confirmation.failed > 0)
+    nearby = nearbyAmong(fix.results, failure, resolved, search);
+  else if (fix === undefined && isLost && maySearch) nearby = await searchNearby(resolved, failure, search);
   if (flags.json) {
     const isPart = compared?.same === true && compared.cutShort;
     const same = {
@@ -103,14 +120,18 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       ...(isPart && { cutShort: true, events: compared.events }),
       repeats,
       ...(compared?.same === false && compared),
+      ...(changes && { changes: [...changes.software, ...changes.machine] }),
+      nearby,
     };
     const { verdicts } = outcome;
     out(jsonOutput({ run, ...same, confirmation: fix?.confirmation, ...record, verdicts }));
   } else if (fix !== undefined) out(`\n${fix.text}`);
   else if (passesNow && repeats && isInspected)
     out(`  ${paint.yellow('!')} one seed that passes proves little; ${record.commands.replay} tries others`);
+  if (nearby !== undefined && !flags.json) out(`\n${nearbyText(nearby, failure, terminal)}`);
   if (fix !== undefined) return fix.code;
-  const isInconclusive = !repeats || (passesNow && isInspected);
+  if (nearby?.replay) return exitCode(false);
+  const isInconclusive = !repeats || (passesNow && (isInspected || isOtherMachine));
   return exitCode(isInconclusive ? together([outcome.valid, 'unknown']) : outcome.valid);
 }
 

@@ -1,28 +1,48 @@
+import { basename } from 'node:path';
+import { PROJECT } from '../../../core/runtime/path-view.ts';
 import type { Outcome } from '../../../core/spec/outcome.ts';
-import type { UsedProgram } from '../../../core/world/used-program.ts';
+import { counted } from '../../../core/text/counts.ts';
+import type { FileHashes, UsedProgram } from '../../../core/world/used-program.ts';
 import type { RunManifest } from '../../../store/run-folder.ts';
+import { COMMIT, VERSION } from '../../../version.ts';
 
 /** Everything outside its spec on which a run depends. */
 export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
-  Pick<Outcome, 'platform' | 'servers' | 'programs'>;
+  Pick<Outcome, 'platform' | 'servers' | 'programs' | 'files'>;
 
-/** Lists the changes that may explain why a replay diverges. `isUnmodified`: the run has Node.js programs, so Node's version matters. */
-export function whatChanged(
-  before: Circumstances | undefined,
-  now: Circumstances,
-  isUnmodified: boolean,
-): string {
-  const unknown = 'the program, a package or Momus has changed since it was recorded';
-  if (before === undefined) return unknown;
+/** Changed files that are named; the rest are counted. */
+const MAX_FILES = 5;
+
+const LIBRARY = /\.so(\.[\d.]+)?$/;
+const MACHINE = ['kernel', 'processor', 'cpuid'];
+
+/** The differences between the recorded run's circumstances and a replay's. */
+export interface Changes {
+  /** In the project, in programs and libraries, in Node.js or in Momus. */
+  readonly software: readonly string[];
+  /** In the kernel or the CPU. */
+  readonly machine: readonly string[];
+}
+
+/** Compares the circumstances of two runs. `usesNode`: the run has Node.js programs, which depend on Node's version. */
+export function changesBetween(before: Circumstances, now: Circumstances, usesNode: boolean): Changes {
   const programs = changedPrograms(before.programs ?? [], now.programs ?? []);
   const versions = changedVersions(
     { ...before.platform, ...(programs.length === 0 && before.servers) },
     { ...now.platform, ...now.servers },
   ).filter(([name]) => !programs.some(([program]) => program.name === name));
-  const reasons = [
+  const ofVersions = (isMachine: boolean) =>
+    versions
+      .filter(([name]) => MACHINE.includes(name) === isMachine)
+      .map(([name, was, is]) => `it was recorded with ${name} ${was}, and this is ${is}`);
+  const named = new Set(programs.map(([{ hash }]) => hash));
+  const files = before.files && now.files ? changedFiles(before.files, now.files, named) : [];
+  const software = [
     ...programs.map(([was, is]) => programChange(was, is)),
-    ...versions.map(([name, was, is]) => `it was recorded with ${name} ${was}, and this is ${is}`),
-    ...(isUnmodified && majorOf(before.node) !== majorOf(now.node)
+    ...files.slice(0, MAX_FILES),
+    ...(files.length > MAX_FILES ? [`${counted(files.length - MAX_FILES, 'more file')} changed`] : []),
+    ...ofVersions(false),
+    ...(usesNode && majorOf(before.node) !== majorOf(now.node)
       ? [
           `it was recorded on Node ${before.node.slice(1)}, and this is ${now.node.slice(1)}: unmodified programs replay only on the same major version`,
         ]
@@ -31,7 +51,41 @@ export function whatChanged(
       ? [`Momus has changed: it was recorded by ${buildOf(before)}, and this is ${buildOf(now)}`]
       : []),
   ];
-  return reasons.length === 0 ? unknown : reasons.join('; ');
+  return { software, machine: ofVersions(true) };
+}
+
+/** Names what differs from the recorded run, or says what was compared if nothing does. */
+export function whatChanged(
+  before: Circumstances | undefined,
+  now: Circumstances,
+  usesNode: boolean,
+): string {
+  if (before === undefined) return 'the run was cut short before it recorded its files and versions';
+  const { software, machine } = changesBetween(before, now, usesNode);
+  if (software.length + machine.length > 0) return [...software, ...machine].join('; ');
+  const count = Object.keys(before.files ?? {}).filter((path) => now.files?.[path] !== undefined).length;
+  return count === 0
+    ? 'the cause is unknown: the recorded versions match, and the run recorded no file hashes'
+    : `the cause is unknown: the recorded versions and the hashes of ${counted(count, 'file')} match`;
+}
+
+/** Describes the files whose hashes differ, the project's first. `named` has the old hashes of programs that are already reported. */
+function changedFiles(before: FileHashes, now: FileHashes, named: ReadonlySet<string>): string[] {
+  const rank = (path: string) => (path.startsWith(`${PROJECT}/`) ? 0 : LIBRARY.test(path) ? 1 : 2);
+  const shown = (path: string) => path.replace(`${PROJECT}/`, '').replace(/^\/_[^/]+\/_\/_\//, '');
+  const stem = (path: string) => basename(path).replace(/\.so\b.*/, '');
+  const newLibraries = Object.keys(now).filter((path) => LIBRARY.test(path) && before[path] === undefined);
+  return Object.entries(before)
+    .filter(([, hash]) => !named.has(hash))
+    .sort(([a], [b]) => rank(a) - rank(b))
+    .flatMap(([path, was]) => {
+      const isReplaced = now[path] === undefined && LIBRARY.test(path);
+      const current = isReplaced ? newLibraries.find((other) => stem(other) === stem(path)) : path;
+      const is = current === undefined ? undefined : now[current];
+      if (is === undefined || is === was) return [];
+      const place = current === path ? '' : ` (${shown(current!)})`;
+      return [`${shown(path)} has changed: it was sha256:${was}, and is now sha256:${is}${place}`];
+    });
 }
 
 /** Pairs each changed program of the recorded run with its replacement of the same name. */
@@ -52,8 +106,8 @@ function changedPrograms(
 }
 
 function programChange(was: UsedProgram, is: UsedProgram): string {
-  if (was.path === is.path && was.version === is.version)
-    return `${was.name} has changed since it was recorded`;
+  if (was.version === is.version && (was.path === is.path || /\.\w+$/.test(was.name)))
+    return `${was.name} has changed: it was sha256:${was.hash}, and is now sha256:${is.hash}`;
   const text = ({ version, hash, path }: UsedProgram) => `${version ?? `sha256:${hash}`} (${path})`;
   return `${was.name} has changed: it was ${text(was)}, and is now ${text(is)}`;
 }
@@ -81,4 +135,9 @@ function buildOf({ momus, commit }: Circumstances): string {
 /** The major version: `20` for `v20.20.2`. */
 function majorOf(version: string): string | undefined {
   return /\d+/.exec(version)?.[0];
+}
+
+/** The circumstances of a run that this process has performed. */
+export function circumstancesOf({ platform, servers, programs, files }: Outcome): Circumstances {
+  return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files };
 }

@@ -42,6 +42,7 @@ interface Performed {
   readonly traced?: readonly string[] | undefined;
   readonly servers?: Outcome['servers'];
   readonly programs?: Outcome['programs'];
+  readonly files?: Outcome['files'];
   readonly images?: TestSpec['images'] | undefined;
   readonly variables?: TestSpec['variables'] | undefined;
   /** Likely causes, in case the run fails. */
@@ -70,6 +71,7 @@ export function judgeFunctionTest(
     traced = [],
     servers,
     programs,
+    files,
     images,
     variables,
     notes = [],
@@ -117,6 +119,7 @@ export function judgeFunctionTest(
     faults,
     servers,
     programs,
+    files,
     platform: hasTraced ? hostPlatform() : undefined,
     fingerprint: fingerprint(history),
     counts: { ...activity(history), ...counts },

@@ -35,6 +35,8 @@ interface OpenOperation {
 /** Records the history of a function test. */
 export class Recording {
   readonly flaws = new ValueFlaws();
+  /** Replaces the real machine's paths in an event. */
+  portable = <T>(event: T): T => event;
   private readonly builder = new HistoryBuilder();
   private readonly now: () => Nanos;
   private readonly onEvent: EventListener;
@@ -125,7 +127,7 @@ export class Recording {
 
   append(event: Omit<Op, 'index' | 'time'>): void {
     this.receiveMessages();
-    const op: Op = { index: this.builder.length, time: this.now(), ...event };
+    const op: Op = { index: this.builder.length, time: this.now(), ...this.portable(event) };
     this.builder.append(op);
     this.onEvent(op);
   }

@@ -14,7 +14,7 @@ import type { Halt } from '../../world/halt.ts';
 import type { HappeningListener } from '../../world/happening.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Seed } from '../../world/random.ts';
-import type { UsedProgram } from '../../world/used-program.ts';
+import type { FileHashes, UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
 
 /** The settings of a spec that a function test uses unchanged. */
@@ -86,6 +86,7 @@ export interface TestResult {
   readonly servers?: Servers | undefined;
   /** The installed programs that the run started. */
   readonly programs?: readonly UsedProgram[] | undefined;
+  readonly files?: FileHashes | undefined;
   /** A usage error that invalidates the run, such as a missing program. */
   readonly mistake?: string | undefined;
   /** The images that Compose services used, named as in the spec. */

@@ -9,6 +9,7 @@ import type { PastFailure } from '../past-failure.ts';
 import type { Script, ScriptedFault } from '../script.ts';
 import { plainValue } from '../settings/settings.ts';
 import { choicesOf, isFunctionTest, type TestSpec } from '../test-spec.ts';
+import { withPortablePaths } from './project-paths.ts';
 
 /** Converts a spec to the form that a user would write, with units on durations. */
 export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
@@ -85,7 +86,7 @@ export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }
   // JSON output keeps `world: sim` for these runs, since programs read it.
   const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
   const plain = stringify(
-    { ...plainSpec(spec), ...auto, ...noted },
+    { ...plainSpec(withPortablePaths(spec)), ...auto, ...noted },
     { lineWidth: 0, aliasDuplicateObjects: false },
   );
   const text = `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}`;

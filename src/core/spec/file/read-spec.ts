@@ -3,6 +3,7 @@ import { UsageError } from '../../errors/usage-error.ts';
 import { NEWEST_SEMANTICS, unsupportedSemantics, withStoredSemantics } from '../../world/semantics.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
 import { specVersion } from './format.ts';
+import { withLocalPaths } from './project-paths.ts';
 import { readText } from './read-text.ts';
 import { readYaml, saidOf, type YamlFile } from './yaml-file.ts';
 
@@ -16,7 +17,7 @@ export function readSpecFile(file: string): YamlFile<SpecInput> {
   if (version > NEWEST_SEMANTICS)
     throw new UsageError(`${file}: semantics: ${unsupportedSemantics(version)}`);
   const yaml = readYaml(specSchema, text, file);
-  return { ...yaml, data: withStoredSemantics(yaml.data) };
+  return { ...yaml, data: withLocalPaths(withStoredSemantics(yaml.data), file) };
 }
 
 /**

@@ -23,6 +23,7 @@ import { keepScopes } from '../../node/modules/scopes.ts';
 import { evaluateOn } from '../../node/process/evaluate.ts';
 import type { Process } from '../../node/process/process.ts';
 import type { ProgramToRun } from '../../node/process/program.ts';
+import { inputsOf } from '../../servers/run-inputs.ts';
 import { watchResponses } from '../../sim/faults/early-responses.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { runSimulation } from '../../sim/run.ts';
@@ -104,6 +105,7 @@ export class VirtualHosts implements Hosts {
       coverage,
       ...(onHappening && { onHappening }),
     });
+    options.inputs.attach(inputsOf(this.sim), run.recording);
     this.tester = new TesterProcess(run, this.sim);
     this.date = date;
     this.folders = hostFoldersOf(file);
@@ -202,11 +204,12 @@ export class VirtualHosts implements Hosts {
     done: (end: CommandEnd) => void,
     onOutput?: OutputListener,
   ): void {
+    const onEnd = (end: CommandEnd) => done(this.options.inputs.withRealPaths(end));
     this.launch(
       this.add(host),
       { ...program, cwd: folder, isCommand: true },
       {
-        begun: (running) => this.states.commands.add(running, basename(program.file), done, onOutput),
+        begun: (running) => this.states.commands.add(running, basename(program.file), onEnd, onOutput),
         refused: (why) => done(neverBegun(why)),
       },
     );

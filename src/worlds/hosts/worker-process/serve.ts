@@ -20,6 +20,8 @@ import { stopAtFailedAssertion, watchProcess, whileBusy } from './watch-process.
 /** Events that are sent together. */
 const BATCH = 500;
 
+// Programs can see the permissions of the files that this process creates for them.
+process.umask(0o022);
 watchProcess();
 stopAtFailedAssertion();
 

@@ -1,13 +1,7 @@
-import { createHash } from 'node:crypto';
-import { closeSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { fileHash } from '../../../core/runtime/file-hash.ts';
 import type { UsedProgram } from '../../../core/world/used-program.ts';
-
-/**
- * Bytes hashed at each end of a file. Skipping the middle of a large file is safe, since a binary's build ID is at the
- * start.
- */
-const HASHED_BYTES = 2 << 20;
 
 /** Cache of descriptions, keyed by path, size and ctime. Every run asks for them. */
 const cache = new Map<string, UsedProgram>();
@@ -26,7 +20,8 @@ export function describePrograms(versions: ReadonlyMap<string, string | undefine
 function describe(path: string): UsedProgram | null {
   try {
     const stats = statSync(path);
-    if (!stats.isFile()) return null;
+    const hash = fileHash(path);
+    if (hash === undefined) return null;
     const key = `${path} ${stats.size} ${stats.ctimeMs}`;
     if (!cache.has(key)) {
       const version = versionOfFile(realpathSync(path));
@@ -34,7 +29,7 @@ function describe(path: string): UsedProgram | null {
         name: basename(path),
         path,
         ...(version && { version }),
-        hash: hashOf(path, stats.size),
+        hash,
       });
     }
     return cache.get(key)!;
@@ -54,17 +49,4 @@ function versionOfFile(real: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function hashOf(path: string, size: number): string {
-  const hash = createHash('sha256');
-  const bytes = Buffer.alloc(Math.min(size, HASHED_BYTES));
-  const file = openSync(path, 'r');
-  try {
-    for (const start of [0, Math.max(HASHED_BYTES, size - HASHED_BYTES)])
-      hash.update(bytes.subarray(0, readSync(file, bytes, 0, bytes.length, start)));
-  } finally {
-    closeSync(file);
-  }
-  return hash.digest('hex').slice(0, 16);
 }

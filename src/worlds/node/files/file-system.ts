@@ -3,6 +3,7 @@ import { resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import { notify } from '../../../core/faults/storage/disk-event.ts';
 import type { NameChange } from '../../../core/faults/storage/journal.ts';
+import { inputsOf } from '../../servers/run-inputs.ts';
 import { FileError } from './file-error.ts';
 import { contentOf } from './file-trace.ts';
 import type { HostEntry, HostFolder } from './host-folder.ts';
@@ -29,6 +30,8 @@ import { Watchers } from './watchers.ts';
 export interface FileSystemOptions extends MemoryDiskOptions {
   /** The machine's wall clock in ms since the epoch, used for file timestamps. */
   wallClock(): number;
+  /** The simulation, whose inputs record each real file that is read. */
+  readonly run?: object | undefined;
 }
 
 /** The content of a new inode. Its type determines which field is used. */
@@ -288,7 +291,10 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   private hostInode(folder: HostFolder, path: string, { kind, executable, size, target }: HostEntry): Inode {
     if (kind === 'link') return this.newInode(SYMLINK | 0o777, { target: target! });
     if (kind === 'file') {
-      const data = new Pages(() => folder.read(path), size);
+      const data = new Pages(() => {
+        if (this.options.run) inputsOf(this.options.run).noteRead(path);
+        return folder.read(path);
+      }, size);
       return this.newInode(REGULAR | (executable ? 0o755 : 0o644), { data });
     }
     const directory = this.newInode(DIRECTORY | 0o755);

@@ -24,6 +24,7 @@ interface Surroundings {
  */
 export class ControlNode {
   private readonly sim: Surroundings;
+  private readonly portable: (text: string) => string;
   private remote: ControlCalls | null = null;
   private running!: Running;
   private clients = 0;
@@ -34,7 +35,9 @@ export class ControlNode {
     this.fail = reject;
   });
 
-  constructor(sim: Surroundings) {
+  /** `portable` rewrites the responses of the process, which enter the history. */
+  constructor(sim: Surroundings, portable: (text: string) => string) {
+    this.portable = portable;
     this.sim = sim;
     // Runs await this promise; until then a rejection must not be reported as unhandled.
     this.failure.catch(() => {});
@@ -78,11 +81,18 @@ export class ControlNode {
         question(remote, (error, answer) =>
           // Promises of the host may settle only between two events.
           this.sim.wakeAt(this.sim.now, () =>
-            error === null ? resolve(JSON.parse(answer!)) : reject(ownError(JSON.parse(error))),
+            error === null
+              ? resolve(JSON.parse(this.portable(answer!)))
+              : reject(ownError(this.withoutPaths(JSON.parse(error)))),
           ),
         ),
       ),
     );
+  }
+
+  /** The stack keeps its real paths: histories use only its file names. */
+  private withoutPaths({ message, cause, ...rest }: PlainError): PlainError {
+    return { ...rest, message: this.portable(message), ...(cause && { cause: this.withoutPaths(cause) }) };
   }
 
   client(process: number): Client {

@@ -17,6 +17,7 @@ import type { Semantics } from '../../../core/world/semantics.ts';
 import type { IntegrityResult, World } from '../../../core/world/world.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
+import { inputsOf } from '../../servers/run-inputs.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { performAimed } from '../../sim/faults/aimed-faults.ts';
 import { healAll } from '../../sim/faults/inject.ts';
@@ -37,6 +38,8 @@ export interface ServersOptions
   extends Pick<ControlTask, 'module' | 'system' | 'workload' | 'bugs' | 'parameters'> {
   /** Deployment of the system. Here only its commands are read, to find the programs' files. */
   readonly deployment: ProcessDeployment;
+  /** Whether `module` is the user's, and so locates the project. */
+  readonly isOfUser?: boolean;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   readonly semantics: Semantics;
@@ -81,6 +84,8 @@ class ServersRun {
   private leaders: readonly NodeId[] = [];
   private readonly tracedRoles = new Map<NodeId, boolean>();
   private exits = 0;
+  /** Replaces the real machine's paths in a text that enters the history. */
+  private readonly portable: (text: string) => string;
 
   constructor(options: ServersOptions) {
     const { nodes, random, steady = false, onHappening, deployment, module, folder } = options;
@@ -94,7 +99,10 @@ class ServersRun {
       ...(onHappening && { onHappening }),
     });
     this.sim = sim;
-    this.control = new ControlNode(sim);
+    const inputs = inputsOf(sim);
+    if (options.isOfUser) inputs.entry = module;
+    this.portable = (text) => (sim.semantics.showsHost ? text : inputs.paths.seenIn(text));
+    this.control = new ControlNode(sim, this.portable);
     const lan = lanIn(sim);
     const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
     this.sites = nodes.map((id, i) => ({
@@ -161,7 +169,7 @@ class ServersRun {
       stop: async () => {
         const { counts } = await world.stop();
         for (const machine of this.machines.values()) machine.close();
-        return { counts: { ...counts, exits: this.exits } };
+        return { counts: { ...counts, exits: this.exits }, files: inputsOf(sim).hashes() };
       },
       run: (body) => world.run(() => Promise.race([body(), control.failure])),
     };
@@ -304,7 +312,8 @@ class ServersRun {
         this.leaders = JSON.parse(nodes);
         for (const node of this.machines.keys()) this.traceRole(node, this.leaders.includes(node));
       },
-      report: (observation) => sim.wakeAt(sim.now, () => sim.observer(JSON.parse(observation))),
+      report: (observation) =>
+        sim.wakeAt(sim.now, () => sim.observer(JSON.parse(this.portable(observation)))),
     };
   }
 }

@@ -1,4 +1,5 @@
 import { ERRNO } from '../kernel/errno.ts';
+import { KERNEL } from '../kernel/files/own-files.ts';
 import type { TracedCall } from '../trace/filter.ts';
 import type { Answers, Handler } from './handler.ts';
 import { forbidden, missed, missedAsForbidden, unknown } from './refusals.ts';
@@ -39,6 +40,12 @@ export const MACHINE_CALLS: Answers = {
     const name = Buffer.alloc(NAME_BYTES);
     name.write(thread.process.machine.hostname);
     thread.put(thread.argument(0) + NAME_BYTES, name);
+    if (!thread.process.machine.semantics.showsHost) {
+      const kernel = Buffer.alloc(2 * NAME_BYTES);
+      kernel.write(KERNEL.release);
+      kernel.write(KERNEL.version, NAME_BYTES);
+      thread.put(thread.argument(0) + 2 * NAME_BYTES, kernel);
+    }
     return result;
   },
   sysinfo(thread) {

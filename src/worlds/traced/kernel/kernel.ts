@@ -341,6 +341,8 @@ export interface Kernel {
   trueTimeUntil(deadline: Deadline): Nanos;
   readonly futexes: FutexCalls;
   readonly runState: RunState;
+  /** Null if programs see the real CPU. */
+  readonly cpuid: { onLibrary(process: Process): void } | null;
   /** Unix datagram sockets, by address. */
   readonly mailboxes: Mailboxes<UnixDatagrams>;
   /** FIFOs, by inode. */

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type ClockState, driftClock, trueClock } from '../../../core/faults/clock.ts';
 import { drawLatency, type Latency } from '../../../core/faults/latency.ts';
+import { emulatesCpu } from '../../../core/runtime/cpu-model.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
@@ -27,6 +28,7 @@ import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
 import { ALL_CLOSED, type Command, type Provision, type SourceOfChance } from '../trace/launch.ts';
 import { SHARED_BYTES } from '../trace/shared-place.ts';
+import { CpuidWindow } from './cpuid-window.ts';
 import { MachineFiles } from './files/machine-files.ts';
 import { INIT } from './files/process-files.ts';
 import { socketFiles } from './files/socket-files.ts';
@@ -69,6 +71,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
   readonly runState: RunState;
+  readonly cpuid: CpuidWindow | null;
   readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
   readonly pipes = new Map<string, NamedPipe>();
   readonly watchers = new Set<FileWatcher>();
@@ -104,6 +107,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const { name, network, random, date, folder, root, restart, onKill, onSpin } = options;
     this.sim = sim;
     this.runState = runStateOf(sim);
+    this.cpuid = !sim.semantics.showsHost && emulatesCpu() ? new CpuidWindow() : null;
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});
     this.onExecute = options.onExecute;
@@ -124,8 +128,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     };
     const { address } = network;
     const isShared = options.sharesFiles;
+    const run = sim.semantics.showsHost ? undefined : this.runState.inputs;
     this.files = new MachineFiles(
-      { folder, name, address, date, now, isShared, root, cores: options.cores },
+      { folder, name, address, date, now, isShared, root, cores: options.cores, run },
       () => this.processes.values(),
     );
     this.disk = diskOf(sim, options, this.files, () => this.processes.values());
@@ -205,7 +210,8 @@ export class VirtualKernel implements Machine, ProcessKernel {
       },
       random: this.chance(16),
       seen: (path) => files.seen(path),
-      credentials: files.owners === null ? null : credentials,
+      credentials: files.owners === null && files.host === null ? null : credentials,
+      faultsCpuid: this.cpuid !== null,
       coversFiles: this.coversFiles,
       open,
       waits: this.runState.waits,
@@ -255,6 +261,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     if (this.calls % CALLS_PER_YIELD === 0) this.sim.needsHost = true;
     if (fault !== null) this.at(this.now, fault);
     const outcome = answerCall(thread);
+    this.cpuid?.afterCall(thread, outcome);
     if (this.sim.coverage) coverCall(this.sim.coverage, thread, outcome);
     this.repetition.count(thread, outcome, this.now);
     return outcome;

@@ -1,4 +1,5 @@
 import type { Semantics } from '../../../core/world/semantics.ts';
+import { inputsOf, RunInputs } from '../../servers/run-inputs.ts';
 import type { KnownWaits } from '../trace/instructions.ts';
 import { CallBudget } from './time/call-budget.ts';
 import { type BusyProcess, StallNotice } from './time/stall-notice.ts';
@@ -21,7 +22,10 @@ export class RunState {
    */
   readonly counts: Record<string, number> = {};
 
-  constructor(semantics: Semantics) {
+  readonly inputs: RunInputs;
+
+  constructor(semantics: Semantics, inputs = new RunInputs()) {
+    this.inputs = inputs;
     this.budget = new CallBudget(semantics.unlimitedWork);
   }
 
@@ -49,7 +53,7 @@ const STATES = new WeakMap<object, RunState>();
 
 /** The state of the run that this simulation performs. */
 export function runStateOf(sim: { readonly semantics: Semantics }): RunState {
-  const state = STATES.get(sim) ?? new RunState(sim.semantics);
+  const state = STATES.get(sim) ?? new RunState(sim.semantics, inputsOf(sim));
   STATES.set(sim, state);
   return state;
 }

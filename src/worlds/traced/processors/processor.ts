@@ -71,6 +71,7 @@ export interface RegisterPlaces {
 export type Instruction = { readonly length: number } & (
   | { readonly kind: 'ticks'; answer(registers: Registers, time: Nanos): void }
   | { readonly kind: 'chance'; answer(registers: Registers, draw: () => number): void }
+  | { readonly kind: 'identity'; answer(registers: Registers): void }
   | { readonly kind: 'pause' }
 );
 

@@ -43,6 +43,7 @@ export function answerInstruction(tracee: Tracee, answers: Answers): boolean {
   }
   const registers = tracee.change();
   if (instruction.kind === 'chance') instruction.answer(registers, () => answers.chance());
+  else if (instruction.kind === 'identity') instruction.answer(registers);
   else {
     answers.page.monotonic += LOOK;
     instruction.answer(registers, answers.page.monotonic);

@@ -41,6 +41,7 @@ export const ADDR_NO_RANDOMIZE = 0x0040000;
 
 /** Permissions that new files don't get, also where another user runs Momus (umask(2)). */
 const NEW_FILES = 0o022;
+export const ARCH_SET_CPUID = 0x1012;
 const PR_SET_TSC = 26;
 const PR_TSC_SIGSEGV = 2;
 const PR_SET_NO_NEW_PRIVS = 38;
@@ -190,6 +191,8 @@ export interface Provision {
   /** As whom it acts; null: as the only user. */
   readonly credentials: Credentials | null;
   readonly coversFiles: boolean;
+  /** Whether `cpuid` faults, so that the tracer can answer it. */
+  readonly faultsCpuid: boolean;
   readonly open: ReadonlySet<SourceOfChance>;
   readonly waits: KnownWaits;
 }
@@ -223,6 +226,8 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
     : code.map((mapping) => replaceInstructions(mapping, write, waits));
   const gadget = base + patch.gadget;
   if (!open.has('processor')) for (const call of PROCESSOR.firstCalls) tracee.inject(gadget, ...call);
+  // The kernel resets this at each execve.
+  if (provision.faultsCpuid) tracee.inject(gadget, CALL.arch_prctl, ARCH_SET_CPUID, 0);
   const program = readlinkSync(`/proc/${pid}/exe`);
   const map: MapCode = (at, length, flags) => tracee.inject(gadget, CALL.mmap, at, length, 5, flags, -1, 0);
   const own = code.find(({ path }) => path === program);
@@ -285,10 +290,13 @@ function showName(
   const textAt = (at: number) => readMemory(pid, at, PATH_MAX).toString().split('\0', 1)[0]!;
   const name = vector.get(AT_EXECFN)!;
   const path = textAt(wordAt(pid, name));
-  const hidden = Buffer.byteLength(path) - Buffer.byteLength(seen(path));
-  if (hidden === 0) return;
+  const shown = Buffer.from(seen(path));
+  const hidden = Buffer.byteLength(path) - shown.length;
+  if (hidden <= 0) return;
   const args = Array.from({ length: wordAt(pid, stack) }, (_, i) => stack + 8 * (i + 1));
   for (const at of [name, ...args.filter((arg) => textAt(wordAt(pid, arg)) === path)]) {
+    if (path.startsWith('//'))
+      writeMemory(pid, wordAt(pid, at), Buffer.concat([Buffer.alloc(hidden, '/'), shown]));
     const word = Buffer.alloc(8);
     word.writeBigUInt64LE(BigInt(wordAt(pid, at) + hidden));
     writeMemory(pid, at, word);

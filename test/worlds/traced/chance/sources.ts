@@ -153,7 +153,8 @@ export const SOURCES: readonly Source[] = [
   },
   {
     name: 'CPU model and current core (`cpuid`, `rdpid`, `lsl`; `midr_el1`)',
-    closed: 'not closed: another model may give another run; `getcpu` returns core 0',
+    closed:
+      'not closed: `cpuid` is [emulated at startup where it can fault](../docs/platforms-and-limits.md#replay-on-another-machine); `getcpu` returns core 0',
     proof: 'few CPUs can trap these instructions',
   },
   {

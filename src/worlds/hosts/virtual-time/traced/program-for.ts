@@ -5,6 +5,7 @@ import type { Semantics } from '../../../../core/world/semantics.ts';
 import { howToGet } from '../../../local/programs/missing.ts';
 import { placeOf } from '../../../local/programs/required.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
+import { portablePath } from '../../../traced/environment.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import { HOME, SHARED_HOME, type TracedProgram } from '../../../traced/traced-host.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
@@ -25,7 +26,13 @@ export function programFor(
   const home = separateKernels ? HOME : SHARED_HOME;
   const surroundings = {
     ...{ LANG: 'C.UTF-8', TZ: process.env.TZ ?? 'UTC', PYTHONDONTWRITEBYTECODE: '1' },
-    ...{ PATH: path.join(delimiter), HOME: home, TMPDIR: '/tmp', [MESSAGES_TO]: '', ...env },
+    ...{
+      PATH: files.host ? portablePath(path, files.host.view) : path.join(delimiter),
+      HOME: home,
+      TMPDIR: '/tmp',
+      [MESSAGES_TO]: '',
+      ...env,
+    },
   };
   const server = own(SERVERS, file);
   if (server !== undefined) {

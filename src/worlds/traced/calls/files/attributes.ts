@@ -1,9 +1,18 @@
 import { readlinkSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { CHARACTER_DEVICE, DIRECTORY, SOCKET, TYPE_MASK } from '../../../node/files/inode.ts';
+import {
+  CHARACTER_DEVICE,
+  DIRECTORY,
+  REGULAR,
+  SOCKET,
+  SYMLINK,
+  TYPE_MASK,
+} from '../../../node/files/inode.ts';
 import type { ChangeOfFile } from '../../disk/copies.ts';
 import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
+import type { MachineFiles } from '../../kernel/files/machine-files.ts';
+import { isKernels } from '../../kernel/files/own-directories.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
@@ -25,6 +34,22 @@ const withPaths =
   (thread) => {
     const changed = realPaths(thread, ...pathArgs);
     return Object.keys(changed).length === 0 ? PASS_THROUGH : thread.native(changed);
+  };
+
+/** access(2). Programs may write to any file of the real machine, because they get a copy, so the real user's permission does not count. */
+const accessing =
+  (pathArg: number): Handler =>
+  (thread) => {
+    const W_OK = 2;
+    const { files } = thread.process.machine;
+    const mode = thread.int(pathArg + 1);
+    if (
+      files.host === null ||
+      (mode & W_OK) === 0 ||
+      !outside(() => files.isOfHost(seenPath(thread, pathArg)))
+    )
+      return withPaths(pathArg)(thread);
+    return thread.native({ ...realPaths(thread, pathArg), [pathArg + 1]: mode & ~W_OK });
   };
 
 /** Wraps the handler of a call that changes the working directory. */
@@ -132,8 +157,8 @@ const EXTENDED_ATTRIBUTES = [
 ] as const satisfies readonly TracedCall[];
 
 export const ATTRIBUTE_CALLS: Answers = {
-  access: byUsers(withPaths(0), askAccess(0, 1)),
-  faccessat: byUsers(withPaths(1), askAccess(1, 2)),
+  access: byUsers(accessing(0), askAccess(0, 1)),
+  faccessat: byUsers(accessing(1), askAccess(1, 2)),
   faccessat2: refusing('unknown', byUsers(unknown, askAccess(1, 2, 3))),
   chdir: changingDirectory(withPaths(0)),
   fchdir: changingDirectory(() => PASS_THROUGH),
@@ -191,6 +216,7 @@ function fileSystem(thread: Thread, changed: Record<number, number>): number {
 
 /** The reported size of every directory. The real size depends on how many entries it has ever had. */
 const FOLDER_SIZE = 4096n;
+const BLOCK_BYTES = 4096;
 /** A time after the start of any run, in seconds since 1970. */
 const LATE = 1n << 40n;
 /** Lower device numbers have major number 0, and belong to pseudo file systems. */
@@ -199,6 +225,7 @@ const FIRST_DISK_DEVICE = 1n << 8n;
 /** Replaces the values of a `struct stat` that would differ from run to run. */
 function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
   const { machine } = thread.process;
+  const { host } = machine.files;
   const device = stat.readBigUInt64LE(0);
   const type = stat.readUInt32LE(STAT.mode) & TYPE_MASK;
   const isSocket = type === SOCKET && device < FIRST_DISK_DEVICE;
@@ -218,15 +245,19 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
     stat.writeUInt32LE((mode & TYPE_MASK) | owner.mode, STAT.mode);
     stat.writeUInt32LE(owner.user, STAT.user);
     stat.writeUInt32LE(owner.group, STAT.group);
-  } else if (uid === process.getuid!()) {
+  } else if (host !== null || uid === process.getuid!()) {
     stat.writeUInt32LE(USER, STAT.user);
     stat.writeUInt32LE(USER, STAT.group);
   }
+  const isOfHost = host !== null && outside(() => machine.files.isOfHost(path));
+  if (host !== null) maskFileSystem(machine.files, stat, path, isOfHost);
   stat.writeBigInt64LE((stat.readBigInt64LE(48) + 511n) / 512n, 64);
   stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(device, inode), STAT.links);
   // The real machine created its devices at boot, so report the run's start date instead.
   const isDevice = machine.files.hasRoot && type === CHARACTER_DEVICE;
-  const times = machine.files.timesOf(device, inode, isDevice ? LATE : stat.readBigInt64LE(88));
+  // The files of an image have the same times everywhere.
+  const hidesTime = host !== null && (isOfHost || !machine.files.hasRoot) && !host.keepsTime(path);
+  const times = machine.files.timesOf(device, inode, isDevice || hidesTime ? LATE : stat.readBigInt64LE(88));
   for (const [at, { seconds, nanos }] of [
     [72, times.accessed],
     [88, times.modified],
@@ -235,4 +266,20 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
     stat.writeBigInt64LE(seconds, at);
     stat.writeBigInt64LE(nanos, at + 8);
   }
+}
+
+/** Replaces the values of a `struct stat` that depend on the real file system, the umask or the path of the project. */
+function maskFileSystem(files: MachineFiles, stat: Buffer, path: string, isOfHost: boolean): void {
+  const mode = stat.readUInt32LE(STAT.mode);
+  const type = mode & TYPE_MASK;
+  if (type === DIRECTORY || type === REGULAR) stat.writeInt32LE(BLOCK_BYTES, 56);
+  if (files.hasRoot) return;
+  if (type === SYMLINK && !isKernels(path) && outside(() => lookAt(files.place(path)))?.isSymbolicLink()) {
+    const target = outside(() => files.textOfLink(path, readlinkSync(files.place(path))));
+    stat.writeBigInt64LE(BigInt(Buffer.byteLength(target)), 48);
+  }
+  if (!isOfHost) return;
+  // Package managers make hard links, and only some file systems count subdirectories.
+  stat.writeUInt32LE(1, STAT.links);
+  if (path.startsWith('/_')) stat.writeUInt32LE(files.host!.view.usualMode(mode), STAT.mode);
 }

@@ -84,7 +84,10 @@ function makeListing(thread: Thread): Listing | number {
   }
   const folder = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
   const hidden = machine.files.hiddenIn(folder);
-  const entries = all.filter(({ name }) => name !== hidden).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const { host, hasRoot } = machine.files;
+  const seen = machine.files.seen(folder);
+  const isShown = ({ name }: Entry) => name !== hidden && (hasRoot || !host?.omits(seen, name));
+  const entries = all.filter(isShown).sort((a, b) => (a.name < b.name ? -1 : 1));
   const last = listings.at(-1);
   const begin = last === undefined ? FIRST_OFFSET : last.begin + last.entries.length + 1;
   const listing = { begin, entries, isRead: false };

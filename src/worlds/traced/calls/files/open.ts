@@ -1,8 +1,11 @@
 import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { isWritable, lookAt, lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_CREAT, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
+import { isKernels } from '../../kernel/files/own-directories.ts';
+import { isBelow } from '../../kernel/files/paths.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
@@ -10,7 +13,7 @@ import { attributesOf } from '../../trace/libc.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { noteTimes, pathOf } from './file-names.ts';
 import { noteMaker } from './owners.ts';
-import { change, meantFile, noteAnswer, realPaths } from './real-paths.ts';
+import { change, meantFile, noteAnswer, realPaths, seenPath } from './real-paths.ts';
 import { openSpecial } from './special-files.ts';
 
 const ATTRIBUTES = Buffer.allocUnsafeSlow(PROCESSOR.layout.stat.bytes);
@@ -25,6 +28,7 @@ const open =
     if (special !== null) return special;
     if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) !== 0) outside(() => change(thread, pathArg));
     const changed = realPaths(thread, pathArg);
+    if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) === 0) noteOpened(thread, pathArg);
     const isUnnamed = (flags & O_TMPFILE) === O_TMPFILE && files.owners !== null;
     const isPlain = (flags & (O_CREAT | O_TRUNC)) === 0 && !isUnnamed;
     if (isPlain && Object.keys(changed).length === 0) return PASS_THROUGH;
@@ -66,6 +70,16 @@ function missingAt(thread: Thread, pathArg: number): number | null {
 function mayTruncate(path: string): boolean {
   const stats = lookBehind(path);
   return stats === null || (stats.isFile() && isWritable(path));
+}
+
+/** Records a file of the real machine on which the run depends, and notices libraries. */
+function noteOpened(thread: Thread, pathArg: number): void {
+  const { files, runState, cpuid } = thread.process.machine;
+  const file = meantFile(thread, pathArg);
+  if (file?.isFile && /\.(so(\.[\d.]+)?|node)$/.test(file.real)) cpuid?.onLibrary(thread.process);
+  if (file?.isFile !== true || isBelow(file.real, dirname(files.folder)) || isKernels(file.real)) return;
+  // An image is identified by its digest.
+  if (!files.hasRoot || files.isOfHost(seenPath(thread, pathArg))) runState.inputs.opened.add(file.real);
 }
 
 export const OPEN_CALLS: Answers = {

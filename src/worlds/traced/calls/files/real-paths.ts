@@ -160,8 +160,7 @@ export function foundPath(thread: Thread, pathArg: number): FoundPath {
   const given = givenPath(thread, pathArg);
   const isCacheable = LOOKUP_CALLS.has(thread.call) && !thread.isMade;
   if (isCacheable && given.found !== undefined) return given.found;
-  const base = baseOf(thread, pathArg);
-  const path = base === null ? given.text : `${base}/${given.text}`;
+  const path = absolutePath(thread, pathArg);
   const found = machine.files.find(path, { last: followsLast(thread, path), by: id });
   if (isCacheable) given.found = found;
   return found;
@@ -234,4 +233,11 @@ export function change(thread: Thread, pathArg: number, how?: ChangeOfFile): voi
   if (!files.hasRoot && path.startsWith('/node/')) return;
   files.change(path, how);
   for (const given of givenPaths(thread).paths) if (given !== undefined) given.found = undefined;
+}
+
+/** A path argument as an absolute virtual path, with its symlinks unresolved. */
+export function absolutePath(thread: Thread, pathArg: number): string {
+  const { text } = givenPath(thread, pathArg);
+  const base = baseOf(thread, pathArg);
+  return base === null ? text : `${base}/${text}`;
 }

@@ -1,6 +1,8 @@
+import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
+import { isBelow } from '../../kernel/files/paths.ts';
 import { INIT } from '../../kernel/files/process-files.ts';
 import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '../../kernel/kernel.ts';
 import { SIGRTMAX } from '../../kernel/signals.ts';
@@ -13,9 +15,9 @@ import { ADDR_NO_RANDOMIZE } from '../../trace/launch.ts';
 import { type Stop, Tracee } from '../../trace/tracee.ts';
 import { controlCapabilities } from '../capabilities.ts';
 import { pathOf } from '../files/file-names.ts';
-import { realPaths, seenPath } from '../files/real-paths.ts';
+import { absolutePath, realPaths, seenPath } from '../files/real-paths.ts';
 import type { Answers, Handler } from '../handler.ts';
-import { inRoot, interpreted } from './scripts.ts';
+import { executablePath, inRoot, interpreted } from './scripts.ts';
 
 // Flags of clone(2).
 const CLONE_VFORK = 0x4000;
@@ -104,9 +106,16 @@ function execute(thread: Thread, place: number): Outcome {
   const real = outside(() => pathOf(thread, place));
   outside(() => disk.running(real));
   thread.process.machine.onExecute?.(real);
+  if (!isBelow(real, dirname(files.folder))) thread.process.machine.runState.inputs.opened.add(real);
   const script = interpreted(thread, place, real);
   const credentials = credentialsFrom(thread, script === null ? real : null);
-  return thread.execute(script ?? realPaths(thread, place), credentials);
+  if (script !== null) return thread.execute(script, credentials);
+  if (files.host === null) return thread.execute(realPaths(thread, place), credentials);
+  // A new process already has its real path.
+  const changed = thread.process.isNew ? {} : realPaths(thread, place);
+  if (changed[place] === undefined) return thread.execute(changed, credentials);
+  const path = executablePath(absolutePath(thread, place), files);
+  return thread.execute({ [place]: thread.process.machine.page.say(path) }, credentials);
 }
 
 /** As whom a thread acts once it runs a program; null: a script, which gives nobody privileges. */

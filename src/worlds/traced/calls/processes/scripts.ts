@@ -32,11 +32,14 @@ interface Interpreter {
  */
 export function interpreterOf(real: string, files: MachineFiles): Interpreter | null {
   const line = outside(() => firstLine(real));
-  const [, path, option] = /^#![ \t]*(\/[^ \t\n]*)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(line) ?? [];
-  if (path === undefined) return null;
+  const [, named, option] = /^#![ \t]*(\/[^ \t\n]*)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(line) ?? [];
+  if (named === undefined) return null;
+  const view = files.hasRoot ? undefined : files.host?.view;
+  if (view !== undefined && outside(() => files.isOfHost(named))) outside(() => view.addProgram(named));
+  const path = view?.seen(named) ?? named;
   const interpreter = files.real(path);
   if (!files.hasRoot && outside(() => isSameFile(interpreter, path))) return null;
-  return { real: interpreter, args: option ? [path, option] : [path] };
+  return { real: padded(interpreter, files), args: option ? [path, option] : [path] };
 }
 
 /** The file that the real kernel is to run for a program of an image. */
@@ -72,11 +75,11 @@ export function firstCommand(
     const { foreign, before, ...found } = commandInRoot(program.path, name, files);
     if (foreign !== null)
       return `${name} can't be run: it is a program for ${foreign}, and this machine runs those for ${PROCESSOR.name}\n`;
-    return { path: found.path, args: before === null ? args : [...before, ...args.slice(1)] };
+    return { path: padded(found.path, files), args: before === null ? args : [...before, ...args.slice(1)] };
   }
   const interpreter = interpreterOf(program.real, files);
   return interpreter === null
-    ? { path: program.isSame ? path : program.real, args }
+    ? { path: files.host ? executablePath(name, files) : program.isSame ? path : program.real, args }
     : { path: interpreter.real, args: [...interpreter.args, name, ...args.slice(1)] };
 }
 
@@ -88,8 +91,8 @@ export function inRoot(thread: Thread, place: number, path: string): Record<numb
   if (foreign !== null) {
     throw new CallError(miss(thread, `${path}, a program for ${foreign}`, ERRNO.ENOEXEC));
   }
-  if (before === null) return { [place]: machine.page.say(command.path) };
-  return withArguments(thread, place, command.path, before);
+  if (before === null) return { [place]: machine.page.say(padded(command.path, machine.files)) };
+  return withArguments(thread, place, padded(command.path, machine.files), before);
 }
 
 /** Arguments of execve(2) by which such an interpreter begins; null: the script has none. `place`: the argument with the path, which is followed by that with the arguments. */
@@ -156,4 +159,20 @@ function firstLine(path: string): string {
   } finally {
     closeSync(file);
   }
+}
+
+/** The length to which `padded` extends paths. */
+const PADDED_BYTES = 512;
+
+/** Extends a real path with leading slashes. The kernel copies it onto a new program's stack, so its length would shift every address there. */
+function padded(real: string, files: MachineFiles): string {
+  if (files.host === null || files.seen(real) === real) return real;
+  return '/'.repeat(Math.max(1, PADDED_BYTES - Buffer.byteLength(real))) + real;
+}
+
+/** The real path by which to execute the program at an absolute virtual path. A final symlink is kept if possible, since it names the process. */
+export function executablePath(path: string, files: MachineFiles): string {
+  const target = files.realTarget(path);
+  const named = outside(() => files.host!.behindLink(files.real(path)));
+  return padded(outside(() => isSameFile(named, target)) ? named : target, files);
 }

@@ -3,12 +3,24 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { accountFiles } from '../../../node/machine/system-files.ts';
 
 /** The user or group names in an account file of the real machine, except root. */
-function namesIn(file: string): string[] {
+function namesIn(file: string, onlySystem: boolean): string[] {
   const lines = outside(() => readFileSync(file, 'latin1')).split('\n');
-  return lines.map((line) => line.split(':')[0]!).filter((name) => /^[\w.-]+$/.test(name) && name !== 'root');
+  const entries = lines.map((line) => line.split(':'));
+  const isPersonal = (id: number) => id >= 1000 && id < 65_534;
+  return entries
+    .filter(([, , id]) => !onlySystem || !isPersonal(Number(id)))
+    .map(([name]) => name!)
+    .filter((name) => /^[\w.-]+$/.test(name) && name !== 'root');
 }
 
 /** Builds the account files from the real machine's user and group names, so that configuration such as `user www-data` works. */
-export function realAccounts(name: string, home: string): Readonly<Record<string, string>> {
-  return accountFiles(name, home, { users: namesIn('/etc/passwd'), groups: namesIn('/etc/group') });
+export function realAccounts(
+  name: string,
+  home: string,
+  onlySystem = false,
+): Readonly<Record<string, string>> {
+  return accountFiles(name, home, {
+    users: namesIn('/etc/passwd', onlySystem),
+    groups: namesIn('/etc/group', onlySystem),
+  });
 }

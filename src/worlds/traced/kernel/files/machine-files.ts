@@ -12,7 +12,8 @@ import { credentialsOf } from '../users/credentials.ts';
 import { FileOwners, ownedByRoot, type RealFile } from '../users/file-owners.ts';
 import type { Ownership } from '../users/permissions.ts';
 import { type FileTime, type FileTimes, TimesOfFiles } from './file-times.ts';
-import type { MachineRoot } from './machine-root.ts';
+import { HostFiles } from './host-files.ts';
+import type { MachineFilesOptions } from './machine-files-options.ts';
 import { mountTables, REAL_MOUNTS } from './mount-tables.ts';
 import {
   FOLDERS_OF_SIMULATED,
@@ -21,8 +22,9 @@ import {
   isOwn,
   OWN_FOLDERS,
   onDisk,
+  STABLE_PROC_FILES,
 } from './own-directories.ts';
-import { filesInRoot, NEW_NAME, ownFiles, SHARED_MEMORY } from './own-files.ts';
+import { filesInRoot, fixedFiles, NEW_NAME, ownFiles, SHARED_MEMORY } from './own-files.ts';
 import { type Following, type FoundPath, isBelow, Paths } from './paths.ts';
 import { MADE_UP_INIT, ProcessFiles, type ShownProcess } from './process-files.ts';
 import { RootFiles } from './root-files.ts';
@@ -44,30 +46,11 @@ const SYSFS = '/sys';
 
 const SYSCTL = '/proc/sys';
 
-/** Files in the real `/proc` that never change, so programs may see them. All other files there are synthetic. */
-const STABLE_PROC_FILES =
-  /^\/proc\/(cmdline|devices|filesystems|sys(?!\/net\/ipv\d\/(conf|neigh))|version)(\/|$)/;
-
-export interface MachineFilesOptions {
-  /** The real directory for the machine's files. Initially empty. */
-  readonly folder: string;
-  readonly name: string;
-  readonly address: string;
-  /** The date at the start of the run, in ms since 1970. */
-  readonly date: number;
-  /** Reads the machine's wall clock. */
-  readonly now: () => FileTime;
-  /** Whether simulated programs, which use `/data` and `/home`, share the files. */
-  readonly isShared?: boolean | undefined;
-  /** The image to use as the root file system. Defaults to the real machine's files. */
-  readonly root?: MachineRoot | undefined;
-  /** Default: 1. */
-  readonly cores?: number | undefined;
-}
-
 /** Maps between virtual paths, which programs see, and real paths. Files of the real machine or the image are copied on first write. */
 export class MachineFiles {
   readonly folder: string;
+  /** Null if programs see the real machine's paths and attributes. */
+  readonly host: HostFiles | null;
   private readonly copies: Copies;
   /** The real directories that correspond to the root directory, the most specific first. */
   private readonly prefixes: readonly string[];
@@ -96,10 +79,11 @@ export class MachineFiles {
 
   /** `processes` lists the live processes. */
   constructor(
-    { folder, name, address, date, now, isShared, root, cores = 1 }: MachineFilesOptions,
+    { folder, name, address, date, now, isShared, root, cores = 1, run }: MachineFilesOptions,
     processes: () => Iterable<ShownProcess & SocketHolder>,
   ) {
     this.folder = folder;
+    this.host = run ? new HostFiles(run.paths, join(folder, OWN), () => run.searchPath) : null;
     this.isShared = isShared ?? false;
     this.times = new TimesOfFiles(now, (written) => this.timeBefore(written));
     // Copies are on the simulated disk, so that disk faults affect them too.
@@ -110,6 +94,7 @@ export class MachineFiles {
     this.date = BigInt(date) / 1_000n;
     const files = Object.entries({
       ...(root ? filesInRoot(root.hostname, address, cores) : ownFiles(name, address, this.isShared, cores)),
+      ...(run && fixedFiles(root !== undefined, this.isShared)),
       ...root?.settings,
       [MOUNTS]: REAL_MOUNTS.mounts,
     });
@@ -126,7 +111,7 @@ export class MachineFiles {
     this.paths = new Paths(
       // Listing /proc generates the files of all processes. Merely traversing it must not.
       (path) => (path === PROC ? join(folder, OWN, PROC) : this.place(path)),
-      (path) => this.seen(path),
+      (path, link) => this.textOfLink(path, link),
       root !== undefined,
       (path) => this.isCommon(path),
     );
@@ -135,7 +120,7 @@ export class MachineFiles {
     const disk = join(folder, 'node');
     this.links = new ProcLinks((real) => !root && isBelow(real, disk) && !isBelow(real, this.copies.folder));
     const follow = (path: string) => this.find(path, { last: true }).path;
-    const owners = root === undefined ? null : outside(() => new FileOwners(root));
+    const owners = root === undefined ? null : outside(() => new FileOwners(root, run?.paths));
     this.owners = owners;
     const memory = join(folder, 'memory');
     const onCopy = (original: Stats, copy: Stats) => this.copied(original, copy);
@@ -192,7 +177,8 @@ export class MachineFiles {
 
   /** Translates the real target text of the symlink at `path` to its virtual form. */
   textOfLink(path: string, link: string): string {
-    return this.paths.textOf(path, link);
+    if (this.root !== null) return isBelow(path, PROC) ? this.seen(link) : link;
+    return this.host?.target(path, this.seen(link)) ?? this.seen(link);
   }
 
   /** Translates the target of a new symlink to the text that is stored on the real disk. */
@@ -256,6 +242,8 @@ export class MachineFiles {
     if (isBelow(path, PROC)) return this.realProcess(path);
     if (isBelow(path, SYSFS)) return join(this.folder, OWN, path);
     if (this.root !== null) return outside(() => this.root!.place(path));
+    const real = this.host && outside(() => this.host!.place(path));
+    if (real) return isBelow(real, this.folder) ? real : outside(() => this.copies.real(real));
     if (isOwn(path)) return `${this.folder}${path}`;
     return isKernels(path) ? path : outside(() => this.copies.real(path));
   }
@@ -281,7 +269,18 @@ export class MachineFiles {
     if (this.own.has(path) || isOwn(path)) return;
     // Ordinary users may not write here. If Momus runs as root, a write would change the real kernel's settings.
     if (isBelow(path, SYSCTL)) throw new CallError(ERRNO.EACCES);
-    if (!isKernels(path)) this.copies.change(path, how);
+    const original = this.host?.view.real(path) ?? path;
+    if (isKernels(original)) return;
+    const isOriginal = this.copies.real(original) === original;
+    this.copies.change(original, how);
+    if (isOriginal && this.copies.real(original) !== original) this.host?.onCopy(this.copies.real(original));
+  }
+
+  /** Whether a resolved virtual path is an unchanged file of the real machine. In an image, that is a file of a bind mount. */
+  isOfHost(path: string): boolean {
+    if (this.root !== null) return this.root.isBrought(path);
+    if (!path.startsWith('/') || isKernels(path) || this.own.has(path)) return false;
+    return !isBelow(this.place(path), this.folder);
   }
 
   /** Moves the directories of simulated programs below `/node`, so that disk faults affect them. */
@@ -333,7 +332,9 @@ export class MachineFiles {
   }
 
   /** Translates a real path to a virtual path. */
-  seen(path: string): string {
+  seen(given: string): string {
+    // The paths of programs are padded with slashes (`padded`).
+    const path = this.host !== null && given.startsWith('//') ? given.replace(/^\/+/, '/') : given;
     if (this.root !== null) {
       const own = join(this.folder, OWN);
       if (isBelow(path, own)) return path.slice(own.length) || '/';
@@ -343,7 +344,8 @@ export class MachineFiles {
     const found = path.slice(folder.length) || '/';
     // Use the name that simulated programs use: `/data` instead of `/node/data`.
     const short = this.isShared ? found.replace(/^\/node(?=\/)/, '') : found;
-    return this.shared(short) === found ? short : found;
+    if (this.shared(short) === found && short !== found) return short;
+    return this.host !== null && folder !== this.folder ? this.host.view.seen(found) : found;
   }
 
   /** The virtual timestamps of a file whose real mtime is `written`, in seconds since 1970. Files that Momus wrote for the run get the run's start date. */

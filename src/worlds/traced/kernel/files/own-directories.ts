@@ -38,3 +38,7 @@ export function onDisk(path: string): string {
 export function isKernels(path: string): boolean {
   return PSEUDO_FILE_SYSTEMS.some((folder) => isBelow(path, folder));
 }
+
+/** Files in the real `/proc` that never change, so programs may see them. All other files there are synthetic. */
+export const STABLE_PROC_FILES =
+  /^\/proc\/(cmdline|devices|filesystems|sys(?!\/net\/ipv\d\/(conf|neigh))|version)(\/|$)/;

@@ -92,3 +92,36 @@ const CONTROL_GROUP: Readonly<Record<string, string>> = Object.fromEntries(
     'pids.max': 'max\n',
   }).map(([file, content]) => [`/sys/fs/cgroup/${file}`, content]),
 );
+
+/** The kernel version that programs see. */
+export const KERNEL = { release: '6.1.0', version: '#1 SMP' } as const;
+
+/** Kernel settings that programs commonly read, with the usual defaults of Linux. */
+const SETTINGS: Readonly<Record<string, string | number>> = {
+  ...{ 'kernel/osrelease': KERNEL.release, 'kernel/version': KERNEL.version, 'kernel/core_pattern': 'core' },
+  ...{ 'kernel/pid_max': 4_194_304, 'kernel/threads-max': 63_000, 'kernel/cap_last_cap': 40 },
+  ...{
+    'fs/file-max': 1_048_576,
+    'fs/nr_open': 1_048_576,
+    'fs/aio-max-nr': 65_536,
+    'fs/pipe-max-size': 1_048_576,
+  },
+  ...{ 'net/core/somaxconn': 4096, 'net/core/rmem_max': 212_992, 'net/core/wmem_max': 212_992 },
+  ...{ 'net/ipv4/ip_local_port_range': '32768\t60999', 'net/ipv4/tcp_fastopen': 1 },
+  ...{ 'vm/overcommit_memory': 0, 'vm/swappiness': 60 },
+  // The default of current distributions. Elasticsearch rejects the kernel's own.
+  'vm/max_map_count': 1_048_576,
+};
+
+/** Replacements for files that differ between real machines, but not between two runs on one machine. */
+export function fixedFiles(hasRoot: boolean, isShared: boolean): Readonly<Record<string, string>> {
+  return {
+    ...Object.fromEntries(
+      Object.entries(SETTINGS).map(([name, value]) => [`/proc/sys/${name}`, `${value}\n`]),
+    ),
+    '/proc/version': `Linux version ${KERNEL.release} ${KERNEL.version}\n`,
+    '/proc/cmdline': '\n',
+    ...(!hasRoot &&
+      (isShared ? realAccounts('user', '/home', true) : realAccounts('momus', '/node/home', true))),
+  };
+}

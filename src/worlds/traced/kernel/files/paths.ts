@@ -53,7 +53,8 @@ export interface Following {
  */
 export class Paths {
   private readonly place: (path: string) => string;
-  private readonly seen: (path: string) => string;
+  /** Translates the target of the symlink at a virtual path. */
+  private readonly textOf: (path: string, link: string) => string;
   /** Whether symlinks on disk contain virtual paths instead of real paths. */
   private readonly hasOwnLinks: boolean;
   /** Whether a directory is shared with other machines. */
@@ -68,19 +69,14 @@ export class Paths {
   /** `place` maps a resolved virtual path to a real path, and `seen` is its inverse. */
   constructor(
     place: (path: string) => string,
-    seen: (path: string) => string,
+    textOf: (path: string, link: string) => string,
     hasOwnLinks: boolean,
     isCommon: (path: string) => boolean,
   ) {
     this.place = place;
-    this.seen = seen;
+    this.textOf = textOf;
     this.hasOwnLinks = hasOwnLinks;
     this.isCommon = isCommon;
-  }
-
-  /** Translates the real target text of the symlink at `path` to its virtual form. */
-  textOf(path: string, link: string): string {
-    return this.hasOwnLinks && !isBelow(path, '/proc') ? link : this.seen(link);
   }
 
   find(given: string, { last = false, by = 0 }: Following): FoundPath {
@@ -189,6 +185,8 @@ export class Paths {
     if (!OPEN_FILE.test(path)) return this.textOf(path, link);
     const isFile = link.startsWith('/') && !link.startsWith('/dev/') && lookAt(link) !== null;
     // In an image, the process runs a patched copy of its executable, so resolve `exe` to the original.
-    return isFile && (this.hasOwnLinks || !(isLast && path.endsWith('/exe'))) ? this.seen(link) : null;
+    return isFile && (this.hasOwnLinks || !(isLast && path.endsWith('/exe')))
+      ? this.textOf(path, link)
+      : null;
   }
 }

@@ -1,6 +1,7 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
+import type { PathView } from '../../../../core/runtime/path-view.ts';
 import { DIRECTORY, SYMLINK, TYPE_MASK } from '../../../node/files/inode.ts';
 import { USER } from '../user.ts';
 import type { Ownership } from './permissions.ts';
@@ -44,7 +45,11 @@ export class FileOwners {
   /** The ownership lists of mounted directories. */
   private readonly mounted: ReadonlyMap<string, Ownership>[] = [];
 
-  constructor({ folder, owners }: Image) {
+  /** Set if the owners and the umask of the real machine are hidden. */
+  private readonly view: PathView | undefined;
+
+  constructor({ folder, owners }: Image, view?: PathView) {
+    this.view = view;
     this.listed = owners === null ? null : listIn(folder, owners);
   }
 
@@ -62,6 +67,8 @@ export class FileOwners {
       const owner = list.get(key);
       if (owner !== undefined) return owner;
     }
+    if (isBindMounted && this.view !== undefined)
+      return { user: USER, group: USER, mode: this.view.usualMode(file.mode) & ALLPERMS };
     const owner = isBindMounted ? USER : 0;
     const isKnown = isBindMounted || this.listed === null;
     return {

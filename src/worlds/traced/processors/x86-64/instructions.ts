@@ -1,4 +1,5 @@
 import type { Instruction, Instructions } from '../processor.ts';
+import { CPUID } from './cpuid.ts';
 import { BY_NUMBER, RAX, RCX, RDX, RFLAGS } from './layout.ts';
 
 /** `ud2`, which stops the thread by SIGILL. */
@@ -90,6 +91,7 @@ export const INSTRUCTIONS: Instructions = {
   find,
   refused([first, second, third]) {
     if (first === 0x0f && second === 0x31) return RDTSC;
+    if (first === 0x0f && second === 0xa2) return CPUID;
     return first === 0x0f && second === 0x01 && third === 0xf9 ? RDTSCP : undefined;
   },
   isRefusedEverywhere: true,

@@ -1,0 +1,147 @@
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ancestorsOf, isGeneralDirectory, projectRootOf } from './project-root.ts';
+
+/** The path at which runs see the project. The three placeholders are its real ancestors, so that `../lib` still resolves. */
+export const PROJECT = '/_/_/_/project';
+
+/** The directory of Momus's package, whether this module runs as source or from `dist`. */
+const MOMUS = ancestorsOf(dirname(fileURLToPath(import.meta.url))).find((directory) =>
+  existsSync(join(directory, 'bin/momus.mjs')),
+);
+
+/** Directories that are at the same path on every machine. */
+const SYSTEM = /^\/(usr|s?bin|lib(32|64)?|etc)\//;
+
+/** Where a path can begin and end within a text, such as a command line or an error message. */
+const BEFORE = String.raw`(?<=^|[^\w./~-]|file://|(?:^|\s)-[A-Za-z]|\\[nt])`;
+const AFTER = String.raw`(?![\w~+@%-]|\.\w)`;
+
+interface Mount {
+  readonly real: string;
+  readonly seen: string;
+  /** Matches `real`, also as it appears in a URL, and captures the rest of the path. */
+  readonly pattern: RegExp;
+}
+
+/**
+ * Gives fixed paths to the directories whose location differs between machines: the project, Momus, and the installations of programs. Histories and
+ * traced programs contain only the fixed paths.
+ */
+export class PathView {
+  /** The real path of the project; undefined for a built-in system. */
+  readonly project: string | undefined;
+  /** The permissions for group and others that the umask gave the project's files. */
+  private readonly usualAccess: number = 0o044;
+  /** Innermost first. */
+  private readonly mounts: Mount[] = [];
+  /** The real directory of each fixed path. */
+  private readonly targets = new Map<string, string>();
+
+  /** `entry` is the user's test file or module, or the directory in which the user's programs run. */
+  constructor(entry?: string) {
+    const stats = entry === undefined ? undefined : statSync(entry, { throwIfNoEntry: false });
+    if (entry !== undefined && stats !== undefined) {
+      const directory = stats.isDirectory() ? entry : dirname(entry);
+      this.project = projectRootOf(directory);
+      this.usualAccess = stats.mode & 0o066;
+      this.mount(this.project, PROJECT);
+      // The project may have been named through a symlink.
+      const alias = ancestorsOf(directory).find((ancestor) => realpathSync(ancestor) === this.project);
+      if (alias !== undefined) this.mount(alias, PROJECT);
+    }
+    if (MOMUS !== undefined) this.add('momus', MOMUS);
+  }
+
+  /** Gives a directory a fixed path that is derived from `name`, unless it has one. */
+  add(name: string, directory: string): void {
+    const pathOf = (n: number) => `/_${name}${n === 1 ? '' : `-${n}`}/_/_/${name}`;
+    let n = 1;
+    while (this.targets.has(pathOf(n))) n++;
+    this.mount(directory, pathOf(n));
+    const target = this.targets.get(pathOf(n));
+    if (target !== undefined) this.mount(target, pathOf(n));
+  }
+
+  /** Gives a fixed path to the installation that contains a program, such as a conda prefix, unless it belongs to the system or the project. */
+  addProgram(file: string): void {
+    const isOfProject = this.project !== undefined && isWithin(file, this.project);
+    const mount = this.mountOf(file);
+    if (SYSTEM.test(file) || isOfProject || (mount !== undefined && !mount.seen.endsWith('/home'))) return;
+    const directory = dirname(file);
+    const prefix = /^s?bin$/.test(basename(directory)) ? dirname(directory) : directory;
+    this.add(basename(file).replace(/[^\w.-]/g, '_'), isGeneralDirectory(prefix) ? directory : prefix);
+  }
+
+  /** Translates a real path to the path that runs see. */
+  seen(path: string): string {
+    const mount = this.mountOf(path);
+    return mount === undefined ? path : mount.seen + path.slice(mount.real.length);
+  }
+
+  /** Translates a path that runs see to a real path. Real paths remain valid. */
+  real(path: string): string {
+    if (!path.startsWith('/_')) return path;
+    for (const mount of this.targets)
+      for (let [seen, real] = mount; seen !== '/'; real = dirname(real), seen = dirname(seen))
+        if (isWithin(path, seen)) return join(real, path.slice(seen.length));
+    return path;
+  }
+
+  /** Replaces the real paths within a text. */
+  seenIn(text: string): string {
+    if (!text.includes('/')) return text;
+    return this.mounts.reduce(
+      (result, { real, seen, pattern }) =>
+        result.replace(pattern, (match, rest: string) => {
+          // With a project in `/app`, the text `/app/users` is more likely the path of a URL.
+          const isAmbiguous = dirname(real) === '/' && (rest === '' || !existsSync(real + rest));
+          return isAmbiguous ? match : seen + rest;
+        }),
+      text,
+    );
+  }
+
+  /** Replaces the real paths within all strings of plain data. Returns the same object if there are none. */
+  seenInData<T>(data: T): T {
+    if (typeof data === 'string') return this.seenIn(data) as T;
+    if (typeof data !== 'object' || data === null || !hasPath(data)) return data;
+    if (Array.isArray(data)) return data.map((item) => this.seenInData(item)) as T;
+    if (data instanceof Set) return new Set(this.seenInData([...data])) as T;
+    if (data instanceof Map) return new Map(this.seenInData([...data])) as T;
+    return Object.fromEntries(this.seenInData(Object.entries(data))) as T;
+  }
+
+  /** The mode that a file of the project would have if it had been checked out with umask 022. Deliberately different permissions are kept. */
+  usualMode(mode: number): number {
+    const access = mode & 0o066;
+    const isUsual = (mode & 0o600) === 0o600 && (access === this.usualAccess || access === 0o064);
+    return isUsual ? (mode & ~0o2077) | (mode & 0o100 ? 0o055 : 0o044) : mode;
+  }
+
+  private mountOf(path: string): Mount | undefined {
+    return this.mounts.find(({ real }) => isWithin(path, real));
+  }
+
+  private mount(real: string, seen: string): void {
+    if (isGeneralDirectory(real) || this.mounts.some((mount) => mount.real === real)) return;
+    const forms = new Set([real, pathToFileURL(real).pathname]);
+    const escaped = [...forms].map((form) => form.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+    const pattern = new RegExp(`${BEFORE}(?:${escaped.join('|')})${AFTER}((?:/[\\w.@+-]+)*)`, 'g');
+    if (!this.targets.has(seen)) this.targets.set(seen, existsSync(real) ? realpathSync(real) : real);
+    this.mounts.push({ real, seen, pattern });
+    this.mounts.sort((a, b) => b.real.length - a.real.length);
+  }
+}
+
+function isWithin(path: string, directory: string): boolean {
+  return path.startsWith(directory) && (path.length === directory.length || path[directory.length] === '/');
+}
+
+function hasPath(data: unknown): boolean {
+  if (typeof data === 'string') return data.includes('/');
+  if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data)) return false;
+  if (Array.isArray(data)) return data.some(hasPath);
+  return data instanceof Set || data instanceof Map ? hasPath([...data]) : hasPath(Object.entries(data));
+}

@@ -1,0 +1,76 @@
+import { existsSync } from 'node:fs';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { ancestorsOf, isGeneralDirectory, projectRootOf } from '../../runtime/project-root.ts';
+
+/** The settings of a spec that can name files. */
+interface WithPaths {
+  readonly system?: string | undefined;
+  readonly workload?: string | undefined;
+  readonly nemeses?: readonly { readonly name: string }[] | undefined;
+  readonly checkers?: readonly string[] | undefined;
+  readonly systemParameters?: Readonly<Record<string, unknown>> | undefined;
+  readonly variables?: Readonly<Record<string, string | null>> | undefined;
+}
+
+/** Replaces the project's directory in the values of parameters and variables. */
+const PLACEHOLDER = '<project>';
+
+const MODULE = /\.[cm]?[jt]s$/;
+
+/** A spec as it is stored: modules of the project are relative to the working directory, and other values have a placeholder for the project. */
+export function withPortablePaths<Spec extends WithPaths>(spec: Spec): Spec {
+  const root = projectRootOf('.');
+  if (isGeneralDirectory(root)) return spec;
+  const escaped = root.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const pattern = new RegExp(`(?<=^|[\\s=:;,])${escaped}(?=$|[/\\s:;,])`, 'g');
+  return mapPaths(
+    spec,
+    (path) => (isAbsolute(path) && path.startsWith(root + sep) ? fromHere(path) : path),
+    (text) => text.replace(pattern, PLACEHOLDER),
+  );
+}
+
+/** A spec that was read from `file`, with paths for this checkout. A module that the working directory lacks is searched above the file. */
+export function withLocalPaths<Spec extends WithPaths>(spec: Spec, file: string): Spec {
+  const locate = (path: string) => {
+    if (isAbsolute(path) || existsSync(path)) return path;
+    const candidates = ancestorsOf(dirname(resolve(file))).map((directory) => resolve(directory, path));
+    const found = candidates.find((candidate) => existsSync(candidate));
+    return found === undefined ? path : fromHere(found);
+  };
+  const system = MODULE.test(spec.system ?? '') ? locate(spec.system!) : undefined;
+  const isElsewhere = system !== undefined && system !== spec.system;
+  const root = () => projectRootOf(isElsewhere ? dirname(system) : '.');
+  return mapPaths(spec, locate, (text) => text.replaceAll(PLACEHOLDER, root));
+}
+
+function fromHere(path: string): string {
+  const rest = relative('', path).replaceAll(sep, '/');
+  return rest.startsWith('../') ? rest : `./${rest}`;
+}
+
+function mapPaths<Spec extends WithPaths>(
+  spec: Spec,
+  mapModule: (path: string) => string,
+  mapText: (text: string) => string,
+): Spec {
+  const { system, workload, nemeses, checkers, systemParameters, variables } = spec;
+  const module = (name: string) => (MODULE.test(name) ? mapModule(name) : name);
+  const values = (record: object) =>
+    Object.fromEntries(
+      Object.entries(record).map(([name, value]) => [
+        name,
+        typeof value === 'string' ? mapText(value) : value,
+      ]),
+    );
+  return {
+    ...spec,
+    ...(system && { system: module(system) }),
+    // The workload of a function test is its name, which may end like a file.
+    ...(workload && /^\.{0,2}\//.test(workload) && { workload: module(workload) }),
+    ...(nemeses && { nemeses: nemeses.map((nemesis) => ({ ...nemesis, name: module(nemesis.name) })) }),
+    ...(checkers && { checkers: checkers.map(module) }),
+    ...(systemParameters && { systemParameters: values(systemParameters) }),
+    ...(variables && { variables: values(variables) }),
+  };
+}

@@ -1,0 +1,49 @@
+import { outside } from '../../core/determinism/thread-state.ts';
+import { fileHash } from '../../core/runtime/file-hash.ts';
+import { PathView } from '../../core/runtime/path-view.ts';
+import type { FileHashes } from '../../core/world/used-program.ts';
+
+/** The parts of the real machine that one run in virtual time uses. */
+export class RunInputs {
+  /** The user's test file or module. Set it before the first use of `paths`. */
+  entry: string | undefined;
+  /** The directories in which programs are searched. Default: those of `findProgram`. */
+  searchPath: readonly string[] | undefined;
+  /** The real paths of the files that programs have read. */
+  readonly opened = new Set<string>();
+  private view: PathView | undefined;
+
+  /** The fixed paths of the project and of installed programs. */
+  get paths(): PathView {
+    this.view ??= outside(() => new PathView(this.entry));
+    return this.view;
+  }
+
+  /** Records a file that a simulated program has read. A package is represented by its manifest, which keeps the list short. */
+  noteRead(path: string): void {
+    if (!path.includes('/node_modules/') || path.endsWith('/package.json')) this.opened.add(path);
+  }
+
+  /** Hashes the files that programs have read, except for those of Momus itself. */
+  hashes(): FileHashes {
+    return outside(() => hashesOf(this.opened, this.paths));
+  }
+}
+
+/** Hashes files, and names each by its fixed path. */
+export function hashesOf(files: Iterable<string>, view: PathView): FileHashes {
+  const entries = [...files].flatMap((file) => {
+    const seen = view.seen(file);
+    const hash = seen.startsWith('/_momus/') ? undefined : fileHash(file);
+    return hash === undefined ? [] : [[seen, hash] as const];
+  });
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+const INPUTS = new WeakMap<object, RunInputs>();
+
+export function inputsOf(sim: object): RunInputs {
+  const inputs = INPUTS.get(sim) ?? new RunInputs();
+  INPUTS.set(sim, inputs);
+  return inputs;
+}

@@ -1,0 +1,93 @@
+import { chmodSync, mkdirSync, readlinkSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { type PathView, PROJECT } from '../../../../core/runtime/path-view.ts';
+import { findProgram, inFolders } from '../../../local/programs/search-path.ts';
+import { SYSTEM_FOLDERS } from '../../../servers/program-folders.ts';
+import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { isBelow } from './paths.ts';
+
+/** A directory that has a symlink for each program on the shell's PATH. It replaces that PATH, whose length would influence a run. */
+export const SHELL_PROGRAMS = '/_path';
+
+/** Python validates the bytecode of installed modules by the modification time of their source. */
+const INSTALLED_PYTHON = /\/(site-packages|dist-packages|lib(64)?\/(python|pypy)[\d.]*)\//;
+
+/** Names in a project that depend on the history of a checkout. */
+const UNLISTED: ReadonlySet<string> = new Set(['.momus', '.git']);
+const BYTECODE = '__pycache__';
+
+/** Nothing exists below this path. */
+const NOWHERE = '/nonexistent/momus';
+
+/** Presents the files of the real machine without the details that differ between two checkouts or two users. */
+export class HostFiles {
+  readonly view: PathView;
+  /** The real directory behind `SHELL_PROGRAMS`. */
+  private readonly links: string;
+  private readonly searchPath: () => readonly string[] | undefined;
+
+  /** `own` is the real directory for the machine's synthetic files. */
+  constructor(view: PathView, own: string, searchPath: () => readonly string[] | undefined) {
+    this.view = view;
+    this.links = join(own, SHELL_PROGRAMS);
+    this.searchPath = searchPath;
+  }
+
+  /** The real path of a virtual path that exists only in this view; null for any other path. */
+  place(path: string): string | null {
+    if (!path.startsWith('/_')) return null;
+    if (isBelow(path, SHELL_PROGRAMS)) return this.placeProgram(path.slice(SHELL_PROGRAMS.length + 1));
+    if (path.includes(`/${BYTECODE}`) && hidesBytecode(path)) return NOWHERE;
+    const real = this.view.real(path);
+    return real === path ? null : real;
+  }
+
+  /** Whether a listing of a virtual directory omits a name. */
+  omits(directory: string, name: string): boolean {
+    if (name === BYTECODE) return hidesBytecode(directory);
+    return UNLISTED.has(name) && isBelow(directory, PROJECT);
+  }
+
+  /** The target of a symlink as programs see it. A relative target that leaves its directory tree becomes absolute. */
+  target(path: string, target: string): string {
+    if (target.startsWith('/_')) return resolve(target);
+    if (!path.startsWith('/_') || !target.startsWith('..')) return target;
+    const seen = this.view.seen(resolve(dirname(this.view.real(path)), target));
+    return seen === resolve(dirname(path), target) ? target : seen;
+  }
+
+  /** Whether programs see the real modification time of an unchanged file. */
+  keepsTime(path: string): boolean {
+    return path.endsWith('.py') && (INSTALLED_PYTHON.test(path) || !isBelow(path, PROJECT));
+  }
+
+  /** Gives the copy of a file the permissions that programs saw on the original. */
+  onCopy(copy: string): void {
+    const stats = lookAt(copy);
+    if (stats?.isFile()) chmodSync(copy, this.view.usualMode(stats.mode) & 0o7777);
+  }
+
+  /** The program that a real path names: the target of a symlink in `SHELL_PROGRAMS`, or else the path itself. */
+  behindLink(real: string): string {
+    return dirname(real) === this.links && lookAt(real) !== null ? readlinkSync(real) : real;
+  }
+
+  private placeProgram(name: string): string {
+    const link = join(this.links, name);
+    mkdirSync(this.links, { recursive: true });
+    if (name === '' || name !== basename(name) || lookAt(link) !== null) return link;
+    const path = this.searchPath();
+    const found = path === undefined ? findProgram(name) : inFolders(name, path);
+    if (found === null) return link;
+    // `/bin/sh` and `/usr/bin/sh` are often one file, and shells list their directories in either order.
+    const system = inFolders(name, SYSTEM_FOLDERS);
+    const file = system !== null && lookBehind(system)?.ino === lookBehind(found)?.ino ? system : found;
+    this.view.addProgram(file);
+    symlinkSync(file, link);
+    return link;
+  }
+}
+
+function hidesBytecode(path: string): boolean {
+  return isBelow(path, PROJECT) && !INSTALLED_PYTHON.test(`${path}/`);
+}

@@ -1,0 +1,104 @@
+// @module-tag slow
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { ROOT } from '../../source-files.ts';
+import { type Checkout, checkoutIn, compileProbe, DIFFERENCES, type Difference } from './checkout.ts';
+
+const SHORT = '--nemesis none --concurrency 4 --rate 40 --time-limit 1s --recovery 0 --settle 100ms'.split(
+  ' ',
+);
+
+/** The arguments of `momus test` by the ID of the run, which fails. The function test runs five kinds of programs. */
+const RUNS: Readonly<Record<string, (directory: string) => readonly string[]>> = {
+  'programs.test-programs-1': (directory) => [join(directory, 'programs.test.mjs')],
+  'server-1': (directory) => [
+    join(directory, 'server.mjs'),
+    '--world',
+    'virtual',
+    '--workload',
+    'register:keys=1',
+    ...SHORT,
+  ],
+  'maelstrom-1': (directory) => [
+    ...['maelstrom', '--param', `bin=${join(directory, 'node.py')}`, '--workload', 'echo', '--nodes', '1'],
+    ...['--world', 'virtual', ...SHORT],
+  ],
+};
+const [FUNCTION_TEST, ...SPEC_TESTS] = Object.keys(RUNS) as [string, ...string[]];
+
+const asNobody = ['--reuid=65534', '--regid=65534', '--clear-groups', process.execPath];
+const canSwitchUser =
+  spawnSync('setpriv', [...asNobody, '-e', 'fs.readdirSync(process.argv[1])', ROOT]).status === 0;
+const POSSIBLE = DIFFERENCES.filter((difference) => difference !== 'user' || canSwitchUser);
+const canRun =
+  (await virtualSupport()) === true && existsSync('/usr/bin/python3') && existsSync('/usr/bin/cc');
+
+describe.runIf(canRun)('a failure that CI has found', () => {
+  let base: string;
+  let ci: Checkout;
+  let clones = 0;
+
+  function cloneWith(...differences: readonly Difference[]): Checkout {
+    const clone = checkoutIn(join(base, String(++clones).padStart(2, '0')), join(base, 'probe'), differences);
+    if (clones > 1) clone.unpack(ci);
+    return clone;
+  }
+
+  beforeAll(async () => {
+    base = mkdtempSync(join(tmpdir(), 'portable-'));
+    chmodSync(base, 0o755);
+    compileProbe(join(base, 'probe'));
+    ci = cloneWith();
+    for (const argumentsIn of Object.values(RUNS)) {
+      const { code, text } = await ci.momus(
+        'test',
+        ...argumentsIn(ci.directory),
+        '--seed',
+        '1',
+        '--no-report',
+      );
+      expect(code, text).toBe(1);
+    }
+  }, 200_000);
+
+  afterAll(() => rmSync(base, { recursive: true, force: true }));
+
+  async function expectSame(clone: Checkout, id: string): Promise<void> {
+    const { code, text } = await clone.momus('replay', id, '--runs', '0');
+    expect(text).toContain('✓ the same run');
+    expect(code).toBe(1);
+  }
+
+  test('has what each kind of program saw in its history, and no path of the machine', () => {
+    const stored = (id: string, file: string) =>
+      readFileSync(join(ci.directory, '.momus/runs', id, file), 'utf8');
+    for (const id of Object.keys(RUNS)) {
+      expect(stored(id, 'history.jsonl')).toMatch(/stack 0x\w+, user 1000, program \S*probe/);
+      expect(stored(id, 'history.jsonl') + stored(id, 'spec.yaml')).not.toContain(base);
+    }
+    expect(stored(FUNCTION_TEST, 'history.jsonl')).toContain("open '/_/_/_/project/missing.txt'");
+  });
+
+  test.for(DIFFERENCES)('replays with another %s', async (difference, { skip }) => {
+    skip(!POSSIBLE.includes(difference), 'needs root, and a Node.js that other users may run');
+    await expectSame(cloneWith(difference), FUNCTION_TEST);
+  });
+
+  test('in a server or a Maelstrom node replays when everything differs', async () => {
+    const clone = cloneWith(...POSSIBLE);
+    for (const id of SPEC_TESTS) await expectSame(clone, id);
+  });
+
+  test('names a changed file with both hashes', async () => {
+    const clone = cloneWith();
+    appendFileSync(join(clone.directory, 'data/a.txt'), 'changed\n');
+    const { text } = await clone.momus('replay', FUNCTION_TEST, '--runs', '0');
+    expect(text).toMatch(
+      /not the same run: data\/a.txt has changed: it was sha256:\w{16}, and is now sha256:\w{16} the hist/,
+    );
+  });
+});
