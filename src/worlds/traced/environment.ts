@@ -7,7 +7,7 @@ import type { Semantics } from '../../core/world/semantics.ts';
 import { SYSTEM_FOLDERS } from '../servers/program-folders.ts';
 import { SHELL_PROGRAMS } from './kernel/files/host-files.ts';
 
-/** Variables in the environment of every traced program. Python must not leave files beside its programs: the next run would find them. */
+/** The environment of every traced program. Python must not write bytecode files, because the next run would find them. */
 export const ENVIRONMENT = { LANG: 'C.UTF-8', TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1' } as const;
 
 /** The variables of every traced node of a spec test. The size of the environment affects a program's timing. */
@@ -15,10 +15,10 @@ export function environmentOf({ omitsLineVariables }: Semantics): Readonly<Recor
   return omitsLineVariables ? ENVIRONMENT : { ...ENVIRONMENT, ...LINE_VARIABLES };
 }
 
-/** One run in so many lets Go run two goroutines at once. That allows more interleavings, but takes twice as many stops. */
+/** One run in this many sets GOMAXPROCS to 2. That allows more interleavings, but takes twice as many stops. */
 const PARALLEL_GO = 4;
 
-/** The variables of a traced server. `run`: the random stream of the whole simulation, so that all nodes agree. */
+/** The environment of a traced server. `run` is the RNG of the whole simulation, so that all nodes make the same choice. */
 export function serverEnvironmentOf(
   semantics: Semantics,
   run: RandomStream,

@@ -21,8 +21,9 @@ import { requireOriginalProcess } from './snapshot/copy.ts';
 import type { Command } from './trace/launch.ts';
 
 /**
- * Gives a machine a folder that a command makes, such as the first files of a database. That takes long, so it is done once for each version of the program and kept: always in the same way, on a machine that is alone in a
- * world of its own. `needs`: programs besides the command's own on whose versions the folder depends. Throws an `Error` with what the command printed if it fails.
+ * Gives a machine the directory that a setup command creates, such as a database's initial files. The command is slow, so it runs once per program
+ * version, deterministically on an isolated machine, and the result is cached. `needs` lists other programs whose versions affect the result.
+ * Throws an `Error` with the command's output if it fails.
  */
 export function placeMade(
   folder: string,
@@ -50,16 +51,16 @@ export function placeMade(
 
 export interface AloneOptions {
   readonly root?: MachineRoot;
-  /** The date at which it begins, ms since 1970. */
+  /** The start date, in ms since 1970. */
   readonly date?: number;
-  /** Its name, and those of all machines of its network, on which nothing runs: so it has the address that it gets among them. */
+  /** The machine's name, and the names of all machines in its network. The others stay idle, and only determine this machine's address. */
   readonly name?: string;
   readonly neighbours?: readonly string[];
   /** As in `Semantics`. Default: true. */
   readonly showsHost?: boolean;
 }
 
-/** Makes a machine that is alone in a world of its own, the same each time. `folder`: for its files. */
+/** Creates a deterministic machine in its own simulation. `folder` is the real directory for its files. */
 export function machineAlone(
   folder: string,
   { root, date = BEGINNING, name = 'alone', neighbours = [name], showsHost = true }: AloneOptions = {},
@@ -79,14 +80,14 @@ export function machineAlone(
   const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
   const machine = new VirtualKernel(sim, {
     ...{ name, network: networks.get(name)!, folder, root },
-    // Services that make up their own names, as the nodes of a Redis cluster, get others each.
+    // Seed by name, so that services that generate their own IDs, such as Redis cluster nodes, get different IDs.
     ...{ random: sim.random.fork(name), date, restart() {} },
   });
   return { machine, sim, lan };
 }
 
-/** Virtual time that such a command may take. */
-const LONGEST = 10 * MINUTE;
+/** The maximum virtual time of a setup command. */
+const TIMEOUT = 10 * MINUTE;
 
 function make(folder: string, command: Omit<Command, 'folder'>, into: string, showsHost: boolean): void {
   const place = newRunFolder();
@@ -108,7 +109,7 @@ function make(folder: string, command: Omit<Command, 'folder'>, into: string, sh
       },
     },
   );
-  while (ended === undefined && sim.now < LONGEST && sim.step()) THREAD.signs[EVENTS]!++;
+  while (ended === undefined && sim.now < TIMEOUT && sim.step()) THREAD.signs[EVENTS]!++;
   const made = machine.files.real(folder);
   machine.close();
   const how = ended === undefined ? 'did not end' : `ended with code ${ended}`;
@@ -118,17 +119,17 @@ function make(folder: string, command: Omit<Command, 'folder'>, into: string, sh
   removeRunFolder(place);
 }
 
-const LATE = new Date('2200-01-01');
+const FUTURE = new Date('2200-01-01');
 
-/** Dates all that is in a folder later than any run: machines show it with the date when a run begins, and what clears old files away from `/tmp` leaves it there. */
+/** Gives all files in a tree a future timestamp. Machines then report the run's start date for them, and /tmp cleaners leave them alone. */
 export function dateLate(folder: string): void {
   for (const path of readdirSync(folder).map((name) => join(folder, name))) {
     if (lstatSync(path).isDirectory()) dateLate(path);
-    lutimesSync(path, LATE, LATE);
+    lutimesSync(path, FUTURE, FUTURE);
   }
 }
 
-/** Copies a folder by `cp`, which shares the blocks of files where the disk can. */
+/** Copies a directory with `cp`, using reflinks where the file system supports them. */
 export function copyFolder(from: string, to: string): void {
   const { status, stderr } = spawnSync('cp', ['-R', '--preserve=mode,links', '--reflink=auto', from, to], {
     encoding: 'utf8',

@@ -27,25 +27,25 @@ export interface MessageNodeOptions {
   readonly sites: readonly NodeSite[];
   readonly deployment: MessageDeployment;
   readonly network: NetworkStack;
-  /** The date when the run begins, ms since 1970. */
+  /** The date at the start of the run, in ms since 1970. */
   readonly date: number;
   readonly scheduling: Scheduling;
-  /** For its files, on the real disk. */
+  /** The real directory for the node's files. */
   readonly folder: string;
-  /** Folder for its log; null: it is not kept. */
+  /** The directory for the node's log, or null to discard it. */
   readonly logs: string | null;
   onStart(): void;
   onLine(line: string): void;
-  /** Its process has ended, by itself or by a fault. */
+  /** Called when the process exits or a fault kills it. */
   onEnd(): void;
 }
 
-/** A program that ended by itself is started again after this long, as by a supervisor. */
+/** A program that exits by itself is restarted after this delay, as by a supervisor. */
 const SUPERVISOR_DELAY = SECOND;
 
 const LAST_LINES = 5;
 
-/** The name of the one process of a node. */
+/** The name of a node's only process. */
 const NODE = 'node';
 
 /** A simulated machine with a traced program that reads messages from stdin and writes them to stdout. */
@@ -55,7 +55,7 @@ export class MessageNode {
   private readonly options: MessageNodeOptions;
   private readonly machine: VirtualKernel;
   private readonly log: ServerLog;
-  /** Its stdin, while its program lives. */
+  /** The program's stdin, or null while it is down. */
   private input: ByteChannel | null = null;
 
   constructor(options: MessageNodeOptions) {
@@ -84,7 +84,7 @@ export class MessageNode {
     return this.machine.gone;
   }
 
-  /** Gives the program a line. */
+  /** Writes a line to the program's stdin. */
   write(line: string): void {
     this.input?.put(Buffer.from(`${line}\n`));
   }
@@ -122,12 +122,12 @@ export class MessageNode {
     const { PATH: shellPath = '', HOME = '/' } = process.env;
     const { host } = this.machine.files;
     const PATH = host === null ? shellPath : outside(() => portablePath(searchPath(), host.view));
-    const surroundings = { ...environmentOf(sim.semantics), PATH, HOME, ...env };
-    this.machine.run({ path, args: command, env: surroundings, folder: process.cwd() }, job);
+    const environment = { ...environmentOf(sim.semantics), PATH, HOME, ...env };
+    this.machine.run({ path, args: command, env: environment, folder: process.cwd() }, job);
     onStart();
   }
 
-  /** It has ended by itself: that is reported, and it is started again. */
+  /** Reports an unexpected exit, and schedules a restart. */
   private exited(code: number): void {
     const { sim, site } = this.options;
     this.ended();

@@ -33,19 +33,19 @@ export interface MessagesOptions {
   readonly random: RandomStream;
   readonly semantics: Semantics;
   readonly fileSystem?: FileSystemKind | undefined;
-  /** Whether delay and loss of a message depend on its link and time alone, and not on earlier messages. */
+  /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages. */
   readonly steady?: boolean | undefined;
   readonly scheduling?: Scheduling;
   readonly onHappening?: HappeningListener | undefined;
   readonly halt?: Halt | undefined;
-  /** Folder for the logs of nodes; null: they are not kept. */
+  /** The directory for the nodes' logs, or null to discard them. */
   readonly folder: string | null;
 }
 
-/** Time between two looks whether all nodes have answered the greeter. */
-const LOOK_EVERY = 10 * MILLISECOND;
+/** The interval at which to check whether all nodes have answered their greetings. */
+const POLL_INTERVAL = 10 * MILLISECOND;
 
-/** Programs in any language that talk over stdin and stdout, in virtual time: everything in a run follows from its seed. */
+/** The world of traced programs that communicate over stdin and stdout. It runs in virtual time, and the seed determines everything. */
 export function virtualMessagesWorld(options: MessagesOptions): World {
   const { deployment, random, semantics, fileSystem, steady = false, onHappening } = options;
   const folder = newRunFolder();
@@ -111,7 +111,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     nodes: options.nodes,
     client: () => deployment.newClient(post.client()),
   });
-  /** Lets time pass until all nodes that live have been greeted; gives those that don't answer. */
+  /** Waits until all nodes that are not gone have answered their greetings. Returns a message for each node that times out. */
   const greeted = async (): Promise<string[]> => {
     const deadline = sim.now + deployment.startsWithin;
     for (;;) {
@@ -119,7 +119,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       if (late.length === 0) return [];
       if (sim.now >= deadline)
         return late.map(({ id }) => `${id} has not answered "${greeter.waitsFor(id)}"`);
-      await new Promise<void>((resolve) => void sim.wakeAt(sim.now + LOOK_EVERY, resolve));
+      await new Promise<void>((resolve) => void sim.wakeAt(sim.now + POLL_INTERVAL, resolve));
     }
   };
   return {

@@ -7,7 +7,7 @@ import { requireOriginalProcess } from './snapshot/copy.ts';
 let root: string | null = null;
 let runs = 0;
 
-/** A new folder for the files of one run. Nothing of it stays behind, even if this process is killed. */
+/** Creates a directory for the files of one run. It is cleaned up even if this process is killed. */
 export function newRunFolder(): string {
   requireOriginalProcess();
   root ??= temporaryDirectory('momus-').path;
@@ -21,7 +21,7 @@ export function removeRunFolder(folder: string): void {
   try {
     removeTree(folder);
   } catch {
-    // Programs have made folders that nobody may change.
+    // Programs have created read-only directories.
     allowChanges(folder);
     removeTree(folder);
   }

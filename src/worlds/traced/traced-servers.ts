@@ -29,20 +29,20 @@ export class TracedServers implements NodeServers {
   private readonly findCommand: FindCommand;
   private readonly log: ServerLog;
   private readonly environment: Readonly<Record<string, string>>;
-  /** The jobs of its servers that have not ended. */
+  /** The jobs of the running servers. */
   private readonly servers = new Set<Job>();
-  /** The servers that were asked to shut down, and have not ended. */
+  /** The servers that are shutting down. */
   private readonly stopping = new Set<Job>();
-  /** Functions to call when a command under way ends. */
+  /** The completion callbacks of the running commands. */
   private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
-  /** How many servers should run. */
+  /** The number of servers that should be running. */
   private expected = 0;
-  /** Commands so far. */
+  /** The number of commands started so far. */
   private asked = 0;
 
   constructor(
     options: NodeServersOptions,
-    /** `folder`: for its files, on the real disk. */
+    /** `folder` is the real directory for the node's files. */
     own: Pick<MachineOptions, 'folder'> & Scheduling,
     findCommand: FindCommand,
   ) {
@@ -203,7 +203,7 @@ export class TracedServers implements NodeServers {
   }
 }
 
-/** A pipe that holds a text, to which nobody writes any more. */
+/** A pipe that contains `text` and whose write end is closed. */
 function inputOf(text: string): ChannelEnd {
   const channel = new ByteChannel({ writers: 0 });
   channel.put(Buffer.from(text));

@@ -19,7 +19,7 @@ export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
   readonly onTraced?: ((run: TracedRun) => void) | undefined;
 }
 
-/** Any Linux programs as servers, unmodified, in virtual time: everything in a run follows from its seed. */
+/** The world of unmodified Linux servers in virtual time. The seed determines everything. */
 export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOptions): World {
   refuseOutOfSight(options.deployment.requires);
   const folder = newRunFolder();

@@ -4,70 +4,70 @@ import type { ClockRules } from '../trace/shared-place.ts';
 import type { Registers } from './registers.ts';
 import type { CallName } from './x86-64/calls.ts';
 
-/** All in which Linux and its programs differ from one processor to another. */
+/** Everything that the tracer needs to know about a CPU architecture. */
 export interface Processor {
-  /** As people call it. */
+  /** The name for messages. */
   readonly name: string;
-  /** Its number in program files (elf(5)). */
+  /** The `e_machine` value in ELF files (elf(5)). */
   readonly inPrograms: number;
-  /** Its number for filters of system calls (AUDIT_ARCH in linux/audit.h). */
+  /** The architecture ID in seccomp filters (AUDIT_ARCH in linux/audit.h). */
   readonly inFilters: number;
   /** The text of /proc/cpuinfo on simulated machines. */
   readonly description: string;
-  /** The beginning of /proc/PID/smaps there: the one mapping that each process seems to have. */
+  /** The start of the synthetic /proc/PID/smaps, which shows a single mapping. */
   readonly mapping: string;
-  /** Numbers of the system calls that it has. */
+  /** The system call numbers. */
   readonly calls: Readonly<Partial<Record<CallName, number>>>;
-  /** System calls, each with its arguments, that close sources of chance in a new program. They may fail where there is no such source. */
+  /** System calls, with their arguments, that disable sources of randomness in a new program. They may fail if the CPU lacks the feature. */
   readonly firstCalls: readonly (readonly [call: number, ...args: number[]])[];
   readonly layout: Layout;
   readonly registers: RegisterPlaces;
   readonly instructions: Instructions;
   readonly stepping: Stepping;
-  /** Routines that stand in for those of the vDSO, under their names, and a system call under `gadget`. */
+  /** Replacements for the vDSO's functions, labelled with their names, and a system call instruction labelled `gadget`. */
   clockCode(rules: ClockRules): MachineCode;
   /** Replacements for functions of Antithesis's `libvoidstar.so`, under their names. */
   voidstarCode(): MachineCode;
-  /** Bytes that make a function which begins with `head` go on so far from its beginning. */
+  /** Encodes a jump from the start of a function, whose first bytes are `head`, to `distance` bytes from that start. */
   jump(head: Uint8Array, distance: number): Uint8Array;
-  /** Finds the system calls in code that a program could answer itself; null: there are none. `coversFiles`: also those about real files. */
+  /** Finds the call sites that can use the fast path, or returns null if there are none. `coversFiles` includes calls on real files. */
   ownCalls(code: Buffer, coversFiles: boolean): OwnCallPatcher | null;
   /** The routine that performs a `CallBatch` in the tracer. */
   readonly batchCode?: () => Uint8Array;
 }
 
-/** The structures, flags and arguments of system calls that differ. */
+/** The structures, flags and arguments of system calls that differ between architectures. */
 export interface Layout {
-  /** Size of `struct stat`, and the offsets of its links, mode, user and group. All else stands at the same place everywhere. */
+  /** The size of `struct stat`, and the offsets of the fields that differ between architectures. */
   readonly stat: Readonly<Record<'bytes' | 'links' | 'mode' | 'user' | 'group', number>>;
   /** Size of `struct epoll_event`, which ends with 8 bytes of data. */
   readonly epollEvent: number;
   readonly O_DIRECTORY: number;
   readonly O_NOFOLLOW: number;
-  /** The argument of clone(2) with the address at which the child finds its number. */
+  /** The index of the `child_tid` argument of clone(2). */
   readonly childId: number;
 }
 
-/** Places in `Registers`. */
+/** The indexes of particular registers in `Registers`. */
 export interface RegisterPlaces {
-  /** The sets that the kernel gives (PTRACE_GETREGSET), with their places and sizes. */
+  /** The register sets of PTRACE_GETREGSET, with their word offsets and sizes. */
   readonly sets: readonly { readonly kind: number; readonly at: number; readonly bytes: number }[];
-  /** The address of the next instruction. */
+  /** The program counter. */
   readonly counter: number;
   readonly stack: number;
-  /** The number of a system call, where the program puts it before the call. */
+  /** The register in which a program passes the system call number. */
   readonly nextCall: number;
-  /** The number of the call that is under way; -1: it is skipped. */
+  /** The number of the call in progress. Setting it to -1 skips the call. */
   readonly call: number;
-  /** The arguments of a call, in their order. */
+  /** The system call arguments, in order. */
   readonly arguments: readonly number[];
-  /** Its result. That may take the place of the first argument. */
+  /** The system call result. It may be the same register as the first argument. */
   readonly result: number;
-  /** Makes a thread go on at another instruction. */
+  /** Sets the address at which a thread resumes. */
   goTo(registers: Registers, address: number): void;
 }
 
-/** An instruction by which a program asks the processor for the time or for chance, or says that a loop waits for another thread. */
+/** An emulated instruction: a read of the timestamp counter (`ticks`), a hardware random number (`chance`), or a spin-wait hint (`pause`). */
 export type Instruction = { readonly length: number } & (
   | { readonly kind: 'ticks'; answer(registers: Registers, time: Nanos): void }
   | { readonly kind: 'chance'; answer(registers: Registers, draw: () => number): void }
@@ -76,56 +76,56 @@ export type Instruction = { readonly length: number } & (
 );
 
 export interface Instructions {
-  /** The instruction that makes a system call, and the one that returns from a function. */
+  /** The encodings of the system call instruction and of the return instruction. */
   readonly call: Uint8Array;
   readonly return: Uint8Array;
-  /** Each begins at a multiple of so many bytes. */
+  /** The alignment of instructions, in bytes. */
   readonly alignment: number;
-  /** Whether only the table of sections of a file separates its code from its constants. */
+  /** Whether the section table is needed to distinguish code from constants. */
   readonly needSections: boolean;
-  /** Where code asks for time or chance, by the distance from its beginning. */
+  /** Finds the instructions that read time or randomness, by offset. */
   find(code: Buffer): ReadonlyMap<number, Instruction>;
-  /** The instruction with which these bytes begin, if it is one that the kernel refuses (PR_SET_TSC). */
+  /** Decodes the instruction at the start of `bytes`, if it is one that PR_SET_TSC traps. */
   refused(bytes: Buffer): Instruction | undefined;
-  /** Whether each kernel can refuse them: for arm64 only those since Linux 6.12 can. */
+  /** Whether every kernel supports PR_SET_TSC. On arm64 it requires Linux 6.12. */
   readonly isRefusedEverywhere: boolean;
-  /** Any instruction by which a loop says that it waits, and whether bytes of its length are one. */
+  /** The spin-wait hint, and a test for its encodings. */
   readonly pause: Instruction;
   isPause(bytes: Buffer): boolean;
-  /** So many bytes that stop a thread by SIGILL. */
+  /** Returns `length` bytes that raise SIGILL. */
   stop(length: number): Uint8Array;
 }
 
-/** The means to let a thread go on one instruction at a time. */
+/** The details of single-stepping. */
 export interface Stepping {
   /** The `si_code` of the SIGTRAP for a step over a system call. */
   readonly overCall: number;
-  /** The bit by which a program may make itself go on step by step; null: there is none. */
+  /** The trap flag, which a program can set by itself. Null if the architecture has none. */
   readonly flag: { readonly register: number; readonly bit: number } | null;
-  /** Null where each atomic operation is one instruction. */
+  /** Null if every atomic operation is a single instruction. */
   readonly exclusives: Exclusives | null;
 }
 
-/** Atomic operations that are a load and a store, which fails if anything has come in between, as each step does. */
+/** Load-exclusive and store-exclusive pairs. The store fails after any interruption, which includes a single step. */
 export interface Exclusives {
-  /** Bytes of each instruction. */
+  /** The length of each instruction, in bytes. */
   readonly length: number;
   isLoad(instruction: Buffer): boolean;
-  /** The bytes that an instruction stores, and the register that then is 0, if any; null: it is no such store. */
+  /** Decodes a store-exclusive: its address, its bytes, and the status register to zero, if any. Returns null for any other instruction. */
   storeOf(
     instruction: Buffer,
     registers: Registers,
   ): { readonly address: number; readonly bytes: Uint8Array; readonly status: number | null } | null;
 }
 
-/** Bytes for all of our code in a program or a library. */
+/** The space for the fast path's stubs in each program or library, in bytes. */
 export const OWN_CODE_ROOM = 1 << 14;
 
-/** Gives the changes to a program or a library whose calls we answer, when our code begins so far from it. Null: no jump leads that far. */
+/** Computes the fast-path patch for stubs that start `distance` bytes from the patched code. Returns null if that is out of jump range. */
 export type OwnCallPatcher = (distance: number) => OwnCallPatch | null;
 
 export interface OwnCallPatch {
   readonly code: Uint8Array;
-  /** To our code, by the places where they stand. */
+  /** The jumps to the stubs, by offset in the patched code. */
   readonly jumps: ReadonlyMap<number, Uint8Array>;
 }

@@ -7,27 +7,27 @@ import type { Tracee } from './tracee.ts';
 const SIGILL = 4;
 const SIGSEGV = 11;
 
-/** Time that one reading takes, ns. */
-const LOOK = 10;
+/** The virtual duration of one counter read, ns. */
+const READ_NANOS = 10;
 
-/** Bytes that identify an instruction which the kernel refuses. */
-const LONGEST = 4;
+/** The number of bytes needed to identify an instruction that the kernel traps. */
+const MAX_INSTRUCTION_BYTES = 4;
 
 const { counter } = PROCESSOR.registers;
 
-/** The time and the chance that a program gets in the place of the processor's own. */
+/** The per-process state for emulating instructions that read time or randomness. */
 export interface Answers {
   readonly page: SharedPage;
-  /** Instructions that were taken over, by their addresses. */
+  /** The patched instructions, by address. */
   readonly instructions: ReadonlyMap<number, Instruction>;
-  /** The program wants SIGSEGV where it reads the time-stamp counter. */
+  /** Whether the program has requested SIGSEGV for reads of the timestamp counter. */
   readonly refusesTicks: boolean;
   chance(): number;
 }
 
 /**
- * A thread stands at an instruction that asks the processor for the time or for chance: answers it. The time-stamp counter is also refused by
- * the kernel (PR_SET_TSC; on arm64 since Linux 6.12), which ends programs unless somebody answers. False: the signal has another reason.
+ * Emulates the trapped instruction at which a thread has stopped. Patched instructions raise SIGILL. Unpatched reads of the timestamp counter
+ * raise SIGSEGV through PR_SET_TSC (on arm64 since Linux 6.12). Returns false if the signal has another cause.
  */
 export function answerInstruction(tracee: Tracee, answers: Answers): boolean {
   if (tracee.signal !== SIGILL && tracee.signal !== SIGSEGV) return false;
@@ -35,7 +35,7 @@ export function answerInstruction(tracee: Tracee, answers: Answers): boolean {
   const instruction =
     tracee.signal === SIGILL
       ? answers.instructions.get(at)
-      : PROCESSOR.instructions.refused(readMemory(tracee.tid, at, LONGEST));
+      : PROCESSOR.instructions.refused(readMemory(tracee.tid, at, MAX_INSTRUCTION_BYTES));
   if (instruction === undefined || instruction.kind === 'pause') return false;
   if (answers.refusesTicks && instruction.kind === 'ticks') {
     tracee.signal = SIGSEGV;
@@ -45,14 +45,14 @@ export function answerInstruction(tracee: Tracee, answers: Answers): boolean {
   if (instruction.kind === 'chance') instruction.answer(registers, () => answers.chance());
   else if (instruction.kind === 'identity') instruction.answer(registers);
   else {
-    answers.page.monotonic += LOOK;
+    answers.page.monotonic += READ_NANOS;
     instruction.answer(registers, answers.page.monotonic);
   }
   registers.set(counter, at + instruction.length);
   return true;
 }
 
-/** A thread has come to a pause at which others were seen to wait in a loop: it goes on behind that. */
+/** Skips a patched pause instruction of a known spin loop. Returns false if the signal has another cause. */
 export function skipPause(tracee: Tracee, { instructions }: Answers): boolean {
   if (tracee.signal !== SIGILL) return false;
   const at = tracee.look().get(counter);

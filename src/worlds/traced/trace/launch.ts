@@ -14,33 +14,33 @@ import { type ClockRules, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 
 export interface Command {
-  /** An absolute path, as the program sees it, and its arguments, its name among them. */
+  /** The absolute path of the executable. `args` includes `argv[0]`. */
   readonly path: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Where it works, on the real disk. */
+  /** The real working directory. */
   readonly folder: string;
-  /** Whether its stdin is a pipe, as its output is; else there is nothing to read. */
+  /** Whether stdin is a pipe. Otherwise it is /dev/null. */
   readonly reads?: boolean;
-  /** As whom it begins on a machine with users, as for `docker run --user`: a name or a number, and a group behind a colon; absent: root. */
+  /** The user on a multi-user machine, as for `docker run --user`: a name or UID, optionally followed by `:group`. Default: root. */
   readonly user?: string | undefined;
-  /** Whether its fast path also covers real files (`Kernel.coversFiles`). */
+  /** Whether the fast path also covers real files (`Kernel.coversFiles`). */
   readonly coversFiles?: boolean;
-  /** Limits that it has in place of the usual ones. */
+  /** Resource limits that override the defaults. */
   readonly limits?: Limits;
-  /** The calls at which it stops for the sake of the disk model. */
+  /** Additional calls that must stop. */
   readonly stops?: Omit<OptionalStops, 'terminals'>;
 }
 
-/** Sources of chance that are closed before a program begins, below its system calls. Tests leave one open to show that its runs then differ. */
+/** Sources of nondeterminism other than system calls, which are closed before a program starts. Tests leave one open to show that runs then differ. */
 export type SourceOfChance = 'addresses' | 'clocks in memory' | 'processor' | 'stack';
 
 export const ALL_CLOSED: ReadonlySet<SourceOfChance> = new Set();
 
 export const ADDR_NO_RANDOMIZE = 0x0040000;
 
-/** Permissions that new files don't get, also where another user runs Momus (umask(2)). */
-const NEW_FILES = 0o022;
+/** A fixed umask(2), so that file modes do not depend on who runs Momus. */
+const UMASK = 0o022;
 export const ARCH_SET_CPUID = 0x1012;
 const PR_SET_TSC = 26;
 const PR_TSC_SIGSEGV = 2;
@@ -50,10 +50,10 @@ const RLIMIT_CPU = 0;
 const RLIMIT_STACK = 3;
 const RLIMIT_CORE = 4;
 const RLIMIT_NOFILE = 7;
-/** Programs size their tables and their memory by these limits, which must be the same on every machine (getrlimit(2)): the soft one, and the most that it may be raised to. */
+/** Programs size their tables and memory by these limits, so they must be equal on every machine (getrlimit(2)). */
 const LIMITS: Limits = new Map([
   [RLIMIT_STACK, { soft: 8n << 20n, hard: RLIM_INFINITY }],
-  // A crash leaves no core file behind. 1, since with 0 some machines still give it to a program of theirs (core(5)).
+  // Disable core dumps. The limit is 1 because with 0, some machines still pipe the dump to a handler (core(5)).
   [RLIMIT_CORE, { soft: 1n, hard: 1n }],
   [RLIMIT_NOFILE, { soft: 1024n, hard: 1n << 14n }],
 ]);
@@ -61,8 +61,8 @@ const LIMITS: Limits = new Map([
 const SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
 
 /**
- * Starts a traced process, which stands at the beginning of the `execve` of its command. From there on it stops at each system call that others could see or whose result could
- * differ from run to run. What it writes to its real output goes nowhere.
+ * Starts a traced process, stopped at the entry of its command's `execve`. From then on it stops at each system call that other processes could
+ * observe or whose result could differ between runs. Its real stdout and stderr are only placeholders.
  */
 export function launch(command: Command, open = ALL_CLOSED): Tracee {
   ignoreStops();
@@ -114,22 +114,22 @@ function prepare(
   const list = (contents: readonly string[]): number => words(...contents.map(text), 0);
 
   if (!open.has('addresses')) call(CALL.personality, ADDR_NO_RANDOMIZE);
-  call(CALL.umask, NEW_FILES);
-  const setLimit = (resource: number, soft: bigint, most: bigint): void => {
+  call(CALL.umask, UMASK);
+  const setLimit = (resource: number, soft: bigint, maxHard: bigint): void => {
     const { hard } = limitOf(pid, resource);
-    limitOf(pid, resource, { soft: least(soft, hard), hard: least(most, hard) });
+    limitOf(pid, resource, { soft: min(soft, hard), hard: min(maxHard, hard) });
   };
   for (const [resource, { soft, hard }] of new Map([...LIMITS, ...others])) setLimit(resource, soft, hard);
-  // Each second of processor time interrupts its process from now on, by SIGXCPU: so a thread that makes no calls is noticed.
+  // The process now gets SIGXCPU after each CPU second, which reveals a thread that makes no system calls.
   setLimit(RLIMIT_CPU, 1n, RLIM_INFINITY);
   call(CALL.chdir, text(folder));
-  const nothing = call(CALL.openat, AT_FDCWD, text('/dev/null'), 2, 0);
+  const devNull = call(CALL.openat, AT_FDCWD, text('/dev/null'), 2, 0);
   const ends = words(0);
   call(CALL.pipe2, ends);
   const pipe = Buffer.from(readMemory(pid, ends, 8));
-  // Programs look what these are: some print nothing to /dev/null.
+  // Use pipes, because some programs print nothing if their output is /dev/null.
   for (const [from, to] of [
-    [reads ? pipe.readInt32LE(0) : nothing, 0],
+    [reads ? pipe.readInt32LE(0) : devNull, 0],
     [pipe.readInt32LE(4), 1],
     [pipe.readInt32LE(4), 2],
   ] as const)
@@ -140,7 +140,7 @@ function prepare(
   const envp = list(Object.entries(env).map((pair) => pair.join('=')));
   const filter = words(length, put(program));
   call(CALL.prctl, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  // Late, since from here on each stop takes longer: on some virtual machines twice as long.
+  // Do this late, because it makes every stop slower, by a factor of two on some virtual machines.
   if (!open.has('processor')) {
     if (PROCESSOR.instructions.isRefusedEverywhere) call(CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
     else tracee.inject(gadget, CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
@@ -152,11 +152,11 @@ function prepare(
   if (stop !== 'call') throw new Error(`the new process does not begin: ${stop}`);
 }
 
-function least(a: bigint, b: bigint): bigint {
+function min(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }
 
-/** Where the instruction for a system call stands in a process: each vDSO has some. */
+/** The address of a system call instruction in a process. Every vDSO contains one. */
 export function gadgetIn(pid: number): number {
   const mapping = findVdso(pid);
   if (mapping === null) throw new Error('this kernel gives processes no vDSO');
@@ -168,27 +168,27 @@ export function gadgetIn(pid: number): number {
   return mapping.address + at;
 }
 
-/** The changes that were made in a program. */
+/** The patches that `equip` has applied to a program. */
 export interface Equipment {
-  /** Instructions that were taken over, by their addresses. */
+  /** The patched instructions, by address. */
   readonly instructions: Map<number, Instruction>;
-  /** Whether it answers some system calls itself (`fast-path-code.ts`). */
+  /** Whether the program uses the fast path (`fast-path-code.ts`). */
   readonly answersCalls: boolean;
 }
 
-/** By their rules. All processes have the same vDSO. */
+/** Cache of vDSO patches, by `ClockRules`. All processes have the same vDSO. */
 const patches = new Map<string, ClockPatch>();
 
-/** The things that a machine gives each new program. */
+/** The data that a machine provides for each new program. */
 export interface Provision {
   /** The file behind the shared memory. */
   readonly page: string;
   readonly clock: ClockRules;
-  /** 16 bytes that the program takes for chance. */
+  /** The 16 bytes for AT_RANDOM. */
   readonly random: Uint8Array;
-  /** The name by which programs know a path of the real disk: the end of it. */
+  /** Translates a real path to its virtual path, which must be a suffix of it. */
   readonly seen: (path: string) => string;
-  /** As whom it acts; null: as the only user. */
+  /** Null on a single-user machine. */
   readonly credentials: Credentials | null;
   readonly coversFiles: boolean;
   /** Whether `cpuid` faults, so that the tracer can answer it. */
@@ -197,7 +197,7 @@ export interface Provision {
   readonly waits: KnownWaits;
 }
 
-/** Gives a new program, which stands before its first instruction, its clocks, its random numbers and its name. */
+/** Sets up a new program before its first instruction: patches its clocks and code, seeds its randomness, and hides its real path. */
 export function equip(tracee: Tracee, provision: Provision): Equipment {
   const { page, clock, random, seen, credentials, coversFiles, open, waits } = provision;
   const pid = tracee.tid;
@@ -216,12 +216,12 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
     patches.get(key) ?? clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), clock);
   patches.set(key, patch);
   const memory = new ProcessMemory(pid, null);
-  // The first brings the routines, and the others lead to them.
+  // The first write installs the routines, and the others are the jumps to them.
   const writes = open.has('clocks in memory') ? patch.writes.slice(0, 1) : patch.writes;
   for (const { at, bytes } of writes) memory.write(base + at, bytes);
   const write = (at: number, bytes: Uint8Array) => void memory.write(at, bytes);
   const code = codeOf(pid);
-  const taken = open.has('processor')
+  const replaced = open.has('processor')
     ? []
     : code.map((mapping) => replaceInstructions(mapping, write, waits));
   const gadget = base + patch.gadget;
@@ -244,7 +244,7 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   tracee.inject(gadget, CALL.close, fd);
   writeMemory(pid, path, before);
   if (at !== SHARED_AT) throw new Error(`the clock can't be shown to a program: ${fd}, ${at}`);
-  return { instructions: new Map(taken.flatMap((some) => [...some])), answersCalls };
+  return { instructions: new Map(replaced.flatMap((some) => [...some])), answersCalls };
 }
 
 // Entries of the auxiliary vector (getauxval(3)).
@@ -265,7 +265,7 @@ function showUsers(pid: number, vector: ReadonlyMap<number, number>, { user, gro
   }
 }
 
-/** Where a new program finds what the kernel says to it, behind its environment (getauxval(3)), by its kind. */
+/** Parses the auxiliary vector, which follows the environment (getauxval(3)). Returns the address of each value, by type. */
 function auxiliaryVector(pid: number, stack: number): Map<number, number> {
   let at = stack + 8 * (wordAt(pid, stack) + 2);
   while (wordAt(pid, at) !== 0) at += 8;
@@ -278,7 +278,7 @@ function wordAt(pid: number, at: number): number {
   return Number(readMemory(pid, at, 8).readBigUInt64LE(0));
 }
 
-/** The kernel gives a program, and a script as its first argument, the path by which it found the file on the real disk. */
+/** Hides the real executable path, which the kernel passes in AT_EXECFN and as a script's argument, by advancing those pointers to the virtual suffix. */
 function showName(
   pid: number,
   stack: number,

@@ -26,17 +26,17 @@ const CLONE_THREAD = 0x10000;
 const CLONE_PARENT_SETTID = 0x100000;
 const CLONE_CHILD_CLEARTID = 0x200000;
 const CLONE_CHILD_SETTID = 0x1000000;
-/** The child would not be traced. */
+/** Removed from the flags, because the child must be traced. */
 const CLONE_UNTRACED = 0x800000;
 
-/** Runs the call up to its next stop. The kernel gives up if an interruption for CPU time is pending, which must not show in the run. */
+/** Runs clone(2) to its next stop. Retries if a pending CPU-time interruption makes the kernel abort the call, which must not show in the run. */
 function beginClone({ tracee, call }: Thread): Stop {
   const ERESTARTNOINTR = -513;
-  const asked = new Registers().copy(tracee.registers);
+  const saved = new Registers().copy(tracee.registers);
   for (;;) {
     let stop = tracee.resume('syscall');
     if (stop !== 'syscall' || tracee.look().long(PROCESSOR.registers.result) !== ERESTARTNOINTR) return stop;
-    tracee.change().copy(asked);
+    tracee.change().copy(saved);
     tracee.rewind(call);
     while (stop !== 'call' && stop !== 'ended') stop = tracee.resume();
   }
@@ -47,7 +47,7 @@ const clone: Handler = (thread) => {
   const flags =
     thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? CLONE_VFORK : 0;
   const { registers, layout } = PROCESSOR;
-  const [inParent, inChild] = [thread.argument(2), thread.argument(layout.childId)];
+  const [parentTidAddress, childTidAddress] = [thread.argument(2), thread.argument(layout.childId)];
   const before = new Registers().copy(tracee.registers);
   if ((flags & CLONE_UNTRACED) !== 0) tracee.change().set(registers.arguments[0]!, flags - CLONE_UNTRACED);
   process.machine.showClock();
@@ -65,22 +65,22 @@ const clone: Handler = (thread) => {
   child.alsoBlocked = tracee.alsoBlocked;
   child.wait();
   const isThread = (flags & CLONE_THREAD) !== 0;
-  const began = isThread ? process.newThread(child) : process.fork(child, (flags & CLONE_PARENT) !== 0);
-  began.credentials = thread.credentials;
+  const childThread = isThread ? process.newThread(child) : process.fork(child, (flags & CLONE_PARENT) !== 0);
+  childThread.credentials = thread.credentials;
   const id = Buffer.alloc(4);
-  id.writeInt32LE(began.id);
-  // Where an address is bad, the kernel leaves that out.
-  if ((flags & CLONE_PARENT_SETTID) !== 0) thread.write(inParent, id);
-  if ((flags & CLONE_CHILD_SETTID) !== 0) began.write(inChild, id);
-  if ((flags & CLONE_CHILD_CLEARTID) !== 0) began.clearAddress = inChild;
-  const goOn = () => {
+  id.writeInt32LE(childThread.id);
+  // Like Linux, ignore a bad address.
+  if ((flags & CLONE_PARENT_SETTID) !== 0) thread.write(parentTidAddress, id);
+  if ((flags & CLONE_CHILD_SETTID) !== 0) childThread.write(childTidAddress, id);
+  if ((flags & CLONE_CHILD_CLEARTID) !== 0) childThread.clearAddress = childTidAddress;
+  const resumeParent = () => {
     if (thread.hasEnded) return;
     tracee.resume('syscall');
-    finish(began.id);
+    finish(childThread.id);
   };
-  // Where a thread of the same process runs another program, nobody is left who waits for that.
-  if ((flags & CLONE_VFORK) !== 0) began.process.released = isThread ? () => {} : goOn;
-  else goOn();
+  // With CLONE_THREAD, the child's exec or exit leaves no parent to resume.
+  if ((flags & CLONE_VFORK) !== 0) childThread.process.released = isThread ? () => {} : resumeParent;
+  else resumeParent();
   return TAKEN;
 };
 
@@ -88,37 +88,37 @@ const clone: Handler = (thread) => {
 const PR_TSC_ENABLE = 1;
 const PR_TSC_SIGSEGV = 2;
 
-/** With this permission a file gives its group to those who run it; without, its bit for that means something else. */
+/** S_ISGID makes an executable set-group-ID only together with this bit. */
 const S_IXGRP = 0o010;
 
-/** Runs another program. `place`: the argument with its path. */
-function execute(thread: Thread, place: number): Outcome {
+/** execve(2) and execveat(2). `pathArg` is the index of the path argument. */
+function execute(thread: Thread, pathArg: number): Outcome {
   const { disk, files } = thread.process.machine;
   if (files.hasRoot) {
     if (thread.process.isNew) return thread.execute({}, credentialsFrom(thread, null));
-    const path = outside(() => seenPath(thread, place));
+    const path = outside(() => seenPath(thread, pathArg));
     const real = outside(() => files.place(path));
     outside(() => disk.running(real));
-    const command = inRoot(thread, place, path);
-    const isScript = command[place + 1] !== undefined;
+    const command = inRoot(thread, pathArg, path);
+    const isScript = command[pathArg + 1] !== undefined;
     return thread.execute(command, credentialsFrom(thread, isScript ? null : real));
   }
-  const real = outside(() => pathOf(thread, place));
+  const real = outside(() => pathOf(thread, pathArg));
   outside(() => disk.running(real));
   thread.process.machine.onExecute?.(real);
   if (!isBelow(real, dirname(files.folder))) thread.process.machine.runState.inputs.opened.add(real);
-  const script = interpreted(thread, place, real);
+  const script = interpreted(thread, pathArg, real);
   const credentials = credentialsFrom(thread, script === null ? real : null);
   if (script !== null) return thread.execute(script, credentials);
-  if (files.host === null) return thread.execute(realPaths(thread, place), credentials);
+  if (files.host === null) return thread.execute(realPaths(thread, pathArg), credentials);
   // A new process already has its real path.
-  const changed = thread.process.isNew ? {} : realPaths(thread, place);
-  if (changed[place] === undefined) return thread.execute(changed, credentials);
-  const path = executablePath(absolutePath(thread, place), files);
-  return thread.execute({ [place]: thread.process.machine.page.say(path) }, credentials);
+  const changed = thread.process.isNew ? {} : realPaths(thread, pathArg);
+  if (changed[pathArg] === undefined) return thread.execute(changed, credentials);
+  const path = executablePath(absolutePath(thread, pathArg), files);
+  return thread.execute({ [pathArg]: thread.process.machine.page.say(path) }, credentials);
 }
 
-/** As whom a thread acts once it runs a program; null: a script, which gives nobody privileges. */
+/** The thread's credentials after executing a real file. `program` is null for a script, whose set-ID bits are ignored. */
 function credentialsFrom({ process, credentials }: Thread, program: string | null): Credentials {
   const { owners } = process.machine.files;
   if (owners === null) return credentials;
@@ -135,20 +135,20 @@ function credentialsFrom({ process, credentials }: Thread, program: string | nul
   );
 }
 
-/** The process whose number is the first argument; 0: its own. */
-function asked(thread: Thread): Process | undefined {
+/** The process whose PID is the first argument, where 0 means the caller. */
+function targetProcess(thread: Thread): Process | undefined {
   const id = thread.int(0);
   return id === 0 ? thread.process : thread.process.machine.processes.get(id);
 }
 
-/** Whether the first argument is the number of an init that is made up. */
+/** Whether the first argument is the PID of the fake init. */
 function isInit(thread: Thread): boolean {
   return thread.int(0) === INIT && thread.process.machine.outerId === INIT;
 }
 
 /** The processes of a group. */
 function membersOf({ machine }: Process, group: number): Process[] {
-  return [...machine.processes.values()].filter((one) => one.group === group);
+  return [...machine.processes.values()].filter((member) => member.group === group);
 }
 
 export const PROCESS_CALLS: Answers = {
@@ -177,8 +177,8 @@ export const PROCESS_CALLS: Answers = {
   gettid: ({ id }) => id,
   getppid: ({ process }) => process.parentId,
   getpgrp: ({ process }) => process.group,
-  getpgid: (thread) => (isInit(thread) ? INIT : (asked(thread)?.group ?? ERRNO.ESRCH)),
-  getsid: (thread) => (isInit(thread) ? INIT : (asked(thread)?.session ?? ERRNO.ESRCH)),
+  getpgid: (thread) => (isInit(thread) ? INIT : (targetProcess(thread)?.group ?? ERRNO.ESRCH)),
+  getsid: (thread) => (isInit(thread) ? INIT : (targetProcess(thread)?.session ?? ERRNO.ESRCH)),
   setsid({ process }) {
     if (membersOf(process, process.id).length > 0) return ERRNO.EPERM;
     process.group = process.id;
@@ -187,7 +187,7 @@ export const PROCESS_CALLS: Answers = {
   },
   setpgid(thread) {
     const { process: own } = thread;
-    const process = asked(thread);
+    const process = targetProcess(thread);
     if (thread.int(1) < 0) return ERRNO.EINVAL;
     if (process === undefined || (process !== own && process.parent !== own)) return ERRNO.ESRCH;
     if (process !== own && process.hasExecuted) return ERRNO.EACCES;
@@ -209,7 +209,7 @@ export const PROCESS_CALLS: Answers = {
       case 2: // PR_GET_PDEATHSIG
         thread.putInt(thread.argument(1), process.orphanSignal);
         return 0;
-      case 4: // PR_SET_DUMPABLE: nobody but root could read its memory any more.
+      case 4: // PR_SET_DUMPABLE is ignored, because Momus could no longer read the process's memory.
         return value === 0 || value === 1 ? 0 : ERRNO.EINVAL;
       case 22: // PR_SET_SECCOMP, with a filter
         return value === 2 && thread.copy(thread.argument(2), 16) && !process.hasNoNewPrivileges
@@ -223,7 +223,7 @@ export const PROCESS_CALLS: Answers = {
         process.refusesTicks = value === PR_TSC_SIGSEGV;
         return 0;
       case 38: {
-        // PR_SET_NO_NEW_PRIVS, which is set for the real kernel
+        // PR_SET_NO_NEW_PRIVS. The real flag is always set, so track the program's own.
         const result = thread.native();
         if (result === 0) process.hasNoNewPrivileges = true;
         return result;
@@ -241,8 +241,8 @@ export const PROCESS_CALLS: Answers = {
     }
   },
   personality(thread) {
-    const ASKS = 0xffffffff;
+    const QUERY = 0xffffffff;
     const wanted = thread.argument(0);
-    return wanted === ASKS ? PASS_THROUGH : thread.native({ 0: wanted | ADDR_NO_RANDOMIZE });
+    return wanted === QUERY ? PASS_THROUGH : thread.native({ 0: wanted | ADDR_NO_RANDOMIZE });
   },
 };

@@ -13,22 +13,23 @@ import { miss } from '../refusals.ts';
 
 const BINPRM_BUF_SIZE = 256;
 
-/** Arguments that such a script may have: as many as the memory has room for that a program shares with Momus. */
+/** The maximum number of arguments of a redirected script. Their pointers must fit in the shared page. */
 const MAX_ARGUMENTS = 6_000;
 
 const EXECUTABLE = 0o111;
 
-/** Scripts whose interpreters are scripts, at most (execve(2)). */
+/** The maximum nesting of scripts whose interpreters are scripts (execve(2)). */
 const MAX_SCRIPTS = 5;
 
-/** The program that runs a script, and its first arguments: its name, and what the first line of the script gives it. */
+/** The interpreter of a script: its real path, and its name and optional argument from the shebang line. */
 interface Interpreter {
   readonly real: string;
   readonly args: readonly string[];
 }
 
 /**
- * The interpreter of a script that lies in a folder which each machine has for itself: the real kernel would look for it on the real disk. Null where that finds the right one.
+ * Finds the interpreter of a script whose shebang path must be translated. Returns null if the file is not a script, or if the real kernel would
+ * find the right interpreter by itself.
  */
 export function interpreterOf(real: string, files: MachineFiles): Interpreter | null {
   const line = outside(() => firstLine(real));
@@ -44,11 +45,11 @@ export function interpreterOf(real: string, files: MachineFiles): Interpreter | 
 
 /** The file that the real kernel is to run for a program of an image. */
 interface RootCommand extends Executable {
-  /** The arguments of the interpreter of a script that come before those behind the first one; null: it is no script. */
+  /** For a script, the arguments that replace `argv[0]`. Null for any other file. */
   readonly before: readonly string[] | null;
 }
 
-/** Finds what the real kernel is to run for a program of an image. `path`: one without links. `given`: how the program is called. */
+/** Resolves a program in an image through its interpreters. `path` is the resolved form of the invoked path `given`. */
 function commandInRoot(path: string, given: string, files: MachineFiles): RootCommand {
   let found = path;
   let called = given.startsWith('/') ? given : path;
@@ -63,12 +64,12 @@ function commandInRoot(path: string, given: string, files: MachineFiles): RootCo
   return { ...files.executable(found, called), before };
 }
 
-/** Finds what the real kernel is to run for the first program of a command; a text says why that can't be run. */
+/** Resolves the first program of a command for the real kernel. Returns an error message if it cannot run. */
 export function firstCommand(
   { path, args }: Command,
   files: MachineFiles,
 ): Pick<Command, 'path' | 'args'> | string {
-  // Nothing can be written to the process that would let it find another path.
+  // The process has no shared page yet, so the path must be translated before it starts.
   const name = files.seen(path);
   const program = files.find(name, { last: true });
   if (files.hasRoot) {
@@ -83,41 +84,41 @@ export function firstCommand(
     : { path: interpreter.real, args: [...interpreter.args, name, ...args.slice(1)] };
 }
 
-/** Arguments of execve(2) by which a program of an image begins. `place`: the argument with the path, which is followed by that with the arguments. */
-export function inRoot(thread: Thread, place: number, path: string): Record<number, number> {
+/** The replacement arguments of execve(2) for a program in an image. `pathArg` is the index of the path argument, which `argv` follows. */
+export function inRoot(thread: Thread, pathArg: number, path: string): Record<number, number> {
   const { machine } = thread.process;
-  const given = place === 0 ? thread.text(thread.argument(place)) : path;
+  const given = pathArg === 0 ? thread.text(thread.argument(pathArg)) : path;
   const { foreign, before, ...command } = outside(() => commandInRoot(path, given, machine.files));
   if (foreign !== null) {
     throw new CallError(miss(thread, `${path}, a program for ${foreign}`, ERRNO.ENOEXEC));
   }
-  if (before === null) return { [place]: machine.page.say(padded(command.path, machine.files)) };
-  return withArguments(thread, place, padded(command.path, machine.files), before);
+  if (before === null) return { [pathArg]: machine.page.say(padded(command.path, machine.files)) };
+  return withArguments(thread, pathArg, padded(command.path, machine.files), before);
 }
 
-/** Arguments of execve(2) by which such an interpreter begins; null: the script has none. `place`: the argument with the path, which is followed by that with the arguments. */
-export function interpreted(thread: Thread, place: number, real: string): Record<number, number> | null {
+/** The replacement arguments of execve(2) for a script that needs `interpreterOf`, or null. `pathArg` is the index of the path argument. */
+export function interpreted(thread: Thread, pathArg: number, real: string): Record<number, number> | null {
   const { disk, files } = thread.process.machine;
   const interpreter = interpreterOf(real, files);
   if (interpreter === null) return null;
   outside(() => disk.running(interpreter.real));
-  // A path that leads from a descriptor (execveat(2)) would mean nothing to the interpreter.
-  const name = place === 0 ? thread.text(thread.argument(place)) : files.seen(real);
-  return withArguments(thread, place, interpreter.real, [...interpreter.args, name]);
+  // A path relative to a descriptor (execveat(2)) would mean nothing to the interpreter.
+  const name = pathArg === 0 ? thread.text(thread.argument(pathArg)) : files.seen(real);
+  return withArguments(thread, pathArg, interpreter.real, [...interpreter.args, name]);
 }
 
-/** Puts the path of an interpreter, and its first arguments, where the kernel reads them. */
+/** Writes an interpreter's path and `argv` to the shared page, and returns the replacement arguments. */
 function withArguments(
   thread: Thread,
-  place: number,
+  pathArg: number,
   path: string,
   before: readonly string[],
 ): Record<number, number> {
   const { page } = thread.process.machine;
   const texts = [path, ...before];
   const strings = texts.map((text) => Buffer.from(`${text}\0`));
-  // The script stands for its own name.
-  const rest = argumentsAt(thread, thread.argument(place + 1)).slice(1);
+  // Drop the original `argv[0]`, since `before` ends with the script's path.
+  const rest = argumentsAt(thread, thread.argument(pathArg + 1)).slice(1);
   const words = Buffer.alloc(8 * (texts.length + rest.length));
   const begin = page.put(Buffer.concat([words, ...strings]));
   const addresses: number[] = [];
@@ -128,16 +129,16 @@ function withArguments(
   }
   const given = [...addresses.slice(1).map(BigInt), ...rest, 0n];
   page.put(Buffer.from(BigUint64Array.from(given).buffer));
-  return { [place]: addresses[0]!, [place + 1]: begin };
+  return { [pathArg]: addresses[0]!, [pathArg + 1]: begin };
 }
 
 /** Whether both paths lead to one file, as `/bin/sh` and `/usr/bin/sh` do. */
-function isSameFile(one: string, other: string): boolean {
-  const [a, b] = [lookBehind(one), lookBehind(other)];
-  return one === other || (a !== null && a?.ino === b?.ino && a?.dev === b?.dev);
+function isSameFile(first: string, second: string): boolean {
+  const [a, b] = [lookBehind(first), lookBehind(second)];
+  return first === second || (a !== null && a?.ino === b?.ino && a?.dev === b?.dev);
 }
 
-/** Where the arguments stand that a program gives to another. Fails the call where they are too many: programs such as xargs then try it with fewer. */
+/** Reads the pointers of an `argv` array. Fails with E2BIG if there are too many, after which programs such as xargs retry with fewer. */
 function argumentsAt(thread: Thread, address: number): bigint[] {
   const found: bigint[] = [];
   for (let at = address; at !== 0; at += 8) {
@@ -148,10 +149,10 @@ function argumentsAt(thread: Thread, address: number): bigint[] {
   return found;
 }
 
-/** The beginning of a file that may be run; nothing of others, which the real kernel refuses. */
+/** The first bytes of an executable file. Empty for any other file, which the real kernel will reject. */
 function firstLine(path: string): string {
-  const about = lookBehind(path);
-  if (!about?.isFile() || (about.mode & EXECUTABLE) === 0) return '';
+  const stats = lookBehind(path);
+  if (!stats?.isFile() || (stats.mode & EXECUTABLE) === 0) return '';
   const file = openAnyway(path, 'r');
   try {
     const bytes = Buffer.alloc(BINPRM_BUF_SIZE);

@@ -2,24 +2,24 @@ import type { Instruction, Instructions } from '../processor.ts';
 import { CPUID } from './cpuid.ts';
 import { BY_NUMBER, RAX, RCX, RDX, RFLAGS } from './layout.ts';
 
-/** `ud2`, which stops the thread by SIGILL. */
-const STOPS = Uint8Array.of(0x0f, 0x0b);
+/** `ud2`, which raises SIGILL. */
+const UD2 = Uint8Array.of(0x0f, 0x0b);
 const PADDING = 0x90;
 
 const PAUSE = 0xf390;
 
-/** shl rdx, 32: the halves of the time are put together. */
-const PUT_TOGETHER = Buffer.from([0x48, 0xc1, 0xe2, 0x20]);
+/** `shl rdx, 32`, with which programs combine the two halves of the counter. */
+const COMBINE_HALVES = Buffer.from([0x48, 0xc1, 0xe2, 0x20]);
 
-/** Bytes looked at behind an instruction, to distinguish code from data. */
+/** The number of bytes after an instruction that are examined to distinguish code from data. */
 const CONTEXT = 12;
 
-/** Ticks a nanosecond. */
+/** Counter ticks per nanosecond. */
 const RATE = 2;
 
 const HALF = 2 ** 32;
 
-/** Reads the time-stamp counter. `readsCore`: also the number of the core. */
+/** `rdtsc`, or with `readsCore` `rdtscp`, which also returns the core number. */
 const ticks = (length: number, readsCore: boolean): Instruction => ({
   kind: 'ticks',
   length,
@@ -33,7 +33,7 @@ const ticks = (length: number, readsCore: boolean): Instruction => ({
 const RDTSC = ticks(2, false);
 const RDTSCP = ticks(3, true);
 
-/** `rdrand` or `rdseed`. `register`: the one that it fills, by its number in the instruction. */
+/** `rdrand` or `rdseed`. `register` is the destination's number in the encoding. */
 const chance = (length: number, register: number, isWide: boolean): Instruction => ({
   kind: 'chance',
   length,
@@ -44,17 +44,17 @@ const chance = (length: number, register: number, isWide: boolean): Instruction 
   },
 });
 
-/** Machine code can't be distinguished from data for certain: these instructions are followed by what programs do with their results. */
+/** Code cannot be reliably distinguished from data, so a match counts only if the typical use of its result follows. */
 function find(code: Buffer): ReadonlyMap<number, Instruction> {
   const found = new Map<number, Instruction>();
-  const each = (first: number, second: number, look: (at: number) => void) => {
+  const each = (first: number, second: number, visit: (at: number) => void) => {
     const bytes = Uint8Array.of(first, second);
-    for (let at = code.indexOf(bytes); at >= 0; at = code.indexOf(bytes, at + 1)) look(at);
+    for (let at = code.indexOf(bytes); at >= 0; at = code.indexOf(bytes, at + 1)) visit(at);
   };
   const SHORT_JUMP = 0xeb;
   const isTime = (from: number): boolean => {
     const at = code[from] === SHORT_JUMP ? from + 2 + code.readInt8(from + 1) : from;
-    return code.subarray(at, at + CONTEXT).includes(PUT_TOGETHER);
+    return code.subarray(at, at + CONTEXT).includes(COMBINE_HALVES);
   };
   each(0x0f, 0x31, (at) => {
     if (isTime(at + 2)) found.set(at, RDTSC);
@@ -64,8 +64,8 @@ function find(code: Buffer): ReadonlyMap<number, Instruction> {
   });
   each(0x0f, 0xc7, (at) => {
     const operand = code[at + 2] ?? 0;
-    // rdrand and rdseed of a register, and then a look at whether there was any chance.
-    if (operand < 0xf0 || !looksAtCarry(code, at + 3)) return;
+    // `rdrand` or `rdseed` of a register, followed by a check of the carry flag for success.
+    if (operand < 0xf0 || !checksCarry(code, at + 3)) return;
     const prefix = code[at - 1] ?? 0;
     if (prefix < 0x40 || prefix > 0x4f) found.set(at, chance(3, operand & 7, false));
     else found.set(at - 1, chance(4, (operand & 7) + 8 * (prefix & 1), (prefix & 8) !== 0));
@@ -73,8 +73,8 @@ function find(code: Buffer): ReadonlyMap<number, Instruction> {
   return found;
 }
 
-/** jc, jnc, setc, setnc, cmovc, cmovnc, adc or sbb in the next bytes. */
-function looksAtCarry(code: Buffer, from: number): boolean {
+/** Whether the next bytes contain a conditional jump, set or move on the carry flag. */
+function checksCarry(code: Buffer, from: number): boolean {
   for (let at = from; at < from + CONTEXT; at++) {
     const [first, second = 0] = [code[at], code[at + 1]];
     if (first === 0x72 || first === 0x73) return true;
@@ -99,7 +99,7 @@ export const INSTRUCTIONS: Instructions = {
   isPause: (bytes) => bytes.readUInt16BE(0) === PAUSE,
   stop(length) {
     const bytes = new Uint8Array(length).fill(PADDING);
-    bytes.set(STOPS);
+    bytes.set(UD2);
     return bytes;
   },
 };
