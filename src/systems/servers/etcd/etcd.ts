@@ -37,7 +37,7 @@ export const etcd: System = {
     'backend-batch-limit': [2, 100],
     'backend-batch-interval': ['10ms', '1s'],
     'experimental-compaction-batch-limit': [1, 1, 10],
-    // The least that the default heartbeat allows, so that a run has time for more elections.
+    // The minimum that the default heartbeat interval allows, so that a run has time for more elections.
     'election-timeout': [500],
     'pre-vote': ['true', 'false'],
   },

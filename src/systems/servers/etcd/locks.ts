@@ -13,8 +13,8 @@ import {
 type Ask = <T>(method: string, request: object) => Promise<T>;
 
 /**
- * Locks as keys with a lease, in etcd's own manner: whoever makes the key holds the lock, and the revision that made it
- * is the fencing token.
+ * Locks as keys with a lease, as is usual in etcd: the client that creates the key holds the lock, and the key's
+ * creation revision is the fencing token.
  */
 export function etcdLocks(term: Nanos, ask: Ask): LockStore<number> {
   return {
@@ -26,12 +26,12 @@ export function etcdLocks(term: Nanos, ask: Ask): LockStore<number> {
         success: [put(key, null, lease)],
       });
       if (succeeded) return { token: Number(header.revision), entry: Number(header.revision) };
-      // Left alone it would end by itself; an answer is not needed.
+      // The lease would expire anyway, so there is no need to wait for the response.
       void ask('lease/revoke', { ID: lease }).catch(() => {});
       return null;
     },
     async giveUp(name, revision) {
-      // The key goes only if it is still the one that this client made.
+      // Delete the key only if it is still the one that this client created.
       const key = `lock/${name}`;
       const { succeeded } = await ask<TxnAnswer>('kv/txn', {
         compare: [unchangedSince(key, String(revision))],

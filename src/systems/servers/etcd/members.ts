@@ -7,10 +7,10 @@ interface Member {
   readonly peerURLs: readonly string[];
 }
 
-/** etcd refuses what could cost it its majority, also if only because members have not been connected for long enough. */
+/** etcd rejects a change that could cost it its quorum, even if members just haven't been connected for long enough. */
 const REFUSALS = /unhealthy cluster|not enough started members/;
 
-/** Changes as with `etcdctl member`. */
+/** Membership changes, as with `etcdctl member`. */
 export const etcdMembers: MemberChanges = {
   leave: (node, step) =>
     unlessRefused(async () => {
@@ -20,7 +20,7 @@ export const etcdMembers: MemberChanges = {
     }),
   join: (node, step) =>
     unlessRefused(async () => {
-      // It gets a new number, which its old data would contradict.
+      // The node gets a new member ID, which its old data would contradict.
       await step.cluster.run(node.id, ['rm', '-rf', dataOf(node)]);
       await step.cluster.run(node.id, ['sync', node.data]);
       if ((await memberAt(node, step)) !== undefined) return;
@@ -28,9 +28,9 @@ export const etcdMembers: MemberChanges = {
     }),
 };
 
-/** The member that a node is, if it is one. */
+/** The cluster member on a node, if there is one. */
 async function memberAt(node: NodeSite, { via, signal }: MemberStep): Promise<Member | undefined> {
-  // A list may be old. After a linearizable read this member knows every change that was made before.
+  // The member list may be stale. After a linearizable read, this member has applied all earlier changes.
   await ask(via, 'kv/range', { key: base64('members') }, { signal });
   const { members } = await ask<{ members: Member[] }>(via, 'cluster/member/list', {}, { signal });
   return members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(node)));

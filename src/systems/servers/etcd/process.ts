@@ -27,7 +27,7 @@ function variableFor(setting: string): string {
   return setting.startsWith('ETCD_') ? setting : `ETCD_${setting.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** A node's etcd, in a cluster of these members. What it has stored counts for more than who they are. */
+/** A node's etcd process, in a cluster of these members. Stored membership takes precedence over this list. */
 export function etcdProcess(
   node: NodeSite,
   members: readonly NodeSite[],

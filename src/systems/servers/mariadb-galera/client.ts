@@ -10,11 +10,11 @@ import type { Settings } from './parameters.ts';
 
 export interface ClientOptions {
   readonly settings: Settings;
-  /** The workload whose operations it is asked for. */
+  /** The workload that the client serves. */
   readonly workload: string;
 }
 
-/** One transaction for each operation, on one connection to one server, which an error ends. */
+/** Runs each operation as one transaction, on a connection to one server. An error closes the connection. */
 export class GaleraClient extends ConnectedClient<Connection> {
   private readonly options: ClientOptions;
 
@@ -46,7 +46,7 @@ export class GaleraClient extends ConnectedClient<Connection> {
   ): Promise<Completion> {
     await connection.query('START TRANSACTION');
     const done = await perform(connection, this.options.workload, operation);
-    // Before its commit is asked for, nothing of a transaction lasts.
+    // Until the commit is sent, the transaction cannot have taken effect.
     attempt.changes = operation.f !== 'read';
     await connection.query('COMMIT');
     return done;

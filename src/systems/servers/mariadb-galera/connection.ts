@@ -7,7 +7,7 @@ export const CLIENT_PORT = 3306;
 
 export const DATABASE = 'momus';
 
-/** How long a connection may take to come about (ms): within one network, an age. */
+/** The connection timeout, ms. Generous for a local network. */
 const CONNECT_TIMEOUT = 3_000;
 
 /** An open connection to one server, without retries. */

@@ -48,7 +48,7 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
     ],
     npm: [MARIADB],
     nodes: { default: 3, min: 3, max: 7 },
-    // A server is suspected after 5 s, and one that comes back gets what it missed.
+    // A server is suspected after 5 s, and a returning server needs time to catch up.
     defaults: { settle: 30 * SECOND },
     user: 'nobody',
     startsWithin: 120 * SECOND,
@@ -89,7 +89,7 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartO
     'binlog-format': 'ROW',
     'innodb-autoinc-lock-mode': 2,
     'innodb-flush-log-at-trx-commit': 1,
-    // A few megabytes do for tests, and many servers fit on one machine.
+    // A few megabytes are enough for tests, and let many servers fit on one machine.
     'innodb-buffer-pool-size': '16M',
     'performance-schema': 'OFF',
     'skip-name-resolve': 'ON',
@@ -110,7 +110,7 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartO
   ];
 }
 
-/** The first makes the cluster; the others join it and get all that it has. */
+/** The first node creates the cluster; the others join it and receive a state transfer. */
 async function bootstrap(cluster: Cluster, schema: readonly string[], isLegacy = false): Promise<void> {
   const [first, ...others] = cluster.nodes;
   await Promise.all(
@@ -138,12 +138,12 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], isLegacy =
 }
 
 /**
- * A server that joins gets its files by rsync, which doesn't sync them. The kernel would write them out within half a minute;
- * the disk of a node never does by itself, and a power loss much later would take them.
+ * Syncs the files that a joining server received by rsync, which doesn't sync them. A real kernel would write them back
+ * within half a minute, but a node's disk never does so by itself, so a much later power loss would destroy them.
  */
 async function syncAll(cluster: Cluster, node: NodeSite, onlyFiles: boolean): Promise<void> {
   const which = onlyFiles ? `${folderOf(node)} -type f` : node.data;
-  // Some files are gone again before their turn comes.
+  // Some files are deleted before `sync` reaches them.
   await cluster.run(node.id, ['sh', '-c', `find ${which} -exec sync {} + || true`]);
 }
 
@@ -178,7 +178,7 @@ async function stopIfStuck(cluster: Cluster): Promise<void> {
   if (!hasPrimary) await Promise.all(nodes.map(({ id }) => cluster.stop(id)));
 }
 
-/** A dead server joins the living; where none lives, the one that knows most makes the cluster anew. */
+/** Restarts the servers that are down. If all are down, the most advanced one bootstraps a new cluster. */
 async function recover(cluster: Cluster, ownFlags: readonly string[]): Promise<void> {
   const dead = cluster.nodes.filter(({ id }) => !cluster.running(id));
   if (dead.length === cluster.nodes.length) {
@@ -195,12 +195,12 @@ async function recover(cluster: Cluster, ownFlags: readonly string[]): Promise<v
     await cluster.start(newest.id, { bootstrap: true });
     await cluster.ready(newest.id);
   }
-  // Together: a server that was up when all were lost waits for every other of them (pc.recovery).
+  // Start them together: after a full outage, each server of the last primary component waits for all others (pc.recovery).
   await Promise.all(dead.map(({ id }) => cluster.start(id)));
   await Promise.all(dead.map(({ id }) => cluster.ready(id)));
 }
 
-/** The number of the last transaction that a dead server has on its disk; -1 where it can't be told. */
+/** The sequence number of the last transaction on a stopped server's disk, or -1 if it can't be determined. */
 async function lastKnown(cluster: Cluster, node: NodeSite, ownFlags: readonly string[]): Promise<number> {
   const quoted = ownFlags.map((flag) => `'${flag.replaceAll("'", "'\\''")}'`);
   const all = [...flags(node, cluster.nodes, { bootstrap: false }), ...quoted];
@@ -225,7 +225,7 @@ async function serverTime(node: NodeSite): Promise<Nanos> {
   }
 }
 
-/** Whether the server belongs to the majority and has all that it has. */
+/** Whether the server is in the primary component and ready for queries. */
 async function isPrepared(node: NodeSite): Promise<boolean> {
   const connection = await connect(node);
   try {

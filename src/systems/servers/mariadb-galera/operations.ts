@@ -3,7 +3,7 @@ import type { Completion, Invocation } from '../../../core/world/client.ts';
 
 type MicroOperation = readonly [f: 'r' | 'append' | 'w', key: string, value: unknown];
 
-/** Everything that the workloads use. Galera wants a primary key in each table. */
+/** The tables that the workloads use. Galera requires a primary key in each table. */
 export const TABLES = [
   'CREATE TABLE IF NOT EXISTS lists (name VARCHAR(64) PRIMARY KEY, value LONGTEXT NOT NULL) ENGINE=InnoDB',
   'CREATE TABLE IF NOT EXISTS registers (name VARCHAR(64) PRIMARY KEY, value LONGTEXT NOT NULL) ENGINE=InnoDB',
@@ -36,7 +36,7 @@ export async function perform(
   }
 }
 
-/** A list is read and written whole, as an application would that keeps it in one column. */
+/** Reads and writes a list as a whole, like an application that stores it in one column. */
 async function performOnList(
   connection: Connection,
   [f, key, element]: MicroOperation,
