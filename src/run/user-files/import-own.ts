@@ -8,19 +8,19 @@ import { settled } from './settled.ts';
 
 /** Modules that this thread has imported, by file. */
 const imported = new Map<string, Promise<object>>();
-/** Stamps of all files of the user's that were imported for them. */
+/** The stamps of all user files that those modules loaded, to detect changes. */
 const stamps = new Map<string, string>();
 let version = 0;
 let following: Following | undefined;
 
-/** Enters the files that the hooks have reported into `stamps`. */
+/** Records the files that the hooks have reported in `stamps`. */
 type Following = () => void;
 
 /**
- * Imports a module of the user's, once in each thread. When the module or a file that it imports has changed since, as may happen in `momus
- * worker` and `vitest --watch`, all of the user's files are loaded anew, so that each run has the code of the moment at which it begins.
- * Packages and Momus itself are not loaded again. Modules can't be unloaded, so each change costs the memory of the old ones. Rejects with a
- * `UsageError` that names the mistake and its line.
+ * Imports a user's module, once per thread. If the module or a file that it imports has changed since, as may happen in
+ * `momus worker` and `vitest --watch`, all user files are reloaded, so that each run uses the current code. Packages and
+ * Momus itself are not reloaded. Modules can't be unloaded, so each change leaks the memory of the old ones. Rejects
+ * with a `UsageError` that names the error and its line.
  */
 export async function importOwn(file: string): Promise<object> {
   const { href } = pathToFileURL(file);
@@ -55,10 +55,10 @@ function forget(): void {
   stamps.clear();
 }
 
-/** Installs hooks that report each file of the user's before it is read. */
+/** Installs module hooks that report each user file before it is read. */
 function followImports(): Following {
   const note = ({ file, stamp }: Followed) => stamps.set(file, stamp);
-  // Since Node 22.15 hooks run in the thread itself; before that they have one of their own.
+  // Since Node 22.15, hooks can run in this thread; before that they run in a separate one.
   if ('registerHooks' in module) {
     (module as unknown as HooksInThread).registerHooks({
       resolve: (specifier, context, next) => follow(next(specifier, context), context, note),
@@ -77,7 +77,7 @@ function followImports(): Following {
   };
 }
 
-/** Enters files that CommonJS modules have loaded with `require`, which passes no hook. */
+/** Records the files that CommonJS modules loaded with `require`, which bypasses the hooks. */
 function noteRequired(): void {
   for (const file of Object.keys(createRequire(import.meta.url).cache))
     if (!stamps.has(file) && !file.includes('node_modules')) stamps.set(file, stampOf(file));

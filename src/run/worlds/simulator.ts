@@ -37,7 +37,7 @@ export const simulatedServers: WorldMaker<'servers'> = async (deployment, settin
   return serversWorld(options);
 };
 
-/** Servers on simulated machines, whatever runs them. Throws a `UsageError` for a package that is missing. */
+/** The options of any world that runs servers on simulated machines. Throws a `UsageError` if a package is missing. */
 export function serversOptions(
   deployment: ProcessDeployment,
   { resolved, nodes, random, changesMembers, folder, onHappening, coverage, halt }: WorldSetting,

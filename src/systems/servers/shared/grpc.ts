@@ -47,7 +47,7 @@ export class GrpcConnection {
   }
 }
 
-/** Each message follows a flag and its length. */
+/** Bytes before each message: a compression flag and the length. */
 const PREFIX = 5;
 
 /** The messages of one call. */

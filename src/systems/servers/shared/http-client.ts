@@ -2,14 +2,14 @@ import { Agent } from 'node:http';
 import { HttpPool, MAX_IDLE } from './http-pool.ts';
 import { ServerClient } from './server-client.ts';
 
-/** A client over HTTP, where each request stands for itself. */
+/** A client over HTTP, whose requests are independent of each other. */
 export abstract class HttpClient extends ServerClient {
-  /** Its connections. */
+  /** The client's connection pool. */
   protected readonly agent = this.context.legacyClients
     ? new Agent({ keepAlive: true, timeout: MAX_IDLE })
     : new HttpPool();
 
-  /** Ends every request that is under way. */
+  /** Aborts all requests in flight. */
   async close(): Promise<void> {
     this.agent.destroy();
   }

@@ -3,16 +3,16 @@ import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 import { CHANGED } from './registers.ts';
 
 interface Sessions {
-  /** Begins the session of a grant. */
+  /** Opens a new session for a lock grant. */
   openSession(): Promise<ZooKeeperConnection>;
   /** The client's own session. */
   connection(): Promise<ZooKeeperConnection>;
 }
 
 /**
- * Locks as ephemeral nodes, which go with the session that made them. Each grant has a session of its own, begun for it
- * and never kept up, so that it is over no sooner than its time-out after the client asked. The transaction that made
- * the node is the fencing token.
+ * Locks as ephemeral nodes, which disappear with the session that created them. Each grant has its own session, which
+ * sends no heartbeats, so it expires no sooner than one session timeout after the request. The ID of the transaction
+ * that created the node is the fencing token.
  */
 export function zookeeperLocks({ openSession, connection }: Sessions): LockStore<ZooKeeperConnection> {
   return {
@@ -28,7 +28,7 @@ export function zookeeperLocks({ openSession, connection }: Sessions): LockStore
     },
     async giveUp(name, session) {
       try {
-        // A session that is over has lost the node, and its connection too.
+        // An expired session has lost both the node and its connection.
         await session.delete(`/lock-${name}`);
         return true;
       } catch (error) {

@@ -1,4 +1,4 @@
-/** Writes a message in ZooKeeper's encoding (jute): numbers are big-endian, texts and buffers come after their length. */
+/** Writes a message in ZooKeeper's encoding (jute): numbers are big-endian, strings and buffers are length-prefixed. */
 export class MessageWriter {
   private readonly parts: Buffer[] = [];
 
@@ -31,12 +31,12 @@ export class MessageWriter {
     return this.buffer(Buffer.from(value));
   }
 
-  /** In the place of a text that there isn't. */
+  /** Writes a null string. */
   absent(): this {
     return this.int(-1);
   }
 
-  /** The message after its length, as it goes over the wire. */
+  /** The length-prefixed message, as it is sent. */
   frame(): Buffer {
     const message = Buffer.concat(this.parts);
     const length = Buffer.alloc(4);
@@ -45,7 +45,7 @@ export class MessageWriter {
   }
 }
 
-/** Reads a message from its beginning on. */
+/** Reads the fields of a message in order. */
 export class MessageReader {
   private readonly message: Buffer;
   private at = 0;
@@ -71,7 +71,7 @@ export class MessageReader {
 
   text(): string {
     const length = this.int();
-    // An absent text has the length -1.
+    // A null string has length -1.
     if (length < 0) return '';
     this.at += length;
     return this.message.toString('utf8', this.at - length, this.at);
@@ -82,7 +82,7 @@ export class MessageReader {
   }
 }
 
-/** Cuts what arrives into messages. */
+/** Splits a byte stream into messages. */
 export class FrameSplitter {
   private rest: Buffer = Buffer.alloc(0);
 
