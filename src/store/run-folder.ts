@@ -25,26 +25,26 @@ export const SPEC_FILE = 'spec.yaml';
 export const HISTORY_FILE = 'history.jsonl';
 export const VERDICT_FILE = 'verdict.json';
 export const RUN_FILE = 'run.json';
-/** The answer of `momus why`, where it was asked. */
+/** The result of `momus why`, if it was run. */
 export const WHY_FILE = 'why.json';
-/** The trail of the value that the run lost, where a replay has followed it. */
+/** The trail of the value that the run lost, if a replay has traced it. */
 export const TRAIL_FILE = 'trail.json';
 /** The page that shows the run. */
 export const REPORT_FILE = 'report.html';
 
-/** `run.json`: written last, so that its presence says that the run is whole. */
+/** The content of `run.json`. It is written last, so its presence shows that the run is complete. */
 export interface RunManifest {
   readonly id: string;
   readonly fingerprint: string;
   readonly momus: string;
-  /** The commit of Momus, where its build knew it. */
+  /** The commit from which Momus was built, if known. */
   readonly commit?: string | undefined;
   readonly node: string;
   readonly platform?: Outcome['platform'];
-  /** Programs need no time to print; absent in runs of the first releases, in which they did. */
+  /** Logging uses no virtual time. Absent in runs of the first releases, in which it did. */
   readonly looks?: 'free';
   readonly counts: Readonly<Record<string, number>>;
-  /** The command that repeats it, where the spec alone can't: its system is an object in a test file. */
+  /** The replay command, if the spec is not enough because the system is an object in a test file. */
   readonly replay?: string | undefined;
   /** As in the outcome. */
   readonly faults?: Outcome['faults'];
@@ -54,7 +54,7 @@ export interface RunManifest {
   readonly programs?: Outcome['programs'];
   /** As in the outcome. */
   readonly files?: Outcome['files'];
-  /** How many of the runs failed that were started together with this one. */
+  /** The failure rate of the runs that were started together with this one. */
   readonly rate?: FailureRate | undefined;
 }
 
@@ -65,24 +65,24 @@ export type KeptOutcome = Outcome & Pick<RunManifest, 'replay'>;
 export interface RunFolder {
   readonly id: string;
   readonly path: string;
-  /** Takes an event of the history as it happens. */
+  /** Appends a history event as it happens. */
   append(op: Op): void;
-  /** Empties the history: the run begins anew. */
+  /** Empties the history when the run restarts. */
   restart(): void;
-  /** Ends the history and writes the outcome. Returns the id of the run: that of an identical earlier run, which then replaces this directory. */
+  /** Closes the history and writes the outcome. Returns the run's ID, or the ID of an identical earlier run, in which case this directory is removed. */
   finish(outcome: KeptOutcome): string;
   /** Ends the history of a run without a verdict, and writes why there is none. */
   fail(reason: string): void;
-  /** Ends the history; nothing happens if it has ended. */
+  /** Closes the history, unless it is already closed. */
   close(): void;
 }
 
-/** Makes the first of `id`, `id-2`, `id-3` ... that doesn't exist, for a run that begins. */
+/** Creates the directory for a new run, with the first free name among `id`, `id-2`, `id-3` ... */
 export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
   const { path, id: unique } = makeFolder(runs, id);
   const asked = formatSpec(spec);
   writeAtomically(join(path, SPEC_FILE), asked);
-  // Each line at once, so that whatever ends this process loses no event.
+  // Write each line at once, so that no event is lost if this process is killed.
   const beginHistory = () => new JsonlWriter(join(path, HISTORY_FILE), { batch: 0 });
   let writer = beginHistory();
   return {
@@ -102,7 +102,7 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
         removeTree(path);
         return earlier;
       }
-      // It may say more than the one with which the run began.
+      // The final spec may have more settings than the initial one.
       const performed = formatSpec(outcome.spec);
       if (performed !== asked) writeAtomically(join(path, SPEC_FILE), performed);
       writeOutcome(path, unique, outcome);
@@ -117,9 +117,8 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
 }
 
 /**
- * Writes a run that is over and returns its id: all of it or, whatever goes wrong, nothing, because it is written in the
- * folder `unfinished` and moved from there. A run that is already there, the very same history of the same test, is not
- * written again: only its verdict is, which a newer Momus may judge anew.
+ * Stores a finished run and returns its ID. This is atomic: the run is written under `unfinished` and then moved. If a run with
+ * the same spec and history already exists, only its outcome is rewritten, since a newer Momus may judge it differently.
  */
 export function keepRun(
   runs: string,
@@ -140,7 +139,7 @@ export function keepRun(
   }
 }
 
-/** Writes a run elsewhere and moves it to `path`; false if another process has made that meanwhile. */
+/** Writes a run to a temporary directory and moves it to `path`. Returns false if another process has created `path` meanwhile. */
 function moveInto(
   path: string,
   unfinished: string,
@@ -148,7 +147,7 @@ function moveInto(
   outcome: KeptOutcome,
   history: History | string,
 ): boolean {
-  // A name of its own for each writer; processes in two containers may have the same pid.
+  // A UUID rather than the PID, since processes in two containers may have the same PID.
   const draft = join(unfinished, `${id}.${randomUUID()}`);
   makeFolders(draft);
   try {
@@ -162,17 +161,17 @@ function moveInto(
   } catch (error) {
     removeTree(draft);
     const { code = '', syscall } = error as NodeJS.ErrnoException;
-    // POSIX allows both of the first, and Windows gives the last.
+    // For an existing target, POSIX allows ENOTEMPTY and EEXIST, and Windows gives EPERM.
     if (syscall === 'rename' && ['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(code) && existsSync(path))
       return false;
     throw error;
   }
 }
 
-/** Age at which an unfinished run was left by a killed process, since writing one takes a moment (ms). */
+/** The age (ms) after which an unfinished run counts as abandoned. Writing a run takes only a moment. */
 const LEFT_FOR = 3_600_000;
 
-/** Removes what processes that no longer live have left unfinished: by its age, as those in other containers can't be seen. */
+/** Removes unfinished runs that killed processes left. It goes by age, since processes in other containers are invisible. */
 export function sweepUnfinished(unfinished: string): void {
   if (!existsSync(unfinished)) return;
   for (const name of readdirSync(unfinished)) {
@@ -243,24 +242,24 @@ function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   writeAtomically(join(path, RUN_FILE), asJson({ ...record, files }));
 }
 
-/** Adds to a run that is over how many of those started together with it failed. */
+/** Adds to a finished run the failure rate of the runs that were started with it. */
 export function writeRate(path: string, rate: FailureRate): void {
   const file = join(path, RUN_FILE);
   const record = JSON.parse(textIn(file) ?? '') as RunManifest;
   writeAtomically(file, asJson({ ...record, rate } satisfies RunManifest));
 }
 
-/** Adds to a run when its failure became inevitable. */
+/** Stores the point at which a run's failure became inevitable. */
 export function writeInevitability(path: string, found: Inevitability): void {
   writeAtomically(join(path, WHY_FILE), asJson(found));
 }
 
-/** Adds to a run what happened to its lost value. */
+/** Stores the trail of a run's lost value. */
 export function writeTrail(path: string, trail: DataTrail): void {
   writeAtomically(join(path, TRAIL_FILE), asJson(trail));
 }
 
-/** The fingerprint of a stored run; undefined where it can't be read, or where a newer release wrote part of the run, which then stays as it is. */
+/** Returns a stored run's fingerprint. Returns undefined if it is unreadable or a newer release wrote part of the run, which must not be overwritten. */
 function fingerprintIn(path: string): string | undefined {
   try {
     const [record, verdict] = [RUN_FILE, VERDICT_FILE].map((name) =>
