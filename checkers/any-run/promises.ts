@@ -5,10 +5,10 @@ import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsAbout } from '../history/subjects.ts';
 
-/** The function that records a promise of a function test. */
+/** The function that records an invariant of a function test. */
 export const PROMISE = 'promise';
 
-/** For each kind of promise what is true of one as long as no run has come to it. Null: that is as it should be. */
+/** For each kind of invariant, the message if no run reaches it. Null if that is expected. */
 const UNREACHED = {
   always: 'was never checked',
   eventually: 'was never checked',
@@ -17,14 +17,14 @@ const UNREACHED = {
   unreachable: null,
 } as const;
 
-/** Predicates for broken ones. */
+/** For each kind of invariant, the message if it is violated. */
 const BROKEN = {
   always: 'did not hold',
   eventually: 'had not come true',
   unreachable: 'was reached',
 } as const;
 
-/** The value of such an event: the promise held, or it did not, or it only stands in the code. */
+/** The value of an invariant's event. `held` is absent if the invariant was only declared, not evaluated. */
 export interface Said {
   readonly promise: keyof typeof UNREACHED;
   readonly name: string;
@@ -32,15 +32,15 @@ export interface Said {
   /** How close a `sometimes` that did not hold has come. */
   readonly closeness?: number;
   readonly details?: string;
-  /** Its place in the code. */
+  /** Its source location. */
   readonly at?: string;
-  /** How long before it had last held, ns; absent where no check found that. */
+  /** Time in ns since it last held, if known. */
   readonly heldBefore?: number;
 }
 
 const MAX_VALUES = 8;
 
-/** The most operations that are shown of the time in which a promise broke. */
+/** Maximum number of operations shown from the interval in which an invariant broke. */
 const MAX_OPERATIONS = 8;
 
 /**
@@ -65,26 +65,26 @@ function checkPromises(history: History): Verdict {
   const held = new Map<string, number>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
-    const said = history.value(i) as Said;
-    const { promise, name } = said;
+    const record = history.value(i) as Said;
+    const { promise, name } = record;
     const unreached = UNREACHED[promise];
     if (unreached !== null) {
       const never = `"${name}" ${unreached}`;
-      const isReached = promise === 'sometimes' ? said.held === true : said.held !== undefined;
+      const isReached = promise === 'sometimes' ? record.held === true : record.held !== undefined;
       reached.set(never, isReached || reached.get(never) === true);
       if (reached.get(never)) names.delete(never);
       else names.set(never, `unreached:${name}`);
     }
     const time = history.time[i]!;
-    if (isBroken(said)) {
-      const anomaly = anomalyOf(said, { index: i, time, node: history.node(i) });
-      const since = said.heldBefore === undefined ? (held.get(name) ?? 0) : time - said.heldBefore;
-      const isOfMoments = promise === 'always';
-      // A final check has never held, so the latest operations have nothing to do with it.
-      const about = isOfMoments && since > 0 ? [] : operationsAbout(history, i);
-      const ops = about.length > 0 || !isOfMoments ? about : operationsFrom(history, since, i);
-      anomalies.push({ ...anomaly, ...(isOfMoments && { since }), ops: [...ops, i] });
-    } else if (said.held) held.set(name, time);
+    if (isBroken(record)) {
+      const anomaly = anomalyOf(record, { index: i, time, node: history.node(i) });
+      const since = record.heldBefore === undefined ? (held.get(name) ?? 0) : time - record.heldBefore;
+      const isAlways = promise === 'always';
+      // An invariant that never held, such as a final check, is unrelated to the latest operations.
+      const about = isAlways && since > 0 ? [] : operationsAbout(history, i);
+      const ops = about.length > 0 || !isAlways ? about : operationsFrom(history, since, i);
+      anomalies.push({ ...anomaly, ...(isAlways && { since }), ops: [...ops, i] });
+    } else if (record.held) held.set(name, time);
   }
   return {
     checker: 'promises',
@@ -97,17 +97,20 @@ function checkPromises(history: History): Verdict {
   };
 }
 
-/** The last operations that were under way or answered after `since` and before an event. */
+/** The last operations with an event after the time `since` and before the event `before`. */
 function operationsFrom(history: History, since: number, before: number): number[] {
   const found: number[] = [];
   for (let i = before - 1; i >= 0 && history.time[i]! > since && found.length < MAX_OPERATIONS; i--) {
-    const isWhole = history.type[i] === INVOKE && history.pair[i]! >= 0 && history.pair[i]! < before;
-    if (history.process[i] !== NEMESIS && !isWhole) found.push(i);
+    const hasCompleted = history.type[i] === INVOKE && history.pair[i]! >= 0 && history.pair[i]! < before;
+    if (history.process[i] !== NEMESIS && !hasCompleted) found.push(i);
   }
   return found.reverse();
 }
 
-/** Texts and numbers of several letters in the details of a promise: names of orders, balances ... */
+/**
+ * Extracts the strings and numbers of at least two characters from an invariant's details, such as ids and
+ * balances.
+ */
 function valuesIn(details: string): string[] {
   const found = [...details.matchAll(/'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"|(-?\d+(?:\.\d+)?)/g)];
   const texts = found.map(([, ...groups]) => groups.find((group) => group !== undefined)!);
@@ -118,8 +121,8 @@ function watchPromises(): OnlineChecker {
   return {
     observe(op) {
       if (op.process !== 'nemesis' || op.f !== PROMISE) return null;
-      const said = op.value as Said;
-      return isBroken(said) ? anomalyOf(said, op) : null;
+      const record = op.value as Said;
+      return isBroken(record) ? anomalyOf(record, op) : null;
     },
   };
 }
@@ -139,7 +142,7 @@ function anomalyOf(
   if (details === undefined) return { kind: name, message, ops: [index] };
   const values = valuesIn(details);
   const lines = laidOut(details);
-  // What fits a sentence stands in it.
+  // Single-line details go into the message.
   if (lines.length === 1) return { kind: name, message: `${message}: ${details}`, ops: [index], values };
   return { kind: name, message, ops: [index], values, stack: lines };
 }

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operations.ts';
 
-/** The values that a successful operation read: all of a `read`, and each `r` of a `txn`. */
+/** The values that a successful operation read: the result of a `read`, or of each `r` in a `txn`. */
 export function valuesRead({ f, result }: Pick<Operation, 'f' | 'result'>): unknown[] {
   if (f === 'read') return [result];
   if (f !== 'txn' || !Array.isArray(result)) return [];
@@ -14,7 +14,7 @@ export function isSomething(value: unknown): boolean {
 
 const WRITES = ['write', 'add', 'append', 'cas'];
 
-/** Whether an operation changes an object so that reads find something there. */
+/** Whether an operation writes data that later reads can observe. */
 export function writes({ f, argument }: Pick<Operation, 'f' | 'argument'>): boolean {
   if (WRITES.includes(f)) return true;
   if (f !== 'txn' || !Array.isArray(argument)) return false;

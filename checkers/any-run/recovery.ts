@@ -9,15 +9,18 @@ export interface Recovery {
   readonly begin: Nanos;
   /** When the last of them was repaired. */
   readonly end: Nanos;
-  /** From `end` to the first success of an operation begun since; null when the quiet time ended first. */
+  /**
+   * Time from `end` to the first success of an operation invoked after it. Null if there was none before the
+   * next fault or the end of the run.
+   */
   readonly firstSuccess: Nanos | null;
-  /** From `end` until every node that ever answered had such a success; null when the quiet time ended first. */
+  /** Time from `end` until every node that ever responded had such a success, or null likewise. */
   readonly everyNode: Nanos | null;
 }
 
 /**
- * Recoveries after each stretch of faults that was repaired, from the successes of operations that both began and ended
- * in the quiet time that follows. Clients ask at their own pace, so a recovery is seen no sooner than they ask.
+ * Measures the recovery after each period of faults, from the successful operations that lie entirely in the
+ * following fault-free phase. The resolution is limited by how often clients send requests.
  */
 export function recoveriesOf(history: History, phases: readonly Phase[]): Recovery[] {
   const nodes = nodesThatAnswered(history);
@@ -45,7 +48,7 @@ export function recoveriesOf(history: History, phases: readonly Phase[]): Recove
   return out;
 }
 
-/** Node numbers with at least one success; -1 stands for all where the history names no nodes. */
+/** The nodes with at least one success. If the history names no nodes, -1 represents all of them. */
 function nodesThatAnswered(history: History): Set<number> {
   const { node, type, process } = history.columns;
   const out = new Set<number>();
@@ -53,7 +56,7 @@ function nodesThatAnswered(history: History): Set<number> {
   return out;
 }
 
-/** Of each phase, by node, when an operation that began in it first succeeded within it. */
+/** For each phase and node, the time of the first success of an operation that lies entirely in that phase. */
 function firstSuccesses(history: History, phases: readonly Phase[]): Map<number, Map<number, Nanos>> {
   const { node, type, process, pair, time } = history.columns;
   const out = new Map<number, Map<number, Nanos>>();

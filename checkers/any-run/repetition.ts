@@ -33,7 +33,10 @@ export function repetition(): Checker {
   };
 }
 
-/** Reads the counts of a run in virtual time. Reports unsupported features as blind spots, and threads that were not preempted as a standing limit. */
+/**
+ * Reads the counts of a virtual-time run. Reports unsupported features as blind spots, and threads that were
+ * not preempted as a permanent limitation.
+ */
 export function tracingLimits(
   counts: Readonly<Record<string, number>>,
   switches: 'instructions' | undefined,
@@ -49,7 +52,7 @@ export function tracingLimits(
   return [{ ...blindSpots('tracing', spots), limits }];
 }
 
-/** `use`: `semget, for which postgres asked`. */
+/** Creates the blind spot for a description such as `semget, for which postgres asked`. */
 function unsupportedFeature(use: string): BlindSpot {
   const [, what = use, program = 'a program'] = /^(.*), for which (.*) asked$/s.exec(use) ?? [];
   return blindSpot(

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INFO, NEMESIS } from '../../histories/op.ts';
 import type { Checker } from '../checker.ts';
 
-/** Notes of the world on how the system was set up, such as a variable of its files that is not set. */
+/** The world's warnings about the system's setup, such as an unset variable in its configuration files. */
 export function setUpNotes(history: History): string[] {
   const notes = new Set<string>();
   for (let i = 0; i < history.length; i++)
@@ -11,7 +11,10 @@ export function setUpNotes(history: History): string[] {
   return [...notes];
 }
 
-/** Repeats such notes, which `notesOf` gives: it finds nothing, but they may explain what others find. */
+/**
+ * A checker that always passes and reports the notes from `notesOf`, which may explain other checkers'
+ * findings.
+ */
 export function setup(notesOf: (history: History) => readonly string[]): Checker {
   return {
     name: 'setup',

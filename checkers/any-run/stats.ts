@@ -11,8 +11,9 @@ interface Tally {
 }
 
 /**
- * Counts the clients' operations by function and outcome. Always valid; says that a pass is vacuous when there are no
- * operations, a function never once succeeded, or no successful read saw a value. Reads are `read` and the `r` of `txn`.
+ * Counts the clients' operations by function and outcome. Always valid. Reports a blind spot if there are no
+ * operations, a function never succeeded, or no successful read saw a value. Reads are `read` and the `r` of
+ * `txn`.
  */
 export function stats(): Checker {
   return { name: 'stats', about: 'counts operations by function and outcome', covers: [], check: checkStats };

@@ -63,11 +63,11 @@ function checkSuccesses(history: History, least: number): Verdict {
   const errors = new CommonErrors();
   let ok = 0;
   let failed = 0;
-  /** Of those, what failed after a node was gone for good. */
+  /** Failures after a node was killed permanently. */
   let excused = 0;
-  let isCrippled = false;
+  let hasLostNode = false;
   for (let i = 0; i < history.length; i++) {
-    isCrippled ||= killedForGood(history, i) !== undefined;
+    hasLostNode ||= killedForGood(history, i) !== undefined;
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
     const end = history.pair[i]!;
     if (end >= 0 && history.type[end] === OK) {
@@ -75,7 +75,7 @@ function checkSuccesses(history: History, least: number): Verdict {
       continue;
     }
     failed++;
-    if (isCrippled) excused++;
+    if (hasLostNode) excused++;
     errors.add(history, i);
   }
   const operations = ok + failed;
@@ -100,12 +100,12 @@ function checkSuccesses(history: History, least: number): Verdict {
   return { ...verdict, valid: true, ...listing(spots) };
 }
 
-/** So many reads and writes must have succeeded before it means anything that no read saw a write. */
-const ENOUGH = 20;
+/** Minimum number of successful reads, and of writes, before it is suspicious that no read saw a write. */
+const MIN_SAMPLE = 20;
 
 /**
- * The reason for `unknown` where no read saw any write. A system that loses all data can pass the check of a weak
- * consistency model like that.
+ * Returns the reason for `unknown` if no read saw any write. A system that loses all data could otherwise
+ * pass the check of a weak consistency model.
  */
 function blindReads(history: History): string | undefined {
   let written = 0;
@@ -119,6 +119,6 @@ function blindReads(history: History): string | undefined {
     if (values.some(isSomething)) return undefined;
     read += values.length;
   }
-  if (written < ENOUGH || read < ENOUGH) return undefined;
+  if (written < MIN_SAMPLE || read < MIN_SAMPLE) return undefined;
   return `none of ${read} reads ever saw a value, though ${written} writes were acknowledged${PROVES_NOTHING}`;
 }

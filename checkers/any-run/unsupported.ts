@@ -43,8 +43,9 @@ function reasonAt(history: History, index: number): string {
 }
 
 /**
- * Turns violations into `unknown` that may be the consequence of a program's death by an unsupported feature: Momus caused that death, and the test
- * did not ask for it. Violations that were complete before it stay, and so do other programs' crashes unless they report a lost peer.
+ * Downgrades to `unknown` the violations that may result from a program dying of an unsupported feature,
+ * because Momus caused that death. Keeps violations that were complete before it, and other programs' crashes
+ * unless they report a lost peer.
  */
 export function withoutUnsupportedEffects(verdict: Verdict, history: History): Verdict {
   const end = verdict.valid === false ? firstUnsupportedEnd(history) : null;

@@ -31,7 +31,8 @@ interface Accesses {
  * Reports the keys whose acknowledged writes no read has verified. Only a successful read of the same key verifies a write, and only if it began after
  * the last fault. Every kind of fault counts: a partition or a pause destroys writes too, if it causes a failover.
  *
- * `needsReads`: false if the test may verify its data without recording the reads. It is then judged only if it recorded a read after the last fault.
+ * `needsReads` is false if the test may verify its data without recording the reads. It is then checked only
+ * if it recorded a read after the last fault.
  */
 export function unverifiedWrites(history: History, needsReads: boolean): BlindSpot[] {
   const isHealed = healingOf(history).index >= 0;
@@ -67,7 +68,7 @@ export function lastRepair(history: History): number {
   );
 }
 
-/** `exposedUntil`: writes that begin before this event need a read. */
+/** Collects the accesses to each key. Writes that begin before the event `exposedUntil` need a read. */
 function accessesByKey(
   history: History,
   repaired: number,
@@ -128,7 +129,7 @@ function accessesOf(history: History, i: number, observes: boolean, implied: Rea
       key === undefined && implied.size > 0
         ? partsOf(history.value(i)).filter((part) => implied.has(part))
         : [];
-    return [key, ...named].map((one) => [kind, one]);
+    return [key, ...named].map((accessed) => [kind, accessed]);
   }
   const value = history.value(i);
   const micros = Array.isArray(value) ? value.filter((micro) => Array.isArray(micro)) : [];

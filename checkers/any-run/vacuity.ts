@@ -34,7 +34,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const faults = faultsOf(history);
   const spots = [
     ...unsuccessful(history, hasCheckers),
-    ...(hasCheckers ? [...blind(history), ...unfelt(history, faults)] : []),
+    ...(hasCheckers ? [...emptyReads(history), ...unexercisedFaults(history, faults)] : []),
     ...neverInjected(faults),
     ...hitNothing(history, faults),
     ...(sumOf(harm.lostToCuts) === 0
@@ -94,7 +94,7 @@ function unsuccessful(history: History, needsOperations: boolean): BlindSpot[] {
   );
 }
 
-function blind(history: History): BlindSpot[] {
+function emptyReads(history: History): BlindSpot[] {
   let reads = 0;
   for (let i = 0; i < history.length; i++) {
     if (!isOperation(history, i) || !succeeded(history, i)) continue;
@@ -106,7 +106,7 @@ function blind(history: History): BlindSpot[] {
   return reads === 0 ? [] : [blindSpot('empty-reads', 'no read ever saw a value')];
 }
 
-/** The values that the reads in a successful operation returned; event `i` is its completion. */
+/** The values that the reads of a successful operation returned. Event `i` is as for `isOperation`. */
 function valuesRead(history: History, i: number): unknown[] {
   const result = history.value(endOf(history, i));
   if (history.fName(i) === 'txn')
@@ -127,16 +127,17 @@ function isNothing(value: unknown): boolean {
   return typeof value === 'object' && Object.keys(value).length === 0;
 }
 
-function unfelt(history: History, { spans }: Faults): BlindSpot[] {
+/** Reports the kinds of faults that no operation was exposed to. */
+function unexercisedFaults(history: History, { spans }: Faults): BlindSpot[] {
   const lastEnd = lastEndUpTo(history);
-  const felt = new Map<string, boolean>();
+  const exercised = new Map<string, boolean>();
   for (const span of spans) {
-    const isFelt = LASTING.has(span.kind)
+    const isExercised = LASTING.has(span.kind)
       ? isBetweenOperations(span, lastEnd)
       : overlapsOperation(span, lastEnd);
-    felt.set(span.kind, felt.get(span.kind) === true || isFelt);
+    exercised.set(span.kind, exercised.get(span.kind) === true || isExercised);
   }
-  return [...felt].flatMap(([kind, was]) =>
+  return [...exercised].flatMap(([kind, was]) =>
     was ? [] : [blindSpot(`ineffective-fault:${kind}`, `no operation was under way during any ${kind}`)],
   );
 }
@@ -175,19 +176,19 @@ function failedAtTimes({ spans, refused }: Faults): string[] {
     .map(([kind, error]) => `${kind} did not always take effect: ${error}`);
 }
 
-/** The harm done by faults, as their answers and those of their repairs report it. */
+/** Collects the damage counts that faults and their repairs report in their completions. */
 function harmDone(history: History) {
-  const answers = { lostToCuts: [] as number[], changes: [] as number[], unsynced: [] as number[] };
+  const reported = { lostToCuts: [] as number[], changes: [] as number[], unsynced: [] as number[] };
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.type[i] !== INFO) continue;
     const value = history.value(i);
     if (typeof value !== 'object' || value === null) continue;
-    for (const [name, all] of Object.entries(answers)) {
+    for (const [name, all] of Object.entries(reported)) {
       const count = (value as Readonly<Record<string, unknown>>)[name];
       if (typeof count === 'number') all.push(count);
     }
   }
-  return answers;
+  return reported;
 }
 
 /** The sum; NaN where no fault reported a count, so that no comparison with 0 holds. */
@@ -196,8 +197,8 @@ function sumOf(numbers: readonly number[]): number {
 }
 
 /**
- * For each event, the index of the last event at which an operation ends that began up to there; -1 before the first.
- * Operations overlap by the order of events, whatever their times say.
+ * For each event, the latest completion index among the operations invoked up to that event, or -1. Overlap
+ * is judged by event order, not by time.
  */
 function lastEndUpTo(history: History): Int32Array {
   const out = new Int32Array(history.length);
@@ -217,17 +218,20 @@ function overlapsOperation(span: FaultSpan, lastEnd: Int32Array): boolean {
   return lastEnd[until]! > span.from;
 }
 
-/** Whether event `i` stands for an operation: an invocation, or a success or failure whose invocation was not recorded. */
+/**
+ * Whether event `i` represents an operation: an invocation, or a success or failure without a recorded
+ * invocation.
+ */
 function isOperation({ type, pair, process }: History, i: number): boolean {
   return process[i] !== NEMESIS && (type[i] === INVOKE || (pair[i]! < 0 && type[i] !== INFO));
 }
 
-/** The completion of the operation that event `i` stands for, or -1. */
+/** The completion of the operation at event `i`, or -1. */
 function endOf({ type, pair }: History, i: number): number {
   return type[i] === INVOKE ? pair[i]! : i;
 }
 
-/** Whether the operation that event `i` stands for succeeded. */
+/** Whether the operation at event `i` succeeded. */
 function succeeded(history: History, i: number): boolean {
   const end = endOf(history, i);
   return end >= 0 && history.type[end] === OK;

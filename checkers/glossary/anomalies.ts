@@ -1,6 +1,6 @@
 import { ANOMALY_KINDS, type AnomalyKind, REFUTES } from '../transactions/anomalies.ts';
 
-/** Meanings of the anomalies of transactions; those that count session order or real time follow from these. */
+/** Definitions of the transactional anomalies. The `-process` and `-realtime` variants are derived from these. */
 const TRANSACTIONS = {
   G0: 'write cycle: transactions overwrote each other in a cycle, so their writes interleaved',
   'duplicate-elements': 'an element was appended once but appears twice in a list',
@@ -33,13 +33,13 @@ const TRANSACTIONS = {
     'no order of all writes that keeps the order of each session explains what one session read',
 } as const satisfies Partial<Record<AnomalyKind, string>>;
 
-/** The order that an anomaly counts besides what transactions saw, by the ending of its name. */
-const COUNTED_BESIDES = {
+/** The additional order that each name suffix refers to. */
+const ORDER_BY_SUFFIX = {
   '-process': 'the order in which each client ran its transactions',
   '-realtime': 'real time: a transaction that completed precedes every transaction that began later',
 } as const;
 
-/** Meanings of all other anomalies. One name may serve several checkers: the idea is the same. */
+/** Definitions of all other anomalies. Checkers share a name if the concept is the same. */
 const OTHERS = {
   // Single objects (Herlihy and Wing 1990).
   nonlinearizable:
@@ -185,14 +185,13 @@ const OTHERS = {
 } as const;
 
 /**
- * Anomalies of liveness: something good did not happen within the time after the last fault and change that the
- * system has promised. Every other anomaly is of safety: something bad has happened (Lamport 1977; Alpern and Schneider
- * 1985).
+ * Liveness anomalies: something good did not happen within the system's deadline after the last fault and
+ * update. All others are safety anomalies: something bad happened (Lamport 1977; Alpern and Schneider 1985).
  *
- * That replicas become alike in the end (eventual consistency) is of liveness, since as long as a run goes on they still
- * may; that replicas with the same updates are alike (strong eventual consistency) is of safety, since one look at two
- * replicas can refute it (Shapiro et al. 2011). Availability is of liveness too: every request is answered in the
- * end (Gilbert and Lynch 2012); what is counted as never answered is what had no answer when its client gave up.
+ * Eventual consistency is a liveness property, because replicas may still converge as long as the run
+ * continues. Strong eventual consistency is a safety property, because one observation of two replicas can
+ * refute it (Shapiro et al. 2011). Availability is a liveness property (Gilbert and Lynch 2012): a request
+ * counts as never answered if its client gave up waiting.
  */
 const LIVENESS: ReadonlySet<string> = new Set([
   'termination',
@@ -211,7 +210,7 @@ const LIVENESS: ReadonlySet<string> = new Set([
   'late-expiry',
 ] satisfies (keyof typeof OTHERS)[]);
 
-/** Which kind of property an anomaly breaks. */
+/** Whether an anomaly violates a safety or a liveness property. */
 export function propertyOf(anomaly: string): 'safety' | 'liveness' {
   return LIVENESS.has(anomaly) ? 'liveness' : 'safety';
 }
@@ -230,7 +229,7 @@ export const ANOMALIES: Readonly<Record<AnomalyName, string>> = {
   'future-read': TRANSACTIONS['future-read'],
 };
 
-/** The models of transactions that fall with an anomaly; none where it is no anomaly of transactions. */
+/** The weakest transactional models that an anomaly refutes. Empty for a non-transactional anomaly. */
 export function weakestRefuted(anomaly: AnomalyName): readonly string[] {
   return anomaly in REFUTES ? REFUTES[anomaly as AnomalyKind] : [];
 }
@@ -238,7 +237,7 @@ export function weakestRefuted(anomaly: AnomalyName): readonly string[] {
 function aboutTransactions(kind: AnomalyKind): string {
   const own = (TRANSACTIONS as Partial<Record<string, string>>)[kind];
   if (own !== undefined) return own;
-  for (const [ending, counted] of Object.entries(COUNTED_BESIDES)) {
+  for (const [ending, counted] of Object.entries(ORDER_BY_SUFFIX)) {
     const plain = (TRANSACTIONS as Partial<Record<string, string>>)[kind.replace(ending, '')];
     if (kind.endsWith(ending) && plain !== undefined) return `${plain}; here with ${counted}`;
   }
