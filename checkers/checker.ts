@@ -38,7 +38,10 @@ export interface Anomaly {
   readonly message: string;
   /** The message split into text and references to operations, which reports turn into links. */
   readonly parts?: readonly Part[] | undefined;
-  /** If acknowledged data is gone for good and `kind` does not say so, a sentence that reports put before the message. */
+  /**
+   * If acknowledged data is permanently lost and `kind` does not say so, a sentence that reports put before
+   * the message.
+   */
   readonly loss?: string | undefined;
   /** The counterexample: a minimal set of events, as indices into the whole history. */
   readonly ops: readonly number[];

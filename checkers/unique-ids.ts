@@ -37,10 +37,10 @@ function checkIds(history: History): Verdict {
     if (before === undefined) first.set(id, op);
     if (before === undefined || duplicated.has(id)) continue;
     duplicated.add(id);
-    const say = () =>
+    const explain = () =>
       phrase`The id ${formatValue(op.result)} was given out twice: by ${describeOp(history, before.event)}
         and by ${describeOp(history, op.event)}.`;
-    findings.add('duplicated', [before.event, op.event], say);
+    findings.add('duplicated', [before.event, op.event], explain);
   }
   const counts = { attempted: operations.length, acknowledged, distinct: first.size };
   const vacuous = acknowledged < 2 ? ['fewer than two ids were generated'] : [];

@@ -23,8 +23,8 @@ import {
 /** Options of `atomicCommit`. */
 export interface AtomicCommitOptions {
   /**
-   * By when a node that has voted yes must know the decision: if nobody has crashed for good (`tolerates: 0`), or always
-   * (non-blocking; Skeen 1981). Default: never.
+   * Deadline by which a node that voted yes must know the decision. With `tolerates: 0` it applies only if no
+   * node crashed permanently; otherwise the protocol must be non-blocking (Skeen 1981). Default: no deadline.
    */
   readonly termination?: Deadline;
 }
@@ -42,7 +42,6 @@ export interface AtomicCommitOptions {
  * *reversed*: a node changed its decision. *commit-without-yes*: a transaction committed although a participant
  * had not voted yes. *validity*: a node committed a transaction that no client requested. *in-doubt* (only with
  * `termination`): a node voted yes and never learned the decision, although all faults had healed.
- * `termination` demands): a node voted yes and never learnt the decision, though every fault was over.
  *
  * `details.blockingTime` gives the time between a node's yes vote and its decision. `needlessAborts` counts
  * transactions that aborted although every participant had voted yes, as after a timeout.

@@ -124,7 +124,7 @@ class ClockTable {
   private readonly sessions: Sessions;
   private readonly maxEntries: number;
   private readonly rowAt: Int32Array;
-  /** Where the current row of each session begins; the row at 0 is the empty clock. */
+  /** Offset of each session's current row. The row at offset 0 is the empty clock. */
   private readonly current: Int32Array;
   private rows: Int32Array;
   private used: number;

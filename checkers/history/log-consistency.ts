@@ -78,7 +78,7 @@ export function checkLogsGrow(
     if (!Array.isArray(before) || !Array.isArray(after)) continue;
     if (earlier.end > read.begin || !isSteady(node, earlier.begin, read.end)) continue;
     const place = firstDifference(earlier, read);
-    const say = () => {
+    const explain = () => {
       const now = place < after.length ? `is ${formatValue(after[place])}` : 'is missing';
       return (
         `Entry ${place + 1} of ${node}'s log was ${formatValue(before[place])} at ${formatTime(earlier.endTime)} and ${now} at ` +
@@ -86,7 +86,7 @@ export function checkLogsGrow(
       );
     };
     const entries = [earlier, ...(place < after.length ? [read] : [])].map(({ event }) => ({ event, place }));
-    findings.add('inconsistent-log', [earlier.event, read.event], say, read.key, () => ({ entries }));
+    findings.add('inconsistent-log', [earlier.event, read.event], explain, read.key, () => ({ entries }));
   }
 }
 
@@ -101,9 +101,9 @@ export function checkLogged(
   for (const op of missing) {
     if (op.outcome !== 'ok' || placeOf(op) !== node || op.end > read.begin) continue;
     if (!isSteady(node, op.begin, read.end)) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, op.event)} was acknowledged, but is not in ${node}'s log at ${formatTime(read.endTime)},
         though ${node} did not restart in between.`;
-    findings.add('inconsistent-log', [op.event, read.event], say, read.key, () => ({ entries: [] }));
+    findings.add('inconsistent-log', [op.event, read.event], explain, read.key, () => ({ entries: [] }));
   }
 }

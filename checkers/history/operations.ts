@@ -13,7 +13,7 @@ export interface Operation<A = unknown, R = unknown> {
   /** The value of the completion; undefined where nothing came back. */
   readonly result: R;
   readonly process: number;
-  /** The node that answered, or that was asked if none did. */
+  /** The node that responded or, if none did, the node that the request was sent to. */
   readonly node: string | undefined;
   /** `info` also when no completion was recorded. */
   readonly outcome: 'ok' | 'fail' | 'info';

@@ -14,10 +14,10 @@ export function reportInconsistentOffsets(
   for (const [offset, messages] of log) {
     const [a, b] = messages;
     if (a === undefined || b === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`Offset ${offset} of log ${name} holds ${formatValue(a.value)} according to ${describeOp(history, a.op.event)},
         and ${formatValue(b.value)} according to ${describeOp(history, b.op.event)}.`;
-    findings.add('inconsistent-offsets', [a.op.event, b.op.event], say, name);
+    findings.add('inconsistent-offsets', [a.op.event, b.op.event], explain, name);
   }
 }
 
@@ -38,7 +38,7 @@ export function reportDuplicates(
     const sent = sends.get(id)?.length ?? 1;
     if (messages.length <= sent) continue;
     const shown = messages.slice(0, 3);
-    const say = () => {
+    const explain = () => {
       const where = shown.map(({ offset, op }) => phrase`${offset} (${describeOp(history, op.event)})`);
       return phrase`${formatValue(messages[0]!.value)} was sent ${sent === 1 ? 'once' : `${sent} times`} to log ${name}, but stands at the offsets ${listed(where)}.`;
     };
@@ -46,7 +46,7 @@ export function reportDuplicates(
     findings.add(
       'duplicate',
       [...senders, ...shown].map(({ op }) => op.event),
-      say,
+      explain,
       name,
     );
   }
@@ -62,10 +62,10 @@ export function reportLostWrites(history: History, findings: Findings, partition
       ({ op, offset }) => op.outcome === 'ok' && offset !== undefined && offset < highest.offset!,
     );
     if (lost === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, lost.op.event)} was acknowledged with offset ${lost.offset} in log ${name}, but nobody ever
         polled ${formatValue(lost.value)}, though ${describeOp(history, highest.op.event)} polled offset ${highest.offset}.`;
-    findings.add('lost-write', [lost.op.event, highest.op.event], say, name);
+    findings.add('lost-write', [lost.op.event, highest.op.event], explain, name);
   }
 }
 
@@ -92,14 +92,14 @@ export function reportWrongReads(
     if (sent !== undefined && sent.op.begin < message.op.end) continue;
     const aborted = sent === undefined ? failed.get(id) : undefined;
     const sender = sent ?? aborted;
-    const say = () => {
+    const explain = () => {
       const observation = phrase`${describeOp(history, message.op.event)} polled ${formatValue(message.value)} from log ${name}, `;
       if (sender === undefined) return phrase`${observation}which nobody sent.`;
       const why = aborted === undefined ? 'began only later' : 'surely had no effect';
       return phrase`${observation}though ${describeOp(history, sender.op.event)} ${why}.`;
     };
     const ops = sender === undefined ? [message.op.event] : [sender.op.event, message.op.event];
-    findings.add(aborted === undefined ? 'unexpected' : 'aborted-read', ops, say, name);
+    findings.add(aborted === undefined ? 'unexpected' : 'aborted-read', ops, explain, name);
   }
 }
 
@@ -111,8 +111,8 @@ export function reportPrecommittedReads(history: History, findings: Findings, op
     sends.some((sent) => sent.partition === partition && identity(sent.value) === identity(value));
   const read = polls.flat().find(isOwn);
   if (read === undefined) return;
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, op.event)} polled ${formatValue(read.value)} from log ${read.partition}, which it had sent itself
       in the same transaction.`;
-  findings.add('precommitted-read', [op.event], say, read.partition);
+  findings.add('precommitted-read', [op.event], explain, read.partition);
 }

@@ -48,17 +48,17 @@ function comparePolls({ history, findings, partitions }: Context, before: Messag
   const polled = () =>
     phrase`${describeOp(history, before.op.event)} polled offset ${before.offset} of log ${name}`;
   if (to <= from) {
-    const say = () =>
+    const explain = () =>
       phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}: it went back.`;
-    findings.add(`${prefix}nonmonotonic-poll`, [before.op.event, after.op.event], say, name);
+    findings.add(`${prefix}nonmonotonic-poll`, [before.op.event, after.op.event], explain, name);
     return;
   }
   const skipped = partition.log.get(partition.offsets[from + 1]!)![0]!;
-  const say = () =>
+  const explain = () =>
     phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, leaving out
       ${count(to - from - 1, 'message')}: ${describeOp(history, skipped.op.event)} knows ${formatValue(skipped.value)}
       at offset ${skipped.offset}.`;
-  findings.add(`${prefix}poll-skip`, [before.op.event, skipped.op.event, after.op.event], say, name);
+  findings.add(`${prefix}poll-skip`, [before.op.event, skipped.op.event, after.op.event], explain, name);
 }
 
 function describeSecond(history: History, before: Message, after: Message): Words {
@@ -80,10 +80,10 @@ export function reportSendOrder({ history, findings }: Context, operations: read
         last.set(message.partition, message);
         if (before === undefined || before.offset! < message.offset) continue;
         const prefix = before.op === op ? 'int-' : '';
-        const say = () =>
+        const explain = () =>
           phrase`${describeOp(history, before.op.event)} sent ${formatValue(before.value)} to offset ${before.offset} of log
             ${message.partition}, and then ${describeSecond(history, before, message)} sent ${formatValue(message.value)} to offset ${message.offset}.`;
-        findings.add(`${prefix}nonmonotonic-send`, [before.op.event, op.event], say, message.partition);
+        findings.add(`${prefix}nonmonotonic-send`, [before.op.event, op.event], explain, message.partition);
       }
     }
   }

@@ -44,7 +44,7 @@ export function reportCycles(
   for (const component of cyclicComponents(graph)) {
     const cycle = shortCycle(graph, component, () => false).map((edge) => dependencies[graph.label[edge]!]!);
     const kind = cycle.every((step) => step.kind === 'ww') ? 'G0' : 'G1c';
-    const say = () =>
+    const explain = () =>
       phrase`${joined(
         cycle.map((step) => dependencyText(history, step)),
         '; ',
@@ -56,7 +56,7 @@ export function reportCycles(
       keys: cycle.map(({ from }) => from.partition),
     });
     const ops = cycle.map(({ from }) => from.op.event);
-    findings.add(kind, ops, say, undefined, evidence);
+    findings.add(kind, ops, explain, undefined, evidence);
   }
 }
 

@@ -26,19 +26,19 @@ export function checkTokens(history: History, findings: Findings, ops: readonly 
     .map((op) => ({ op, token: shownToken(history, op) }));
   reportRepeated(history, findings, grants);
   eachOvertaken(grants, (higher, { op, token }) => {
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, op.event)} got the token ${token}, though ${describeOp(history, higher.op.event)} had
         got a higher one before: the resource will refuse the new holder and serve the old one.`;
-    findings.add('token-order', [higher.op.event, op.event], say, op.key);
+    findings.add('token-order', [higher.op.event, op.event], explain, op.key);
   });
   const reported = reportByAnswers(history, findings, writes);
   eachOvertaken(writes, (higher, { op, token }) => {
     if (reported.has(op)) return;
-    const say = () =>
+    const explain = () =>
       phrase`The resource let ${describeOp(history, op.event)} pass with the token ${token}, though it had seen
         the higher token ${higher.token} already, in ${describeOp(history, higher.op.event)}:
         a former holder of the lock wrote after its successor.`;
-    findings.add('stale-write', [higher.op.event, op.event], say, op.key);
+    findings.add('stale-write', [higher.op.event, op.event], explain, op.key);
   });
 }
 
@@ -66,10 +66,10 @@ export function checkFences(
   }
   reportRepeated(history, findings, [...first.values()]);
   eachOvertaken(grants, (higher, { op, token }) => {
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, op.event)} got the fence ${token}, though ${describeOp(history, higher.op.event)} had
         got a higher one before.`;
-    findings.add('token-order', [higher.op.event, op.event], say, op.key);
+    findings.add('token-order', [higher.op.event, op.event], explain, op.key);
   });
 }
 
@@ -116,12 +116,17 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
     if (after === undefined || after <= token) continue;
     reported.add(op);
     const before = writes.findLast((other) => other.token === after && other.op.begin < op.end)?.op;
-    const say = () => {
+    const explain = () => {
       const where = before === undefined ? '' : phrase`, as in ${describeOp(history, before.event)}`;
       return phrase`The resource let ${describeOp(history, op.event)} pass with the token ${token} right after a write with the
           higher token ${after}${where}: a former holder of the lock wrote after its successor.`;
     };
-    findings.add('stale-write', before === undefined ? [op.event] : [before.event, op.event], say, op.key);
+    findings.add(
+      'stale-write',
+      before === undefined ? [op.event] : [before.event, op.event],
+      explain,
+      op.key,
+    );
   }
   return reported;
 }
@@ -134,10 +139,10 @@ function reportRepeated(history: History, findings: Findings, grants: readonly T
       first.set(token, op);
       continue;
     }
-    const say = () =>
+    const explain = () =>
       phrase`Two grants carry the token ${token}, so the resource can't tell them apart:
         ${describeOp(history, other.event)} and ${describeOp(history, op.event)}.`;
-    findings.add('repeated-token', [other.event, op.event], say, op.key);
+    findings.add('repeated-token', [other.event, op.event], explain, op.key);
   }
 }
 

@@ -185,7 +185,7 @@ function reportOverlap(
   releases: Releases,
 ): void {
   const release = releases.get(holder.process)?.find((op) => op.begin > holder.end);
-  const say = () => {
+  const explain = () => {
     const lease = leaseEnd(holder);
     const until =
       lease < (release?.startTime ?? Number.POSITIVE_INFINITY)
@@ -199,12 +199,12 @@ function reportOverlap(
         yet meanwhile it was granted ${who}: ${describeOp(history, next.event)}.`;
   };
   const events = [holder.event, next.event, ...(release === undefined ? [] : [release.event])];
-  findings.add('mutual-exclusion', events, say, next.key);
+  findings.add('mutual-exclusion', events, explain, next.key);
 }
 
 function reportNotHeld(history: History, findings: Findings, release: Operation, releases: Releases): void {
   const earlier = releases.get(release.process)?.findLast((op) => op.begin < release.begin);
-  const say = () => {
+  const explain = () => {
     const since =
       earlier === undefined
         ? 'it had never been granted'
@@ -212,7 +212,7 @@ function reportNotHeld(history: History, findings: Findings, release: Operation,
     return phrase`${describeOp(history, release.event)} gave back a lock that process ${release.process} did not hold: ${since}.`;
   };
   const events = earlier === undefined ? [release.event] : [earlier.event, release.event];
-  findings.add('not-held', events, say, release.key);
+  findings.add('not-held', events, explain, release.key);
 }
 
 function reportLapsed(
@@ -221,9 +221,9 @@ function reportLapsed(
   release: Operation,
   { grant, next }: Lapse,
 ): void {
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, release.event)} gave back a lock that process ${release.process} did not hold any more:
       it got it with ${describeOp(history, grant.event)}, and when that lease was over it was granted anew, by
       ${describeOp(history, next.event)}.`;
-  findings.add('not-held', [grant.event, next.event, release.event], say, release.key);
+  findings.add('not-held', [grant.event, next.event, release.event], explain, release.key);
 }

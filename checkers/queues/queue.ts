@@ -66,13 +66,18 @@ export function reportUnexpected(
   const early = dequeues.find((dequeue) => first === undefined || first.begin > dequeue.end);
   if (early === undefined) return;
   const enqueue = first ?? failed;
-  const say = () => {
+  const explain = () => {
     const observation = phrase`${describeOp(history, early.event)} took ${formatValue(value)}, `;
     if (enqueue === undefined) return phrase`${observation}which nobody enqueued.`;
     const why = first === undefined ? 'surely had no effect' : 'began only later';
     return phrase`${observation}though ${describeOp(history, enqueue.event)} ${why}.`;
   };
-  findings.add('unexpected', enqueue === undefined ? [early.event] : [enqueue.event, early.event], say, key);
+  findings.add(
+    'unexpected',
+    enqueue === undefined ? [early.event] : [enqueue.event, early.event],
+    explain,
+    key,
+  );
 }
 
 /** Reports an element that was dequeued more often than enqueued. */
@@ -85,7 +90,7 @@ export function reportDuplicated(
   // An element that was never enqueued is reported as unexpected instead.
   if (enqueues.length === 0 || dequeues.length <= enqueues.length) return;
   const taken = dequeues.slice(0, enqueues.length + 1);
-  const say = () => {
+  const explain = () => {
     const times = enqueues.length === 1 ? 'once' : `${enqueues.length} times`;
     const by = joined(
       taken.map((dequeue) => describeOp(history, dequeue.event)),
@@ -96,7 +101,7 @@ export function reportDuplicated(
   findings.add(
     'duplicated',
     [...enqueues, ...taken].map((op) => op.event),
-    say,
+    explain,
     key,
   );
 }

@@ -99,7 +99,7 @@ function reportLost(
   const unknown = ops.filter((op) => op.f !== 'enqueue' && op.outcome === 'info');
   if (unknown.some((op) => op.f === 'drain') || lost.length <= unknown.length) return;
   for (const enqueue of lost) {
-    const say = () => {
+    const explain = () => {
       const excuse =
         unknown.length === 0
           ? ''
@@ -107,6 +107,6 @@ function reportLost(
       return phrase`${describeOp(history, enqueue.event)} was acknowledged, but ${formatValue(enqueue.argument)} never came out, and
           ${describeOp(history, empty.event)} left nothing behind${excuse}.`;
     };
-    findings.add('lost', [enqueue.event, empty.event], say, key);
+    findings.add('lost', [enqueue.event, empty.event], explain, key);
   }
 }

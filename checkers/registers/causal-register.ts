@@ -106,10 +106,10 @@ function isAfter(one: unknown, other: unknown): boolean {
 function reportLink(history: History, findings: Findings, before: Operation, op: Operation): void {
   const position = history.marks(before.event)?.position;
   const link = history.marks(op.event)?.link;
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, op.event)} links to position ${formatValue(link)}, and not to
       ${formatValue(position)}, where ${describeOp(history, before.event)} stands, the last before it.`;
-  findings.add('broken-link', [before.event, op.event], say, op.key);
+  findings.add('broken-link', [before.event, op.event], explain, op.key);
 }
 
 interface Read {
@@ -125,16 +125,16 @@ function checkRead(history: History, findings: Findings, { read, write, isWritte
   const isInitial = value === null || (value === 0 && !isWritten);
   if (isInitial && write === undefined) return;
   if (!isInitial && !isWritten) {
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, read.event)} found ${formatValue(value)}, which nobody ever wrote.`;
-    findings.add('ThinAirRead', [read.event], say, read.key);
+    findings.add('ThinAirRead', [read.event], explain, read.key);
     return;
   }
-  const say = () =>
+  const explain = () =>
     write === undefined
       ? phrase`${describeOp(history, read.event)} found ${formatValue(value)} before it was written.`
       : phrase`${describeOp(history, read.event)} found ${formatValue(value)}, though ${describeOp(history, write.event)}
           had led to it.`;
   const ops = write === undefined ? [read.event] : [write.event, read.event];
-  findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, say, read.key);
+  findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, explain, read.key);
 }

@@ -90,14 +90,14 @@ function checkRead(
   const held = new Set(value.map(identity));
   const unknown = value.find((row) => !(begun.get(identity(row))! < read.end));
   if (unknown !== undefined) {
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, read.event)} holds ${formatValue(unknown)}, which nobody wrote, or only in vain.`;
-    findings.add('unexpected', [read.event], say, read.key);
+    findings.add('unexpected', [read.event], explain, read.key);
   }
   const missed = acknowledged.find((op) => !held.has(identity(op.argument)));
   const seen = writes.findLast((op) => held.has(identity(op.argument)));
   if (missed === undefined || seen === undefined || missed.end > seen.begin) return;
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, missed.event)} was acknowledged before ${describeOp(history, seen.event)} began, yet
       ${describeOp(history, read.event)} holds ${formatValue(seen.argument)} and not ${formatValue(missed.argument)}.`;
   const evidence = () => {
@@ -109,5 +109,5 @@ function checkRead(
     ];
     return { edges };
   };
-  findings.add('causal-reverse', [missed.event, seen.event, read.event], say, read.key, evidence);
+  findings.add('causal-reverse', [missed.event, seen.event, read.event], explain, read.key, evidence);
 }

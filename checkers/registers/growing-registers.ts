@@ -77,10 +77,10 @@ function reportLostUpdates(
     const [one, other] = same.map(({ op }) => ops[op]!);
     if (one === undefined || other === undefined) continue;
     const { key, value } = same[0]!;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, one.event)} and ${describeOp(history, other.event)} both made ${value} of register
         ${formatValue(key)}, so one increment is lost.`;
-    findings.add('lost-update', [one.event, other.event], say, undefined, () => ({ keys: [key] }));
+    findings.add('lost-update', [one.event, other.event], explain, undefined, () => ({ keys: [key] }));
   }
 }
 
@@ -150,7 +150,7 @@ function reportCycle(
         phrase`${a} has ${was} in register ${formatValue(key)}, and ${b} has ${is}.`,
       );
     });
-  const say = () => {
+  const explain = () => {
     const words = steps().map(({ text }) => phrase`${text} `);
     const first = describeOp(history, ops[cycle[0]!]!.event);
     return phrase`${words[0]}${words[1]}${words[2] ?? ''}${words.length > 3 ? 'And so on. ' : ''}So ${first} must come before itself.`;
@@ -158,7 +158,7 @@ function reportCycle(
   findings.add(
     'monotonic-cycle',
     cycle.map((i) => ops[i]!.event),
-    say,
+    explain,
     undefined,
     () => ({ edges: steps() }),
   );

@@ -95,10 +95,10 @@ function observationOf(history: History, op: Operation): Observation {
 function reportLostUpdates(history: History, findings: Findings, increments: readonly Observation[]): void {
   for (const [value, [one, other]] of groupBy(increments, (observation) => observation.value)) {
     if (one === undefined || other === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, one.op.event)} and ${describeOp(history, other.op.event)} both answered with ${value}, so one
         increment is lost.`;
-    findings.add('lost-update', [one.op.event, other.op.event], say, one.op.key);
+    findings.add('lost-update', [one.op.event, other.op.event], explain, one.op.key);
   }
 }
 
@@ -113,10 +113,10 @@ function reportSession(history: History, findings: Findings, observations: reado
     if (observation.value >= before.value && !isEarlier) return;
     const [was, is] =
       observation.value < before.value ? [before.value, observation.value] : [before.time, observation.time];
-    const say = () =>
+    const explain = () =>
       phrase`Process ${observation.op.process} saw ${formatValue(was)} and then ${formatValue(is)}, which is less:
         ${describeOp(history, before.op.event)}, then ${describeOp(history, observation.op.event)}.`;
-    findings.add('monotonic-reads', [before.op.event, observation.op.event], say, observation.op.key);
+    findings.add('monotonic-reads', [before.op.event, observation.op.event], explain, observation.op.key);
   });
 }
 
@@ -128,10 +128,10 @@ function reportTimes(history: History, findings: Findings, observations: readonl
   timed.forEach((later, i) => {
     const earlier = timed[i - 1];
     if (earlier === undefined || earlier.value <= later.value) return;
-    const say = () =>
+    const explain = () =>
       phrase`At ${formatValue(earlier.time)} the value was ${earlier.value}, and at ${formatValue(later.time)} it was
         ${later.value}, which is less: ${describeOp(history, earlier.op.event)} and ${describeOp(history, later.op.event)}.`;
-    findings.add('time-order', [earlier.op.event, later.op.event], say, later.op.key);
+    findings.add('time-order', [earlier.op.event, later.op.event], explain, later.op.key);
   });
 }
 

@@ -133,18 +133,18 @@ function checkSource(
   const writer = writes.get(key);
   if (writer !== undefined && wroteIt(writer)) {
     if (writer.begin < reader.end) return;
-    const say = () => phrase`${read()}, but ${describeOp(history, writer.event)} began only later.`;
-    findings.add('future-read', [reader.event, writer.event], say, key);
+    const explain = () => phrase`${read()}, but ${describeOp(history, writer.event)} began only later.`;
+    findings.add('future-read', [reader.event, writer.event], explain, key);
     return;
   }
   const aborted = failed.get(key)?.find(wroteIt);
   if (aborted === undefined) {
-    const say = () => phrase`${read()}, but nobody wrote ${formatValue(value)} to it.`;
-    findings.add('garbage-read', [reader.event], say, key);
+    const explain = () => phrase`${read()}, but nobody wrote ${formatValue(value)} to it.`;
+    findings.add('garbage-read', [reader.event], explain, key);
     return;
   }
-  const say = () => phrase`${read()}, but ${describeOp(history, aborted.event)} failed.`;
-  findings.add('G1a', [aborted.event, reader.event], say, key);
+  const explain = () => phrase`${read()}, but ${describeOp(history, aborted.event)} failed.`;
+  findings.add('G1a', [aborted.event, reader.event], explain, key);
 }
 
 interface View {
@@ -167,13 +167,13 @@ function noteView(history: History, findings: Findings, { views, writes, op, has
   if (opposite === undefined || both.reported) return;
   both.reported = true;
   const [a, b] = [formatValue(has), formatValue(lacks)];
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, opposite.event)} saw the write of key ${b} and not that of key ${a}, so ${b} was written first;
       ${describeOp(history, op.event)} saw the write of ${a} and not that of ${b}, so ${a} was: no order of the two
       writes explains both.`;
   const written = [has, lacks].flatMap((key) => writes.get(key) ?? []);
   const ops = [...written, opposite, op].map(({ event }) => event);
-  findings.add('long-fork', ops, say, undefined, () => ({
+  findings.add('long-fork', ops, explain, undefined, () => ({
     keys: [has, lacks],
     edges: written.length < 2 ? [] : forkEdges(history, written as [Operation, Operation], [op, opposite]),
   }));

@@ -86,11 +86,11 @@ function checkRows({ history, findings, addOf }: Subject, read: Operation, rows:
     if (before === undefined) return;
     const [[a, from], [b, to]] = [before, row];
     if (a === b) {
-      const say = () => phrase`${describeOp(history, read.event)} holds the number ${a} more than once.`;
-      findings.add('duplicate', [read.event], say, read.key);
+      const explain = () => phrase`${describeOp(history, read.event)} holds the number ${a} more than once.`;
+      findings.add('duplicate', [read.event], explain, read.key);
     } else if (from > to) {
       const writers = [a, b].flatMap((number) => addOf.get(number) ?? []);
-      const say = () => {
+      const explain = () => {
         const by = joined(
           writers.map((op) => describeOp(history, op.event)),
           ' and ',
@@ -98,7 +98,7 @@ function checkRows({ history, findings, addOf }: Subject, read: Operation, rows:
         return phrase`${describeOp(history, read.event)} holds ${a} with the time ${String(from)} and the greater ${b} with the lesser
           time ${String(to)}: the database ordered the two transactions one way and timed them the other${writers.length === 0 ? '' : phrase` (${by})`}.`;
       };
-      findings.add('time-order', [...writers.map((op) => op.event), read.event], say, read.key);
+      findings.add('time-order', [...writers.map((op) => op.event), read.event], explain, read.key);
     }
   });
 }
@@ -108,10 +108,10 @@ function reportSessions({ history, findings, adds }: Subject): void {
     own.forEach((add, i) => {
       const before = own[i - 1];
       if (before === undefined || before.row[0] < add.row[0]) return;
-      const say = () =>
+      const explain = () =>
         phrase`Process ${add.op.process} inserted ${before.row[0]} and then ${add.row[0]}, which is not greater:
           ${describeOp(history, before.op.event)}, then ${describeOp(history, add.op.event)}.`;
-      findings.add('session-order', [before.op.event, add.op.event], say, add.op.key);
+      findings.add('session-order', [before.op.event, add.op.event], explain, add.op.key);
     });
   }
 }
@@ -120,9 +120,9 @@ function reportLost({ history, findings, adds }: Subject, last: Operation, rows:
   const held = new Set(rows.map(([number]) => number));
   for (const { op, row } of adds) {
     if (op.end > last.begin || held.has(row[0])) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, op.event)} was acknowledged, yet the last read, ${describeOp(history, last.event)},
         lacks ${row[0]}.`;
-    findings.add('lost', [op.event, last.event], say, op.key);
+    findings.add('lost', [op.event, last.event], explain, op.key);
   }
 }

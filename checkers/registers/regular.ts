@@ -108,13 +108,13 @@ function reportStale(
   latest: Operation,
 ): void {
   const events = [...(write === null ? [] : [write.event]), latest.event, read.event];
-  const say = () => {
+  const explain = () => {
     const ended = phrase`${describeOp(history, latest.event)} had ended before the read began`;
     const after =
       write === null ? '' : phrase`, and had begun after ${describeOp(history, write.event)} had ended`;
     return phrase`${describeOp(history, read.event)} returned a value that was replaced already: ${ended}${after}.`;
   };
-  findings.add('stale-read', events, say, read.key);
+  findings.add('stale-read', events, explain, read.key);
 }
 
 function reportThinAir(
@@ -126,11 +126,11 @@ function reportThinAir(
   const id = identity(read.result);
   const later = writes.find((op) => identity(written(op)) === id);
   const events = later === undefined ? [read.event] : [later.event, read.event];
-  const say = () => {
+  const explain = () => {
     const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}${ofKey(read.key)}`;
     return later === undefined
       ? phrase`${observation}, which nobody can have written.`
       : phrase`${observation} before ${describeOp(history, later.event)} had begun.`;
   };
-  findings.add('thin-air', events, say, read.key);
+  findings.add('thin-air', events, explain, read.key);
 }

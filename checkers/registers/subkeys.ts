@@ -72,12 +72,12 @@ interface Gap {
 }
 
 function reportGap(history: History, findings: Findings, { read, write, later, missing }: Gap): void {
-  const say = () => {
+  const explain = () => {
     const by =
       write === undefined ? '' : phrase`, which ${describeOp(history, write.event)} wrote before that`;
     return phrase`${describeOp(history, read.event)} found the subkey ${formatValue(later)}, and after that not
       subkey number ${missing}${by}.`;
   };
   const ops = write === undefined ? [read.event] : [write.event, read.event];
-  findings.add('monotonic-writes', ops, say, read.key);
+  findings.add('monotonic-writes', ops, explain, read.key);
 }

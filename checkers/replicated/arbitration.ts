@@ -90,8 +90,8 @@ function report({ history, findings, key }: Case, { updates }: Knowledge, cycle:
           );
     }),
   });
-  const say = () => cycleText(history, updates, cycle);
-  findings.add('arbitration', [...writes, ...reads], say, key, evidence);
+  const explain = () => cycleText(history, updates, cycle);
+  findings.add('arbitration', [...writes, ...reads], explain, key, evidence);
 }
 
 function cycleText(history: History, updates: readonly Update[], cycle: readonly Before[]): Words {

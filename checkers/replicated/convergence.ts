@@ -134,7 +134,7 @@ function agree({ history, findings, key, finals }: Subject, content: Content, is
   const [most, fewer] = groups;
   if (most === undefined) return false;
   if (fewer === undefined) return true;
-  const say = () => {
+  const explain = () => {
     const answers = groups.map((reads) => {
       const shown = isSet
         ? `${elementsOf(history, reads[0]!).length} elements`
@@ -145,7 +145,7 @@ function agree({ history, findings, key, finals }: Subject, content: Content, is
     return phrase`After the last update and every fault were over, the nodes do not agree on the value${ofKey(key)}:
         ${list(answers)}${difference}. See ${describeOp(history, most[0]!.event)} and ${describeOp(history, fewer[0]!.event)}.`;
   };
-  findings.add('unconverged', [most[0]!.event, fewer[0]!.event], say, key);
+  findings.add('unconverged', [most[0]!.event, fewer[0]!.event], explain, key);
   return false;
 }
 
@@ -190,13 +190,18 @@ function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean)
       if (reported.has(id) || writers.some((op) => op.outcome !== 'fail' && op.begin < read.end)) continue;
       reported.add(id);
       const writer = writers[0];
-      const say = () => {
+      const explain = () => {
         const observed = phrase`${describeOp(history, read.event)} shows ${formatValue(value)}, `;
         if (writer === undefined) return phrase`${observed}which nobody wrote.`;
         const why = writer.outcome === 'fail' ? 'surely had no effect' : 'began only later';
         return phrase`${observed}though ${describeOp(history, writer.event)} ${why}.`;
       };
-      findings.add('thin-air', writer === undefined ? [read.event] : [writer.event, read.event], say, key);
+      findings.add(
+        'thin-air',
+        writer === undefined ? [read.event] : [writer.event, read.event],
+        explain,
+        key,
+      );
     }
   }
 }
@@ -211,11 +216,11 @@ function reportMissingElements({ history, findings, key, ops, finals, isComplete
     const id = identity(add.argument);
     const without = [...held.keys()].filter((read) => held.get(read)!.has(id) === false);
     if (without.length === 0) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, add.event)} was acknowledged, but the element is missing at the end
         on ${list(without.map(placeOf))}: see ${describeOp(history, without[0]!.event)}.`;
     const isLost = isComplete && without.length === held.size;
-    findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], say, key);
+    findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], explain, key);
   }
 }
 
@@ -228,11 +233,11 @@ function reportRegister(subject: Subject): void {
     const winners = byValue.get(id) ?? [];
     const acknowledged = writes.findLast((op) => op.outcome === 'ok');
     if (id === null && winners.length === 0 && acknowledged !== undefined) {
-      const say = () =>
+      const explain = () =>
         phrase`${describeOp(history, acknowledged.event)} was acknowledged, but at the end there is no value
           on ${list(reads.map(placeOf))}: see ${describeOp(history, read.event)}.`;
       const isLost = isComplete && reads.length === finals.byNode.size;
-      findings.add(isLost ? 'lost' : 'missing', [acknowledged.event, read.event], say, key);
+      findings.add(isLost ? 'lost' : 'missing', [acknowledged.event, read.event], explain, key);
     }
     // The write that won is known only if the value was written once.
     const chain = winners.length === 1 ? overwrittenBy(winners[0]!, ops) : undefined;
@@ -247,7 +252,7 @@ function reportLostUpdate(
 ): void {
   const lost = chain[chain.length - 1]!.to;
   const events = chain.flatMap((step) => [step.from.event, step.via.event, step.to.event]);
-  const say = () => {
+  const explain = () => {
     const steps = chain.map(({ from, via, to }) => {
       const verb = via === from ? 'wrote' : 'read';
       return `process ${to.process} ${verb} ${formatValue(written(from))} and then wrote ${formatValue(written(to))} at ${to.node}`;
@@ -256,5 +261,5 @@ function reportLostUpdate(
         ${describeOp(history, read.event)}, an older value, for ${list(steps)};
         it ended ${formatTime(read.endTime - lost.endTime)} after the lost write was acknowledged.`;
   };
-  findings.add('lost-update', [...events, read.event], say, key);
+  findings.add('lost-update', [...events, read.event], explain, key);
 }

@@ -40,7 +40,7 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
   const sum = delivered.reduce((up, { op }) => up + deltaOf(history, op), 0);
   const unsure = maybe(observation).map((op) => deltaOf(history, op));
   if (isSumOfSome(unsure, state - sum)) return false;
-  const say = () => {
+  const explain = () => {
     const some =
       unsure.length === 0 ? '' : ` and perhaps some of ${count(unsure.length, 'update')} of unknown outcome`;
     const all = total(seen) === 0 ? 'nothing' : count(total(seen), 'update');
@@ -49,6 +49,6 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
   };
   // List the updates only if there are few enough to add up by hand.
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];
-  findings.add('wrong-sum', [...few, observation.op.event], say, key);
+  findings.add('wrong-sum', [...few, observation.op.event], explain, key);
   return true;
 }

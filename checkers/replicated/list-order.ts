@@ -65,11 +65,11 @@ function reportReversal(
   two: Observation,
 ): void {
   const inserts = updates.filter(({ op }) => op.f === 'insert' && [a, b].some((x) => isOf(op.argument, x)));
-  const say = () =>
+  const explain = () =>
     phrase`${formatValue(a)} and ${formatValue(b)} stand in opposite orders: ${describeOp(history, one.op.event)} shows
       ${formatValue(b)} first, ${describeOp(history, two.op.event)} ${formatValue(a)}.`;
   const witnesses = inserts.flatMap(({ op }) => (op === one.op || op === two.op ? [] : [op.event]));
-  findings.add('list-order', [...witnesses, one.op.event, two.op.event], say, undefined, () => ({
+  findings.add('list-order', [...witnesses, one.op.event, two.op.event], explain, undefined, () => ({
     witnesses,
   }));
 }
@@ -90,7 +90,7 @@ function reportCycle({ history, findings }: Case, orders: Orders): void {
     b: formatValue(orders.elements[cycle[(i + 1) % cycle.length]!]),
     observation: orders.behind[a]!.get(cycle[(i + 1) % cycle.length]!)!,
   }));
-  const say = () => {
+  const explain = () => {
     const seen = steps.map(
       ({ a, b, observation }) => phrase`${a} before ${b} in ${describeOp(history, observation.op.event)}`,
     );
@@ -99,7 +99,7 @@ function reportCycle({ history, findings }: Case, orders: Orders): void {
   findings.add(
     'list-order',
     steps.map(({ observation }) => observation.op.event),
-    say,
+    explain,
   );
 }
 

@@ -62,9 +62,9 @@ function reportUnwritten(
   }
   const last = knowledge.updates.findLast((_, u) => knowledge.includes(counts, u));
   if (last === undefined) return;
-  const say = () =>
+  const explain = () =>
     phrase`${shows()}, though its replica had delivered ${describeOp(history, last.op.event)}.`;
-  findings.add('lost', [last.op.event, op.event], say, key);
+  findings.add('lost', [last.op.event, op.event], explain, key);
 }
 
 /** Reports an observation of a write although the replica had delivered a causally later one. */
@@ -76,9 +76,9 @@ function reportReplaced(
   write: number,
 ): void {
   const later = knowledge.updates.find((_, u) => knowledge.includes(counts, u) && knowledge.knew(u, write))!;
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, op.event)}, though its replica had delivered ${describeOp(history, later.op.event)},
       whose replica knew ${formatValue(state)} already and replaced it.`;
   const events = [knowledge.updates[write]!.op.event, later.op.event, op.event];
-  findings.add('resurrected', events, say, key);
+  findings.add('resurrected', events, explain, key);
 }

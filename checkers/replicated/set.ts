@@ -101,9 +101,9 @@ function reportDuplicated({ history, findings, key }: Case, observation: Observa
   const [element] = [...groupBy(elementsOf(history, observation), identity).values()].find(
     ({ length }) => length > 1,
   )!;
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, observation.op.event)} shows ${formatValue(element)}${ofKey(key)} more than once.`;
-  findings.add('duplicated', [observation.op.event], say, key);
+  findings.add('duplicated', [observation.op.event], explain, key);
 }
 
 function reportLost(
@@ -114,7 +114,7 @@ function reportLost(
   clearing: readonly Update[],
 ): void {
   const rival = clearing.findLast((update) => update !== add && !knewOf(add, update));
-  const say = () => {
+  const explain = () => {
     const why =
       rival === undefined
         ? 'and nothing that took it out'
@@ -123,7 +123,7 @@ function reportLost(
         ${describeOp(history, add.op.event)}, ${why}.`;
   };
   const events = rival === undefined ? [add.op.event] : [add.op.event, rival.op.event];
-  findings.add('lost', [...events, op.event], say, key);
+  findings.add('lost', [...events, op.event], explain, key);
 }
 
 /**
@@ -149,10 +149,10 @@ function reportUnexpected(
     return;
   }
   const remover = clearing.find((update) => knewOf(update, add))!;
-  const say = () => {
+  const explain = () => {
     const others = adds.length === 1 ? '' : ', and every other add of it was taken out likewise';
     return phrase`${shows()}, though its replica had delivered ${describeOp(history, remover.op.event)}, which knew of
         ${describeOp(history, add.op.event)}${others}.`;
   };
-  findings.add('resurrected', [add.op.event, remover.op.event, op.event], say, key);
+  findings.add('resurrected', [add.op.event, remover.op.event, op.event], explain, key);
 }

@@ -106,7 +106,7 @@ function reportDivergence(
     }
     if (placeOf(other.read) !== placeOf(observation.read)) comparable++;
     if (canonical(other.state) === canonical(observation.state)) continue;
-    const say = () => {
+    const explain = () => {
       const n = observation.updates.size;
       const same =
         n === 0 ? 'no update at all' : n === 1 ? 'the very same update' : `the very same ${n} updates`;
@@ -114,7 +114,7 @@ function reportDivergence(
           ${formatValue(other.state)} and ${formatValue(observation.state)}: see ${describeOp(history, other.read.event)} and
           ${describeOp(history, observation.read.event)}.`;
     };
-    findings.add('divergence', [other.read.event, observation.read.event], say, observation.read.key);
+    findings.add('divergence', [other.read.event, observation.read.event], explain, observation.read.key);
   }
   return comparable;
 }
@@ -162,7 +162,7 @@ function reportUndelivered(
     if (without.length === 0) continue;
     const nodes = list(without.map(({ read }) => placeOf(read)));
     const last = without[0]!.read;
-    const say = () => {
+    const explain = () => {
       const known =
         op.f === 'read'
           ? phrase`${describeOp(history, op.event)} holds the update ${formatValue(update)}`
@@ -171,6 +171,6 @@ function reportUndelivered(
           ${describeOp(history, last.event)}.`;
     };
     const isLost = isComplete && without.length === finals.length;
-    findings.add(isLost ? 'lost' : 'undelivered', [op.event, last.event], say, op.key);
+    findings.add(isLost ? 'lost' : 'undelivered', [op.event, last.event], explain, op.key);
   }
 }

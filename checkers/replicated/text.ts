@@ -78,21 +78,21 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
     const isShown = shown.delete(identity(element));
     const deleted = deletes.find(delivered);
     if (isShown && deleted !== undefined) {
-      const say = () =>
+      const explain = () =>
         phrase`${shows()} shows ${formatValue(element)}, though its replica had delivered ${describeOp(history, deleted.op.event)}.`;
-      findings.add('resurrected', [insert.op.event, deleted.op.event, op.event], say);
+      findings.add('resurrected', [insert.op.event, deleted.op.event, op.event], explain);
     } else if (!isShown && deleted === undefined && mayBeDeleted-- <= 0) {
-      const say = () =>
+      const explain = () =>
         phrase`${shows()} lacks ${formatValue(element)}, though its replica had delivered
           ${describeOp(history, insert.op.event)} and no deletion of it.`;
-      findings.add('lost', [insert.op.event, op.event], say);
+      findings.add('lost', [insert.op.event, op.event], explain);
     }
   }
   for (const id of shown) {
     if (maybe.some(({ f, argument }) => f === 'insert' && identity(elementOf(argument)) === id)) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${shows()} shows ${formatValue(id)}, but its replica had delivered no insert of it.`;
-    findings.add('thin-air', [op.event], say);
+    findings.add('thin-air', [op.event], explain);
   }
 }
 
@@ -104,9 +104,9 @@ function judgePlace(object: Case, observation: Observation): void {
   const place = state.findIndex((each) => identity(each) === identity(element));
   const due = Math.min(at, state.length - 1);
   if (place < 0 || place === due) return;
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, observation.op.event)} put ${formatValue(element)} at place ${place} of its own replica's text instead of ${due}.`;
-  findings.add('misplaced', [observation.op.event], say);
+  findings.add('misplaced', [observation.op.event], explain);
 }
 
 function elementOf(value: unknown): unknown {

@@ -107,19 +107,19 @@ function reportDecision(
 ): void {
   if ('cycle' in decision) {
     const ops = decision.cycle.flatMap(({ from, to, read }) => (read < 0 ? [from, to] : [from, to, read]));
-    const say = () =>
+    const explain = () =>
       phrase`No sequence of the operations explains every read: ${cycleText(sessions, stepsOf(sessions, decision.cycle))}.`;
     const evidence = () => ({ edges: edgesOf(sessions, stepsOf(sessions, decision.cycle)) });
-    findings.add('nonsequential', eventsOf(sessions, ops), say, undefined, evidence);
+    findings.add('nonsequential', eventsOf(sessions, ops), explain, undefined, evidence);
     return;
   }
-  const say = () =>
+  const explain = () =>
     phrase`No sequence of the operations explains every read. The longest that keeps the order of each process can go on with
       none of these: ${joined(
         decision.stuckAt.map((op) => describe(sessions, op)),
         '; ',
       )}.`;
-  findings.add('nonsequential', eventsOf(sessions, decision.stuckAt), say);
+  findings.add('nonsequential', eventsOf(sessions, decision.stuckAt), explain);
 }
 
 /** Reports a minimized counterexample. `sessions` holds only its operations, a subset of `history`. */
@@ -130,7 +130,7 @@ function reportCore(
   decision: { readonly cycle: readonly Must[] } | { readonly stuckAt: readonly number[] },
 ): void {
   const events = [...new Set(sessions.event)].sort((a, b) => a - b);
-  const say = () => {
+  const explain = () => {
     const why =
       'cycle' in decision ? phrase`: ${cycleText(sessions, stepsOf(sessions, decision.cycle))}` : '';
     const [only] = events;
@@ -150,7 +150,7 @@ function reportCore(
     const inHistory = (event: number) => places.get(event)!;
     return { edges: edges.map((edge) => ({ ...edge, from: inHistory(edge.from), to: inHistory(edge.to) })) };
   };
-  findings.add('nonsequential', [...places.values()], say, undefined, evidence);
+  findings.add('nonsequential', [...places.values()], explain, undefined, evidence);
 }
 
 function stepsOf(sessions: Sessions, cycle: readonly Must[]): Step[] {

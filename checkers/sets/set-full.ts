@@ -109,12 +109,12 @@ function reportInvalidReads(
   if (duplicated !== undefined) {
     const { read, times } = duplicated;
     const ops = [...element.adds.slice(0, 4).map((add) => add.event), read.event];
-    const say = () => phrase`${describeOp(history, read.event)} holds ${value} ${times} times.`;
-    findings.add('duplicated', ops, say, key);
+    const explain = () => phrase`${describeOp(history, read.event)} holds ${value} ${times} times.`;
+    findings.add('duplicated', ops, explain, key);
   }
   if (unexpected !== undefined) {
     const add = element.adds[0] ?? element.failed;
-    const say = () => {
+    const explain = () => {
       const observation = phrase`${describeOp(history, unexpected.event)} holds ${value}, `;
       if (add === undefined) return phrase`${observation}which nobody added.`;
       const why = add === element.failed ? 'surely had no effect' : 'began only later';
@@ -123,7 +123,7 @@ function reportInvalidReads(
     findings.add(
       'unexpected',
       add === undefined ? [unexpected.event] : [add.event, unexpected.event],
-      say,
+      explain,
       key,
     );
   }
@@ -132,10 +132,10 @@ function reportInvalidReads(
 function reportLost(history: History, findings: Findings, key: Key | undefined, element: Element): void {
   const missed = element.lastMissed!;
   const known = howKnown(history, element);
-  const say = () =>
+  const explain = () =>
     phrase`${known.sentence()}, yet ${describeOp(history, missed.event)}, which began after that,
       does not hold it, and no later read does: ${formatValue(element.value)} was lost.`;
-  findings.add('lost', [...known.ops, missed.event], say, key);
+  findings.add('lost', [...known.ops, missed.event], explain, key);
 }
 
 function reportStale(
@@ -148,10 +148,10 @@ function reportStale(
   const missed = element.lastMissed!;
   const seen = element.lastSeen!;
   const known = howKnown(history, element);
-  const say = () =>
+  const explain = () =>
     phrase`${known.sentence()}, yet ${describeOp(history, missed.event)}, which began ${formatTime(latency)} after
       that, does not hold it, though ${describeOp(history, seen.event)} does: the read that missed it was stale.`;
-  findings.add('stale', [...known.ops, missed.event, seen.event], say, key);
+  findings.add('stale', [...known.ops, missed.event, seen.event], explain, key);
 }
 
 function howKnown(history: History, element: Element): { ops: number[]; sentence: () => Phrase } {

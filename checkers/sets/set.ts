@@ -82,10 +82,10 @@ function elementsOf(history: History, read: Operation): Map<unknown, unknown> {
 function reportLost({ history, findings, key, last, held }: LastRead, adds: readonly Operation[]): void {
   for (const add of adds) {
     if (add.outcome !== 'ok' || add.end > last.begin || held.has(identity(add.argument))) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, add.event)} was acknowledged, but the last read, ${describeOp(history, last.event)},
         does not hold ${formatValue(add.argument)}.`;
-    findings.add('lost', [add.event, last.event], say, key);
+    findings.add('lost', [add.event, last.event], explain, key);
   }
 }
 
@@ -105,10 +105,10 @@ function reportResurrected(
       .get(id)
       ?.find(({ begin, end }) => begin > (lastAdded ?? Infinity) && end < last.begin);
     if (removal === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, removal.event)} was acknowledged after every add of ${formatValue(element)},
         but the last read, ${describeOp(history, last.event)}, still holds it.`;
-    findings.add('resurrected', [removal.event, last.event], say, key);
+    findings.add('resurrected', [removal.event, last.event], explain, key);
   }
 }
 
@@ -131,12 +131,12 @@ function reportUnexpected(
       fate[add.outcome === 'ok' ? 'ok' : 'recovered']++;
       continue;
     }
-    const say = () => {
+    const explain = () => {
       const observation = phrase`The last read, ${describeOp(history, last.event)}, holds ${formatValue(element)}, `;
       if (add === undefined) return phrase`${observation}which nobody added.`;
       return phrase`${observation}though ${describeOp(history, add.event)} ${add.outcome === 'fail' ? 'surely had no effect' : 'began only later'}.`;
     };
-    findings.add('unexpected', add === undefined ? [last.event] : [add.event, last.event], say, key);
+    findings.add('unexpected', add === undefined ? [last.event] : [add.event, last.event], explain, key);
   }
   return fate;
 }

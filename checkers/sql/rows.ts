@@ -41,10 +41,10 @@ function checkScan(
 ): void {
   const seen = new Set<number>();
   for (const [key] of rows) {
-    const say = (what: string) => () =>
+    const explain = (what: string) => () =>
       phrase`${describeOp(history, event)} scanned keys ${low} to ${high} and got key ${key} ${what}.`;
-    if (key < low || key > high) findings.add('unexpected', [event], say('from outside that range'), key);
-    else if (seen.has(key)) findings.add('duplicated', [event], say('twice'), key);
+    if (key < low || key > high) findings.add('unexpected', [event], explain('from outside that range'), key);
+    else if (seen.has(key)) findings.add('duplicated', [event], explain('twice'), key);
     seen.add(key);
   }
 }
@@ -53,10 +53,10 @@ function checkRollbacks({ history, writes, findings }: RowChecks, event: number,
   for (const element of elements) {
     const writer = writes.rollbackOf(key, element);
     if (writer === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, event)} read ${formatValue(element)} from key ${key}, but
         ${describeOp(history, writer)} had undone that append by rolling back to a savepoint.`;
-    findings.add('G1a', [writer, event], say, key);
+    findings.add('G1a', [writer, event], explain, key);
   }
 }
 
@@ -70,10 +70,10 @@ function checkDurability(
   const present = new Set(elements);
   for (const [element, writer] of writes.acknowledgedOf(key)) {
     if (writer > began || present.has(element)) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, writer)} appended ${formatValue(element)} to key ${key} and committed, but
         ${describeOp(history, event)} later read the latest state of that key and got ${formatValue(elements)}.`;
-    findings.add('lost-append', [writer, event], say, key);
+    findings.add('lost-append', [writer, event], explain, key);
     return false;
   }
   return true;

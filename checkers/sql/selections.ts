@@ -23,12 +23,12 @@ export function checkSelections(checks: SelectionChecks, { event, steps }: Trans
     const possible = new Set(candidates.map(({ key }) => key));
     const keys = new Set<number>();
     for (const key of returned ?? []) {
-      const say = (what: string) => () =>
+      const explain = (what: string) => () =>
         phrase`${describeOp(history, event)} selected group ${predicate[2]} among members ${predicate[0]} to
           ${predicate[1]} and got member ${key}${what}.`;
       if (!possible.has(key))
-        findings.add('unexpected', [event], say(', which never matched that predicate'));
-      else if (keys.has(key)) findings.add('duplicated', [event], say(' twice'));
+        findings.add('unexpected', [event], explain(', which never matched that predicate'));
+      else if (keys.has(key)) findings.add('duplicated', [event], explain(' twice'));
       keys.add(key);
     }
     if (method === LATEST)

@@ -3,7 +3,7 @@ import type { Range, TransactionEvent } from './steps.ts';
 /** An index of the appends of a history, by key. */
 export class Writes {
   private readonly keys = new Set<number>();
-  /** By key and element, the last event of the transaction. */
+  /** For each key and element, the last event of the appending transaction. */
   private readonly rolledBack = new Map<number, Map<unknown, number>>();
   private readonly acknowledged = new Map<number, Map<unknown, number>>();
 

@@ -46,10 +46,10 @@ function checkDirtyReads(history: History): Verdict {
       for (const value of different) {
         const write = failed.get(value);
         if (write === undefined) continue;
-        const say = () =>
+        const explain = () =>
           phrase`${describeOp(history, read.event)} holds ${formatValue(write.argument)}, though
             ${describeOp(history, write.event)} was rolled back.`;
-        findings.add('failed-write-read', [write.event, read.event], say, read.key);
+        findings.add('failed-write-read', [write.event, read.event], explain, read.key);
       }
     }
   }

@@ -36,21 +36,21 @@ function checkInserts(history: History): Verdict {
     if (done.length > 0) counts.inserted++;
     if (inserts.length > 1) contested++;
     if (done.length > 1) {
-      const say = () =>
+      const explain = () =>
         phrase`${listed(done.slice(0, 2).map(({ event }) => describeOp(history, event)))} both succeeded${ofKey(key)}, though
           each was to insert only if there was nothing yet: neither saw the other.`;
       findings.add(
         'G2',
         done.slice(0, 2).map(({ event }) => event),
-        say,
+        explain,
         key,
       );
     }
     for (const { f, outcome, result, event } of ops) {
       if (f !== 'read' || outcome !== 'ok' || !Array.isArray(result) || result.length < 2) continue;
-      const say = () =>
+      const explain = () =>
         phrase`${describeOp(history, event)} holds ${result.length} rows, and there may be one at most.`;
-      findings.add('duplicated', [event], say, key);
+      findings.add('duplicated', [event], explain, key);
     }
   }
   const vacuous = contested === 0 ? ['no two inserts had the same key'] : [];

@@ -63,22 +63,22 @@ function checkRead(
     const id = identity(element);
     const add = addOf.get(id);
     if (held.has(id)) {
-      const say = () =>
+      const explain = () =>
         phrase`${describeOp(history, read.event)} holds ${formatValue(element)} more than once.`;
-      findings.add('duplicated', [read.event], say, read.key);
+      findings.add('duplicated', [read.event], explain, read.key);
     } else if (add === undefined) {
-      const say = () =>
+      const explain = () =>
         phrase`${describeOp(history, read.event)} holds ${formatValue(element)}, which nobody added.`;
-      findings.add('unexpected', [read.event], say, read.key);
+      findings.add('unexpected', [read.event], explain, read.key);
     } else seen.add(add);
     held.add(id);
   }
   for (const add of seen) {
     const missing = (add.argument as readonly unknown[]).filter((element) => !held.has(identity(element)));
     if (missing.length === 0) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, read.event)} holds a part of what ${describeOp(history, add.event)} added together, and not
         ${formatValue(missing)}.`;
-    findings.add('fractured-read', [add.event, read.event], say, read.key);
+    findings.add('fractured-read', [add.event, read.event], explain, read.key);
   }
 }

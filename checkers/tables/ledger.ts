@@ -46,13 +46,13 @@ function checkLedger(history: History): Verdict {
     const balance = counted.reduce((sum, { amount }) => sum + amount, 0);
     if (balance >= 0) continue;
     const withdrawals = counted.filter(({ amount }) => amount < 0).map(({ op }) => op);
-    const say = () =>
+    const explain = () =>
       phrase`Account ${formatValue(own[0]!.account)} is at ${balance} after ${count(withdrawals.length, 'withdrawal')}, the last
         ${describeOp(history, last(withdrawals).event)}: not all of them can have found enough.`;
     findings.add(
       'negative-balance',
       withdrawals.map(({ event }) => event),
-      say,
+      explain,
     );
   }
   const done = transfers.filter(({ op }) => op.outcome === 'ok');

@@ -36,14 +36,15 @@ function checkRecords(history: History): Verdict {
   const names = new Set(read.flatMap(({ found }) => found.flatMap((record) => Object.keys(record))));
   for (const { op, found } of read) {
     if (op.key !== undefined && found.length > 1) {
-      const say = () => phrase`${describeOp(history, op.event)} found ${found.length} records of one key.`;
-      findings.add('duplicated', [op.event], say, op.key);
+      const explain = () =>
+        phrase`${describeOp(history, op.event)} found ${found.length} records of one key.`;
+      findings.add('duplicated', [op.event], explain, op.key);
     }
     const partial = found.find((record) => !isWhole(record, names, op));
     if (partial === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, op.event)} found a record that is not whole: ${formatValue(partial)}.`;
-    findings.add('partial-record', [op.event], say, op.key);
+    findings.add('partial-record', [op.event], explain, op.key);
   }
   const counts = { reads: reads.length, records: read.reduce((sum, { found }) => sum + found.length, 0) };
   return findings.verdict('records', {

@@ -87,16 +87,16 @@ function report(history: History, findings: Findings, { record, op, without, hol
   const missing = () => describeOp(history, without.event);
   const value = () => formatValue(record);
   if (holder !== undefined) {
-    const say = () =>
+    const explain = () =>
       phrase`In the end the clients do not agree about ${value()}: ${describeOp(history, holder.event)} holds it, and ${missing()} does not.`;
-    findings.add('unconverged', [op.event, holder.event, without.event], say, op.key);
+    findings.add('unconverged', [op.event, holder.event, without.event], explain, op.key);
   } else if (op.f === 'write') {
-    const say = () =>
+    const explain = () =>
       phrase`${event()} was acknowledged, yet no strong read holds ${value()}, as ${missing()} shows.`;
-    findings.add('lost', [op.event, without.event], say, op.key);
+    findings.add('lost', [op.event, without.event], explain, op.key);
   } else {
-    const say = () =>
+    const explain = () =>
       phrase`${event()} found ${value()}, which no strong read holds, as ${missing()} shows: it was never committed.`;
-    findings.add('dirty-read', [op.event, without.event], say, op.key);
+    findings.add('dirty-read', [op.event, without.event], explain, op.key);
   }
 }

@@ -41,10 +41,10 @@ function checkVersions(history: History): Verdict {
       const known = first.get(identity(version));
       if (known === undefined) first.set(identity(version), { read, value });
       else if (identity(known.value) !== identity(value)) {
-        const say = () =>
+        const explain = () =>
           phrase`Version ${formatValue(version)} was ${formatValue(known.value)} for ${describeOp(history, known.read.event)}, and
             ${formatValue(value)} for ${describeOp(history, read.event)}.`;
-        findings.add('version-divergence', [known.read.event, read.event], say, read.key);
+        findings.add('version-divergence', [known.read.event, read.event], explain, read.key);
       }
     }
     counts.versions += first.size;

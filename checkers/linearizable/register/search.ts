@@ -89,7 +89,7 @@ function stateNames({ kind, value }: RegisterOperations): number[] {
 /** Maximum number of unobserved values that a message lists. */
 const MAX_UNSEEN = 3;
 
-/** Ids of the values that were written before event `until`, and that nobody read or expected. */
+/** Ids of the values that were written before event `until` but never read or expected. */
 function unseenValues(ops: RegisterOperations, until: number): number[] {
   const seen = new Set(stateNames(ops));
   const written = new Set<number>();

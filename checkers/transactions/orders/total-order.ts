@@ -37,7 +37,7 @@ class TotalOrder {
   private readonly graph: AcyclicGraph;
   private readonly choices: Choices;
   private readonly steps: Steps;
-  /** By key, the pairs of writers whose order became a choice. */
+  /** For each key, the pairs of writers that already have a choice. */
   private readonly chosen: readonly Set<number>[];
 
   constructor(problem: OrderProblem, newer: VersionPairs, level: Level, mode: Mode, steps: Steps) {

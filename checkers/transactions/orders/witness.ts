@@ -72,7 +72,7 @@ export class WitnessSearch {
   private readonly deadlines: Int32Array;
   /** For each transaction, its learned predecessors and the transactions that caused each constraint. */
   private readonly learned = new Map<number, Map<number, readonly number[]>>();
-  /** By micro-operation, 1 for a read that the search ignores after a deadlock. */
+  /** 1 for each read that the search ignores after a deadlock. */
   private readonly forgiven: Uint8Array;
   /** The completion being processed. No transaction invoked later can be scheduled yet. */
   private now = Number.POSITIVE_INFINITY;

@@ -65,7 +65,7 @@ class ListView {
   private readonly accesses: KeyAccesses;
   private readonly steps: Steps;
   private readonly builder: GraphBuilder;
-  /** By key, the session's last read of it. */
+  /** The session's last read of each key. */
   private readonly last = new Map<number, number>();
 
   constructor(txns: Transactions, writes: WriteIndex, accesses: KeyAccesses, steps: Steps) {
