@@ -14,7 +14,7 @@ export interface ClockConditionOptions {
 
 /**
  * The clock condition (Lamport 1978): if event a happened before b, a has the smaller timestamp. Strong
- * (Mattern 1989): if and only if. Operation `log`, on each node: → its events so far as `[event, message,
+ * (Mattern 1989): if and only if. The operation `log` returns a node's events so far as `[event, message,
  * timestamp]`, where the event is `local`, `send` or `receive`. A timestamp is a number, or a list of
  * numbers, which is less than another if it differs and no number in it is greater. The operations `local`
  * and `send` may return their timestamp, which must then be in the log (*inconsistent-log*).
