@@ -11,6 +11,7 @@ const PURPOSES: Readonly<Record<string, string>> = {
   'momus/test': 'Function tests: hosts, faults, recorded operations and invariants',
   'momus/checkers': 'Checkers and consistency models',
   momus: 'Generators, the types for your own systems and workloads, and running a spec from code',
+  'momus/servers': 'Clients for common protocols, and everything that the built-in servers use',
   'momus/cluster': 'A built-in algorithm on the hosts of a function test',
   'momus/compose': 'A Docker Compose file as a system under test',
   'momus/histories': 'Reading, writing and building histories',

@@ -2,6 +2,7 @@ import { promisesInTime } from '../src/core/world/liveness.ts';
 import { type AnyParameterValues, formatDefault, readParameters } from '../src/core/world/parameters.ts';
 import { type System, worldsOf } from '../src/core/world/system.ts';
 import { registry } from '../src/run/registry.ts';
+import { CONTRACTS } from '../workloads/operations/contracts.ts';
 import type { Workload } from '../workloads/shared/workload.ts';
 
 const INTRODUCTION = `# Workloads
@@ -10,7 +11,7 @@ This page lists every workload with its operations, checkers and supported syste
 [Workloads and nemeses](../workloads-and-nemeses.md) explains how to choose one.
 
 A system's first workload is its default. After the faults heal and the system has settled, most workloads read the whole state, so that
-lost writes are detected. The source files in \`workloads/\` document the values of each operation.`;
+lost writes are detected. [Operations](#operations) has the argument and the result of each function.`;
 
 /** The page about all workloads, as Markdown. */
 export function workloadsPage(): string {
@@ -35,7 +36,28 @@ export function workloadsPage(): string {
     INTRODUCTION,
     table(['workload', 'what clients do', 'functions', 'checked by', 'served by'], rows),
     '## Parameters',
-    `${table(['parameter', 'default', 'meaning'], parameters)}\n`,
+    table(['parameter', 'default', 'meaning'], parameters),
+    OPERATIONS,
+    `${Object.keys(workloads).map(contractOf).join('\n\n')}\n`,
+  ].join('\n\n');
+}
+
+const OPERATIONS = `## Operations
+
+A client's \`invoke\` receives \`{ f, key, value }\`, where \`value\` is the argument. It returns \`{ type: 'ok', value }\` with the result, or
+\`{ type: 'fail', error }\` with one of the listed errors or its own. Shapes are written like TypeScript types.`;
+
+function contractOf(name: string): string {
+  const { operations, types = {} } = CONTRACTS[name]!;
+  const shape = (text: string | undefined) => (text === undefined ? '' : code(text.replaceAll('|', '\\|')));
+  const functions = Object.entries(operations).map(([f, { key = '', takes, returns, fails = [], about }]) =>
+    row([code(f), key, shape(takes), shape(returns), fails.map(code).join(', '), about]),
+  );
+  const named = Object.entries(types).map(([type, [text, about]]) => row([code(type), shape(text), about]));
+  return [
+    `### ${name}`,
+    table(['function', 'key', 'argument', 'result', 'errors', 'meaning'], functions),
+    ...(named.length === 0 ? [] : [table(['type', 'shape', 'meaning'], named)]),
   ].join('\n\n');
 }
 

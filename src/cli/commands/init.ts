@@ -15,6 +15,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 const STARTERS = {
   service: { run: 'shop.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
   library: { run: 'notes.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
+  server: { run: 'kv.mjs', with: '--nemesis partition --seed 1', page: 'docs/add-a-server.md' },
   algorithm: {
     run: 'register.mjs',
     with: '--nemesis partition --seed 1',

@@ -7,7 +7,11 @@ import type { Terminal } from '../terminal/terminal.ts';
 export function initCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('init'), INIT)
     .description('Create a starter test that runs as it is and finds a bug')
-    .argument('[kind]', 'what to test: service, library, algorithm, or the path of a compose file', 'service')
+    .argument(
+      '[kind]',
+      'what to test: service, library, server, algorithm, or the path of a compose file',
+      'service',
+    )
     .action(async (kind: string, flags: InitFlags) => {
       const { init } = await import('../commands/init.ts');
       finish(await init(kind, flags, terminal));

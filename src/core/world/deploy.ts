@@ -1,3 +1,4 @@
+import { UsageError } from '../errors/usage-error.ts';
 import type { MessageDeployment } from './message-deployment.ts';
 import type { ProcessDeployment } from './process-deployment.ts';
 import { installationOf } from './server-parameters.ts';
@@ -27,6 +28,8 @@ export function deploy(system: System, options: DeployOptions): Deployed {
   if ('greetings' in deployment) return { kind: 'messages', deployment };
   const installedIn = installationOf(system, options.parameters);
   if (installedIn === undefined) return { kind: 'servers', deployment };
-  const requires = (deployment.requires ?? []).map((required) => ({ ...required, installedIn }));
+  if (!deployment.requires?.length)
+    throw new UsageError(`${system.name}: version needs a system that lists its programs in \`requires\``);
+  const requires = deployment.requires.map((required) => ({ ...required, installedIn }));
   return { kind: 'servers', deployment: { ...deployment, requires } };
 }

@@ -37,7 +37,7 @@ export function ownSettings({ settings = '' }: AnyParameterValues): [name: strin
 /** The directory that the parameter `version` selects; undefined for the machine's own installation. */
 export function installationOf(system: System, { version }: AnyParameterValues): string | undefined {
   // A user's system may have a parameter of this name with another meaning.
-  if (system.parameters.version !== SERVER_PARAMETERS.version || !version) return undefined;
+  if (system.parameters.version?.about !== SERVER_PARAMETERS.version.about || !version) return undefined;
   if (!String(version).startsWith('/'))
     throw new UsageError(
       `${system.name}: version: expected the absolute path of an installation, but got ${inQuotes(version)}`,

@@ -26,9 +26,11 @@ import { deploy } from '../../core/world/deploy.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
+import { isPath } from '../user-files/user-module.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutImpatience } from './impatient-clients.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
+import { withoutMisreadResults } from './wrong-results.ts';
 
 /** Results of a run that is not yet judged. */
 export interface Performed {
@@ -114,8 +116,12 @@ const CRASH_LOOP =
 export function outcomeOf(
   resolved: SystemTest,
   { history, counts, endedBy, images, ledger = [], hints, files }: Performed,
-  given: readonly Verdict[],
+  checked: readonly Verdict[],
 ): Outcome {
+  const { workload, workloadOptions, spec } = resolved;
+  const given = isPath(spec.system)
+    ? withoutMisreadResults(checked, workload.checkers(workloadOptions).length, spec.workload, history)
+    : checked;
   const found = withHints([...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger], hints);
   // Without fail-fast, only a crash loop ends a run early.
   const isCutShort = endedBy !== undefined && !resolved.spec.failFast;

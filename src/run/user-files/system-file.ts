@@ -2,6 +2,7 @@ import { deploy } from '../../core/world/deploy.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { type AnyParameterValues, readParameters } from '../../core/world/parameters.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
 import type { DeployOptions, SimDeployment, System } from '../../core/world/system.ts';
 import { worldsFor } from '../worlds/table.ts';
 import { checkedDeploy } from './checked-deploy.ts';
@@ -33,5 +34,14 @@ export function wholeSystem(system: UserSystem, where = system.name): System {
   const parameters: AnyParameterValues = readParameters(whole.parameters, {}, whole.name);
   const workload = Object.keys(whole.serves)[0] ?? '';
   const usual = deploy({ ...whole, deploy: checked }, { workload, bugs: new Set(), parameters });
-  return { worlds: worldsFor(usual), ...whole, deploy: checked };
+  // Programs that are found by name can come from another installation.
+  const hasVersions =
+    usual.kind === 'servers' && usual.deployment.requires?.some(({ binary }) => !binary.startsWith('/'));
+  const version = hasVersions && !('version' in whole.parameters) && { version: SERVER_PARAMETERS.version };
+  return {
+    worlds: worldsFor(usual),
+    ...whole,
+    parameters: { ...whole.parameters, ...version },
+    deploy: checked,
+  };
 }

@@ -1,4 +1,3 @@
-import type { System } from '../../core/world/system.ts';
 import { antietcd } from './antietcd/antietcd.ts';
 import { etcd } from './etcd/etcd.ts';
 import { mariadbGalera } from './mariadb-galera/mariadb-galera.ts';
@@ -10,6 +9,7 @@ import { rabbitmq } from './rabbitmq/rabbitmq.ts';
 import { redisCluster } from './redis-cluster/redis-cluster.ts';
 import { redisSentinel } from './redis-sentinel/redis-sentinel.ts';
 import { sqlite } from './sqlite/sqlite.ts';
+import type { System } from './toolkit.ts';
 import { zookeeper } from './zookeeper/zookeeper.ts';
 
 /** Every built-in system of real servers by its name. */

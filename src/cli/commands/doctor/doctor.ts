@@ -1,8 +1,6 @@
 import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
-import { worldsOf } from '../../../core/world/system.ts';
 import { table } from '../../../report/layout.ts';
-import { registry } from '../../../run/registry.ts';
 import { imageSupport } from '../../../worlds/compose/images/support.ts';
 import { deadRuns, remains } from '../../../worlds/local/dead-runs.ts';
 import { install } from '../../../worlds/local/debian/install.ts';
@@ -23,12 +21,12 @@ import {
 import { condaCommand, debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
 import { virtualSupport } from '../../../worlds/traced/support.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { choose } from '../../flags/choose.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import { becomeRoot } from '../../terminal/need-root.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { builtInSystems, namedSystems } from './named-systems.ts';
 
 /** A system with the status of its required programs and npm packages. */
 interface Server {
@@ -43,12 +41,9 @@ export async function doctor(
   flags: DoctorFlags,
   terminal: Terminal,
 ): Promise<number> {
-  const inLinux = Object.values(registry.systems).filter((system) => worldsOf(system).includes('linux'));
-  const known = inLinux.map(({ name }) => name);
-  for (const name of names) choose(name, known, 'doctor');
+  const wanted = names.length === 0 ? builtInSystems('linux') : await namedSystems(names, 'linux');
   // Check an unprivileged user's capabilities in the same environment that tests would run in.
   if (!flags.install) becomeRoot();
-  const wanted = names.length === 0 ? inLinux : inLinux.filter(({ name }) => names.includes(name));
   const examine = async () => {
     const servers = wanted.map(async (system): Promise<Server> => {
       const { binaries, npm, user } = requirementsOf(system);

@@ -1,9 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
-import { worldsOf } from '../../../core/world/system.ts';
 import { table } from '../../../report/layout.ts';
-import { registry } from '../../../run/registry.ts';
 import { installOn } from '../../../worlds/remote/machine-install.ts';
 import { findPrograms } from '../../../worlds/remote/machine-programs.ts';
 import { MEANS, type Means, TOOLS } from '../../../worlds/remote/probe.ts';
@@ -13,10 +11,10 @@ import { RemoteHost } from '../../../worlds/remote/remote-host.ts';
 import { newRemoteRun } from '../../../worlds/remote/remote-run.ts';
 import { debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { choose } from '../../flags/choose.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { namedSystems } from './named-systems.ts';
 
 /** The faults that a remote host supports, and the programs installed on it. */
 interface Examined {
@@ -34,7 +32,7 @@ export async function examineHosts(
   flags: DoctorFlags,
   terminal: Terminal,
 ): Promise<number> {
-  const requires = requiredBy(names);
+  const requires = await requiredBy(names);
   const remotes = (flags.host ?? []).map(remoteAt);
   const other = remotes.find(({ isMachine }) => isMachine !== true);
   if (other !== undefined && (flags.install || names.length > 0))
@@ -53,10 +51,8 @@ export async function examineHosts(
   return ok ? EXIT.valid : EXIT.invalid;
 }
 
-function requiredBy(names: readonly string[]): ServerBinary[] {
-  const { systems } = registry;
-  const known = Object.keys(systems).filter((name) => worldsOf(systems[name]!).includes('running'));
-  const all = names.flatMap((name) => requirementsOf(systems[choose(name, known, 'doctor')]!).binaries);
+async function requiredBy(names: readonly string[]): Promise<ServerBinary[]> {
+  const all = (await namedSystems(names, 'running')).flatMap((system) => requirementsOf(system).binaries);
   return [...new Map(all.map((one) => [one.binary, one])).values()];
 }
 

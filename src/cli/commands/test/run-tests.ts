@@ -27,6 +27,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import { crashLimitOf, searchSeeds } from './crash-points.ts';
 import { verifyDeterminism } from './verify-determinism.ts';
+import { virtualSearch } from './virtual-search.ts';
 
 export type RunFlags = Pick<
   TestFlags,
@@ -131,6 +132,14 @@ export async function runTests(
   reporter?.onEnd(finished, store);
   if (flags.report && !interrupted)
     await writeFailurePages(failuresOf(results), store, { ...flags, isWhole: total === 1 }, terminal);
+  for (const [i, { resolved }] of tests.entries()) {
+    const hasFailed = failuresOf(finished[i]?.results ?? []).length > 0;
+    const search = hasFailed && !flags.json ? virtualSearch(resolved) : undefined;
+    if (search !== undefined)
+      terminal.out(
+        `\n  A run in real time does not replay. To search for this failure in virtual time:\n  ${terminal.momus} ${search.join(' ')}`,
+      );
+  }
   // The records name the pages that were just written.
   if (flags.json) for (const test of finished) printJson(test.results, test.descriptions, terminal);
   return interrupted ? EXIT.interrupted : worst(results);

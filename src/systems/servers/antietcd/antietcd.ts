@@ -1,4 +1,4 @@
-import type { System } from '../../../core/world/system.ts';
+import type { System } from '../toolkit.ts';
 import { antietcdDeployment, PARAMETERS } from './deployment.ts';
 
 export const antietcd: System = {

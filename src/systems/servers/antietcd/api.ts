@@ -1,6 +1,5 @@
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { ask as askHttp, type Question } from '../shared/http.ts';
+import { CONNECTION_ERRORS, type KnownError, type NodeSite } from '../toolkit.ts';
 
 export const PORT = 2379;
 

@@ -1,7 +1,6 @@
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { HttpClient } from '../shared/http-client.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion, Invocation, ServerClientContext } from '../toolkit.ts';
 import { ask, base64, ERRORS, type RangeAnswer, type TxnAnswer, valuesOf } from './api.ts';
 
 /** A client for registers and a set, connected to one Antietcd node. */

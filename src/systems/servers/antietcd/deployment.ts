@@ -1,11 +1,16 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
-import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
 import { ask as askHttp, dateOf } from '../shared/http.ts';
+import {
+  type DeployOptions,
+  type Nanos,
+  type NodeSite,
+  type Parameters,
+  type ParameterValues,
+  type ProcessDeployment,
+  SECOND,
+} from '../toolkit.ts';
 import { ask, PORT } from './api.ts';
 import { AntietcdClient } from './client.ts';
 

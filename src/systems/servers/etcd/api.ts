@@ -1,7 +1,6 @@
-import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { ask as askHttp, type Question } from '../shared/http.ts';
 import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
+import { CONNECTION_ERRORS, type NodeSite } from '../toolkit.ts';
 
 export const CLIENT_PORT = 2379;
 

@@ -1,8 +1,7 @@
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { HttpClient } from '../shared/http-client.ts';
 import { isTokened, LeasedLocks } from '../shared/leased-locks.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion, Invocation, ServerClientContext } from '../toolkit.ts';
 import {
   ask,
   base64,

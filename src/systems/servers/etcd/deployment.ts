@@ -1,9 +1,6 @@
-import { SECOND } from '../../../core/world/nanos.ts';
-import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
 import { ask as askHttp, httpDate } from '../shared/http.ts';
 import { HttpPool } from '../shared/http-pool.ts';
-import { ownSettings } from '../shared/parameters.ts';
+import { type DeployOptions, ownSettings, type ProcessDeployment, SECOND } from '../toolkit.ts';
 import { ask, type Status, urlOf } from './api.ts';
 import { EtcdClient } from './client.ts';
 import { INTEGRITY } from './integrity.ts';

@@ -1,4 +1,4 @@
-import type { System } from '../../../core/world/system.ts';
+import type { System } from '../toolkit.ts';
 import { etcdDeployment } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
 

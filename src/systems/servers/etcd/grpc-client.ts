@@ -1,8 +1,8 @@
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { GrpcConnection } from '../shared/grpc.ts';
 import type { Message } from '../shared/protobuf.ts';
 import type { ServerError } from '../shared/server-client.ts';
+import type { ServerClientContext } from '../toolkit.ts';
 import { ERRORS, urlOf } from './api.ts';
 
 /** Field numbers are those of etcd's `rpc.proto` and `kv.proto`. */

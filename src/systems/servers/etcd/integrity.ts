@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { IntegrityCheck, NodeSite } from '../../../core/world/process-deployment.ts';
+import type { IntegrityCheck, NodeSite } from '../toolkit.ts';
 import { ask, base64, type RangeAnswer, type Status, unbase64 } from './api.ts';
 
 export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {

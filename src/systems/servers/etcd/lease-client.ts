@@ -1,9 +1,12 @@
-import type { KnownError } from '../../../core/errors/error-table.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import { SECOND } from '../../../core/world/nanos.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import type { GrpcConnection } from '../shared/grpc.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import {
+  type Completion,
+  type Invocation,
+  type KnownError,
+  SECOND,
+  type ServerClientContext,
+} from '../toolkit.ts';
 import { EtcdGrpcClient, PUT, RANGE, revisionIn, withPrefix } from './grpc-client.ts';
 
 const ERRORS: readonly KnownError[] = [

@@ -1,5 +1,5 @@
-import type { Nanos } from '../../../core/world/nanos.ts';
 import type { LockStore, Resource } from '../shared/leased-locks.ts';
+import type { Nanos } from '../toolkit.ts';
 import {
   base64,
   put,

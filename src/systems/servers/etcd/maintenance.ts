@@ -1,5 +1,5 @@
-import type { MaintenanceOperation } from '../../../core/world/process-deployment.ts';
 import { ask as askHttp } from '../shared/http.ts';
+import type { MaintenanceOperation } from '../toolkit.ts';
 import { ask, type Status, urlOf } from './api.ts';
 
 /** The operations of etcd's maintenance guide. */

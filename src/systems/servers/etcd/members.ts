@@ -1,4 +1,4 @@
-import type { MemberChanges, MemberStep, NodeSite } from '../../../core/world/process-deployment.ts';
+import type { MemberChanges, MemberStep, NodeSite } from '../toolkit.ts';
 import { ask, base64 } from './api.ts';
 import { dataOf, peerUrlOf } from './process.ts';
 

@@ -1,10 +1,5 @@
 import { join } from 'node:path';
-import type {
-  NodeSite,
-  ServerBinary,
-  ServerProcess,
-  StartOptions,
-} from '../../../core/world/process-deployment.ts';
+import type { NodeSite, ServerBinary, ServerProcess, StartOptions } from '../toolkit.ts';
 import { CLIENT_PORT } from './api.ts';
 
 export const ETCD: ServerBinary = {

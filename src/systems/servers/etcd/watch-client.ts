@@ -1,20 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type {
-  BatchRequest,
-  BatchResult,
-  PollRequest,
-  ScanRequest,
-  ScanResult,
-  WatchEvent,
-  WatchMessage,
-  WatchRequest,
-} from '../../../../histories/watch-operations.ts';
-import type { KnownError } from '../../../core/errors/error-table.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import type { GrpcConnection, GrpcStream } from '../shared/grpc.ts';
 import type { Fields, Message } from '../shared/protobuf.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type {
+  BatchRequest,
+  BatchResult,
+  Completion,
+  Invocation,
+  KnownError,
+  PollRequest,
+  ScanRequest,
+  ScanResult,
+  ServerClientContext,
+  WatchEvent,
+  WatchMessage,
+  WatchRequest,
+} from '../toolkit.ts';
 import { EtcdGrpcClient, PUT, RANGE, revisionIn, withPrefix } from './grpc-client.ts';
 
 const PREFIX = 'watch/';

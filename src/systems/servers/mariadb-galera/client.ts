@@ -1,9 +1,8 @@
 import type { Connection } from 'mariadb';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { ERRORS } from '../shared/mysql/errors.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion, Invocation, ServerClientContext } from '../toolkit.ts';
 import { connect, DATABASE } from './connection.ts';
 import { perform } from './operations.ts';
 import type { Settings } from './parameters.ts';

@@ -1,5 +1,5 @@
 import type { Connection } from 'mariadb';
-import type { NodeSite, NpmPackage } from '../../../core/world/process-deployment.ts';
+import type { NodeSite, NpmPackage } from '../toolkit.ts';
 
 export const MARIADB: NpmPackage = { name: 'mariadb', version: '3.5.4', oldest: '3.0.0' };
 

@@ -1,20 +1,22 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type {
-  Cluster,
-  NodeSite,
-  PermittedEnd,
-  ProcessDeployment,
-  StartOptions,
-} from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
 import { checkTables, maintenanceOf } from '../shared/mysql/administration.ts';
 import { tablesOf } from '../shared/mysql/session.ts';
-import { ownSettings } from '../shared/parameters.ts';
 import { SqlClient } from '../shared/sql/client.ts';
 import { equalReplicas } from '../shared/sql/replicas.ts';
 import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  MILLISECOND,
+  type Nanos,
+  type NodeSite,
+  ownSettings,
+  type PermittedEnd,
+  type ProcessDeployment,
+  SECOND,
+  type StartOptions,
+} from '../toolkit.ts';
 import { GaleraClient } from './client.ts';
 import { CLIENT_PORT, connect, DATABASE, MARIADB } from './connection.ts';
 import { TABLES } from './operations.ts';

@@ -1,5 +1,5 @@
-import type { System } from '../../../core/world/system.ts';
 import { INNODB_TUNABLES, SHORT_LOCK_WAITS } from '../shared/mysql/tunables.ts';
+import type { System } from '../toolkit.ts';
 import { galeraDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 

@@ -1,5 +1,5 @@
 import type { Connection } from 'mariadb';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
+import type { Completion, Invocation } from '../toolkit.ts';
 
 type MicroOperation = readonly [f: 'r' | 'append' | 'w', key: string, value: unknown];
 

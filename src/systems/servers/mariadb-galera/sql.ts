@@ -1,9 +1,9 @@
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { ERRORS } from '../shared/mysql/errors.ts';
 import { sessionOn, setIsolation } from '../shared/mysql/session.ts';
 import type { SqlDriver } from '../shared/sql/client.ts';
 import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
 import type { SqlSession } from '../shared/sql/session.ts';
+import type { NodeSite } from '../toolkit.ts';
 import { connect, DATABASE } from './connection.ts';
 import type { Settings } from './parameters.ts';
 

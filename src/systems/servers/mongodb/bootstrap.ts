@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ALL_MONEY, FIRST_ACCOUNT } from '../../../core/world/bank-accounts.ts';
-import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type { Cluster, NodeSite } from '../../../core/world/process-deployment.ts';
+import { ALL_MONEY, type Cluster, FIRST_ACCOUNT, type Nanos, type NodeSite, SECOND } from '../toolkit.ts';
 import type { Document } from './bson.ts';
 import { COLLECTIONS, DATABASE } from './collections.ts';
 import { hello, onPrimary, onServer, type Run } from './commands.ts';
@@ -47,6 +45,13 @@ export async function bootstrap(cluster: Cluster, topology: string, workload: st
       if (!(await isServing(member)))
         throw new Error(`${member.address}:${member.port} is neither primary nor secondary`);
     });
+  await createCollections(cluster, topology, workload);
+  for (const { id } of nodes) await cluster.ready(id);
+}
+
+/** Creates the collections in a running cluster, with the initial documents of the workload. */
+export async function createCollections(cluster: Cluster, topology: string, workload: string): Promise<void> {
+  const { nodes } = cluster;
   const servers = entryPoints(topology, nodes);
   await retried(cluster, () =>
     onPrimary(servers, (run) => (topology === 'sharded' ? createSharded(run, nodes) : createUnsharded(run))),
@@ -58,7 +63,6 @@ export async function bootstrap(cluster: Cluster, topology: string, workload: st
   // Each mongos learns the current cluster time, so that its first snapshot includes the setup.
   if (topology === 'sharded')
     for (const router of servers) await retried(cluster, () => onServer(router, (run) => readAll(run)));
-  for (const { id } of nodes) await cluster.ready(id);
 }
 
 async function initiate(set: ReplicaSet, nodes: readonly NodeSite[], via: NodeSite): Promise<void> {

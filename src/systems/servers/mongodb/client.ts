@@ -1,7 +1,11 @@
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { type Attempt, ServerClient } from '../shared/server-client.ts';
+import {
+  CONNECTION_ERRORS,
+  type Completion,
+  type Invocation,
+  type KnownError,
+  type ServerClientContext,
+} from '../toolkit.ts';
 import { connectToPrimary } from './commands.ts';
 import { MongoError } from './errors.ts';
 import { Operations } from './operations.ts';

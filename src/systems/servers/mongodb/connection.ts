@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { onAbort } from '../../../core/runtime/on-abort.ts';
+import { onAbort } from '../toolkit.ts';
 import { type Document, decode, encode } from './bson.ts';
 
 const OP_MSG = 2013;

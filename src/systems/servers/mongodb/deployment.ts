@@ -1,7 +1,12 @@
-import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
-import type { NodeSite, ProcessDeployment, ServerBinary } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
-import { ownSettings } from '../shared/parameters.ts';
+import {
+  type DeployOptions,
+  MILLISECOND,
+  type NodeSite,
+  ownSettings,
+  type ProcessDeployment,
+  SECOND,
+  type ServerBinary,
+} from '../toolkit.ts';
 import { bootstrap, isServing, STARTS_WITHIN } from './bootstrap.ts';
 import { MongoClient } from './client.ts';
 import { hello } from './commands.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { IntegrityCheck, NodeSite } from '../../../core/world/process-deployment.ts';
+import type { IntegrityCheck, NodeSite } from '../toolkit.ts';
 import type { Document, Timestamp } from './bson.ts';
 import { COLLECTIONS, DATABASE } from './collections.ts';
 import { onServer } from './commands.ts';

@@ -1,5 +1,4 @@
-import type { MaintenanceOperation } from '../../../core/world/process-deployment.ts';
-import type { RandomStream } from '../../../core/world/random.ts';
+import type { MaintenanceOperation, RandomStream } from '../toolkit.ts';
 import type { Document } from './bson.ts';
 import { COLLECTIONS, DATABASE } from './collections.ts';
 import { find, onPrimary, onServer, type Run } from './commands.ts';

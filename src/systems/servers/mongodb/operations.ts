@@ -1,5 +1,5 @@
-import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion, Invocation } from '../toolkit.ts';
 import type { Document } from './bson.ts';
 import { DATABASE } from './collections.ts';
 import type { Run } from './commands.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { NodeSite, ServerProcess } from '../../../core/world/process-deployment.ts';
+import type { NodeSite, ServerProcess } from '../toolkit.ts';
 import {
   CLIENT_PORT,
   CONFIG_SERVERS,

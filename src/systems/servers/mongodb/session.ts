@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Completion } from '../../../core/world/client.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion } from '../toolkit.ts';
 import { type Document, type Timestamp, uuid } from './bson.ts';
 import type { Run } from './commands.ts';
 import type { Connection } from './connection.ts';

@@ -1,4 +1,4 @@
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { NodeSite } from '../toolkit.ts';
 import type { Endpoint } from './connection.ts';
 
 /** A replica set. It has one member on every node. */

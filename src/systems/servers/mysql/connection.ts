@@ -1,7 +1,8 @@
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { CLIENT_PORT, DATABASE } from '../mariadb-galera/connection.ts';
 import { sessionOn } from '../shared/mysql/session.ts';
+import type { Login } from '../shared/sql/login.ts';
 import type { SqlSession } from '../shared/sql/session.ts';
+import type { NodeSite } from '../toolkit.ts';
 
 /** Time limit of a connection attempt, ms. */
 const CONNECT_TIMEOUT = 3_000;
@@ -18,7 +19,11 @@ export const INIT_FILE: string = [
 ].join('\n');
 
 /** Opens a session without retries, and runs the statements of `setup` on it. */
-export async function openSession({ address }: NodeSite, setup: readonly string[] = []): Promise<SqlSession> {
+export async function openSession(
+  { address }: NodeSite,
+  setup: readonly string[] = [],
+  login?: Login,
+): Promise<SqlSession> {
   const mariadb = await import('mariadb');
   const connection = await mariadb.createConnection({
     host: address,
@@ -27,6 +32,7 @@ export async function openSession({ address }: NodeSite, setup: readonly string[
     database: DATABASE,
     connectTimeout: CONNECT_TIMEOUT,
     bigIntAsNumber: true,
+    ...login,
   });
   // Each query reports its own error.
   connection.on('error', () => {});

@@ -1,21 +1,23 @@
 import { join } from 'node:path';
-import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type {
-  Cluster,
-  NodeSite,
-  ProcessDeployment,
-  ServerBinary,
-} from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
 import { CLIENT_PORT, MARIADB } from '../mariadb-galera/connection.ts';
 import { checkTables, maintenanceOf } from '../shared/mysql/administration.ts';
 import { ERRORS } from '../shared/mysql/errors.ts';
 import { setIsolation } from '../shared/mysql/session.ts';
-import { ownSettings } from '../shared/parameters.ts';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
 import { SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { column, runAll, withSession } from '../shared/sql/session.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  MILLISECOND,
+  type Nanos,
+  type NodeSite,
+  ownSettings,
+  type ProcessDeployment,
+  SECOND,
+  type ServerBinary,
+} from '../toolkit.ts';
 import { INIT_FILE, openSession } from './connection.ts';
 import type { Settings } from './parameters.ts';
 
@@ -48,12 +50,7 @@ const COMMON_FLAGS = [
 export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { isolation } = parameters as Settings;
   const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
-  const driver: SqlDriver = {
-    dialect: MYSQL_DIALECT,
-    errors: ERRORS,
-    connect: (node) => openSession(node, [setIsolation(isolation)]),
-    begin: (access) => [access === 'write' ? 'START TRANSACTION' : 'START TRANSACTION READ ONLY'],
-  };
+  const driver = mysqlDriver((node) => openSession(node, [setIsolation(isolation)]));
   return {
     requires: [MYSQLD],
     npm: [MARIADB],
@@ -109,4 +106,14 @@ async function serverTime(node: NodeSite): Promise<Nanos> {
     column(session, 'SELECT CAST(UNIX_TIMESTAMP(SYSDATE(6)) * 1000000 AS SIGNED)'),
   );
   return Number(micros) * 1e3;
+}
+
+/** Adapts the workload `sql` to MySQL. */
+export function mysqlDriver(connect: SqlDriver['connect']): SqlDriver {
+  return {
+    dialect: MYSQL_DIALECT,
+    errors: ERRORS,
+    connect,
+    begin: (access) => [access === 'write' ? 'START TRANSACTION' : 'START TRANSACTION READ ONLY'],
+  };
 }

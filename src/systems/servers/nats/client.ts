@@ -1,9 +1,7 @@
 import type { NatsConnection } from 'nats';
-import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { type Attempt, NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
+import { CONNECTION_ERRORS, type Completion, type Invocation, type ServerClientContext } from '../toolkit.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
 import type { Settings } from './parameters.ts';
 import { dequeue, QUEUE } from './queue.ts';

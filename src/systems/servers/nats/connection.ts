@@ -1,5 +1,5 @@
 import type { NatsConnection } from 'nats';
-import type { NodeSite, NpmPackage } from '../../../core/world/process-deployment.ts';
+import type { NodeSite, NpmPackage } from '../toolkit.ts';
 
 export const NATS: NpmPackage = { name: 'nats', version: '2.29.3', oldest: '2.15.0' };
 

@@ -1,9 +1,14 @@
 import { join } from 'node:path';
-import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
 import { ask } from '../shared/http.ts';
-import { ownSettings } from '../shared/parameters.ts';
+import {
+  type DeployOptions,
+  MILLISECOND,
+  type Nanos,
+  type NodeSite,
+  ownSettings,
+  type ProcessDeployment,
+  SECOND,
+} from '../toolkit.ts';
 import { NatsClient } from './client.ts';
 import { CLIENT_PORT, NATS } from './connection.ts';
 import { integrityOf, maintenanceOf } from './maintenance.ts';

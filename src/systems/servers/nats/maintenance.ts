@@ -1,8 +1,4 @@
-import type {
-  IntegrityCheck,
-  MaintenanceOperation,
-  NodeSite,
-} from '../../../core/world/process-deployment.ts';
+import type { IntegrityCheck, MaintenanceOperation, NodeSite } from '../toolkit.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
 
 /** How long a server may take to respond, ms. */

@@ -1,5 +1,4 @@
-import type { System, Weakness } from '../../../core/world/system.ts';
-import { ownSettings } from '../shared/parameters.ts';
+import { ownSettings, type System, type Weakness } from '../toolkit.ts';
 import { natsDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 

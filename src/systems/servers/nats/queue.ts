@@ -1,6 +1,5 @@
 import type { NatsConnection } from 'nats';
-import type { Completion } from '../../../core/world/client.ts';
-import { SECOND } from '../../../core/world/nanos.ts';
+import { type Completion, SECOND } from '../toolkit.ts';
 import { ask, JetStreamError } from './connection.ts';
 
 /** The stream that is a queue, and its only subject: what was taken from it and acknowledged is gone. */

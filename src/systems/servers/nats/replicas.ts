@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { thrownBy } from '../../../core/errors/thrown.ts';
-import type { IntegrityCheck, NodeSite } from '../../../core/world/process-deployment.ts';
 import { ask } from '../shared/http.ts';
+import { type IntegrityCheck, type NodeSite, thrownBy } from '../toolkit.ts';
 
 export const MONITOR_PORT = 8222;
 

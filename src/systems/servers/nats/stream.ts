@@ -1,5 +1,5 @@
 import type { NatsConnection } from 'nats';
-import type { Cluster, NodeSite } from '../../../core/world/process-deployment.ts';
+import type { Cluster, NodeSite } from '../toolkit.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
 import { makeConsumer, queueSettings } from './queue.ts';
 

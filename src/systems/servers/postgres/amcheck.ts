@@ -1,5 +1,5 @@
-import type { IntegrityCheck } from '../../../core/world/process-deployment.ts';
 import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
+import type { IntegrityCheck } from '../toolkit.ts';
 import type { PrimaryOf } from './options.ts';
 import { tablesOf } from './server.ts';
 import { openSession } from './session.ts';

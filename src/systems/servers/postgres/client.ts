@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client as Connection } from 'pg';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { NodeSite, ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Login } from '../shared/sql/login.ts';
+import type { Completion, Invocation, NodeSite, ServerClientContext } from '../toolkit.ts';
 import { connect } from './connection.ts';
 import { ERRORS } from './errors.ts';
 import { perform } from './operations.ts';
@@ -19,6 +19,7 @@ export interface ClientOptions {
   readonly isolation: Settings['isolation'];
   /** The workload whose operations it is asked for. */
   readonly workload: string;
+  readonly login?: Login | undefined;
 }
 
 /** One transaction for each operation, on one connection. */
@@ -26,18 +27,24 @@ export class PostgresClient extends ConnectedClient<Connection> {
   private readonly workload: string;
   private readonly begin: string;
   private readonly primary: FindPrimary;
+  private readonly login: Login | undefined;
 
-  constructor(context: ServerClientContext, { isolation, workload }: ClientOptions, primary: FindPrimary) {
+  constructor(
+    context: ServerClientContext,
+    { isolation, workload, login }: ClientOptions,
+    primary: FindPrimary,
+  ) {
     super(context, ERRORS);
     this.workload = workload;
     // A standby refuses to write. Without that word it would answer reads, with what is old.
     this.begin = `BEGIN ISOLATION LEVEL ${isolation.replace('-', ' ').toUpperCase()} READ WRITE`;
     this.primary = primary;
+    this.login = login;
   }
 
   protected async connect(): Promise<Connection> {
     try {
-      return await connect(await this.primary(this.node));
+      return await connect(await this.primary(this.node), this.login);
     } catch (error) {
       if (!this.context.legacyClients) await sleep(RECONNECT_DELAY);
       throw error;

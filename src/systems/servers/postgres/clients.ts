@@ -1,8 +1,7 @@
-import type { Client } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { POSTGRES_DIALECT } from '../shared/sql/dialects.ts';
 import type { SqlSession } from '../shared/sql/session.ts';
+import type { Client, ServerClientContext } from '../toolkit.ts';
 import { PostgresClient } from './client.ts';
 import { ERRORS } from './errors.ts';
 import type { ClusterOptions, PrimaryOf } from './options.ts';
@@ -27,7 +26,11 @@ function sqlDriver({ nodes }: ServerClientContext, options: ClusterOptions, prim
   // A standby does not support SERIALIZABLE.
   const standbyLevel = options.isolation === 'serializable' ? 'REPEATABLE READ' : level;
   const open = async (address: string): Promise<SqlSession> => {
-    const session = await openSession(address, nodes.find((node) => node.address === address)?.id);
+    const session = await openSession(
+      address,
+      nodes.find((node) => node.address === address)?.id,
+      options.login,
+    );
     try {
       await session.query(PREFER_INDEXES);
       return session;

@@ -1,5 +1,6 @@
 import type { Client } from 'pg';
-import type { NpmPackage } from '../../../core/world/process-deployment.ts';
+import type { Login } from '../shared/sql/login.ts';
+import type { NpmPackage } from '../toolkit.ts';
 
 export const PG: NpmPackage = { name: 'pg', version: '8.23.1', oldest: '8.0.3' };
 
@@ -7,7 +8,7 @@ export const PG: NpmPackage = { name: 'pg', version: '8.23.1', oldest: '8.0.3' }
 const CONNECT_TIMEOUT = 3_000;
 
 /** An open connection to one server, without retries. */
-export async function connect(address: string): Promise<Client> {
+export async function connect(address: string, login?: Login): Promise<Client> {
   const { default: pg } = await import('pg');
   const client = new pg.Client({
     host: address,
@@ -18,6 +19,7 @@ export async function connect(address: string): Promise<Client> {
     database: 'postgres',
     connectionTimeoutMillis: CONNECT_TIMEOUT,
     keepAlive: true,
+    ...login,
   });
   // Each query reports its error itself.
   client.on('error', () => {});

@@ -1,7 +1,4 @@
-import { UsageError } from '../../../core/errors/usage-error.ts';
-import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
-import { ownSettings } from '../shared/parameters.ts';
+import { type DeployOptions, ownSettings, type ProcessDeployment, UsageError } from '../toolkit.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
 import { patroniDeployment } from './patroni.ts';

@@ -1,5 +1,5 @@
-import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
 import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
+import { CONNECTION_ERRORS } from '../toolkit.ts';
 
 /**
  * Errors of PostgreSQL (by their codes) and its client. Every error before COMMIT is a definite failure, so `definite` applies only to the

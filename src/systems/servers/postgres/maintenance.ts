@@ -1,5 +1,5 @@
-import type { MaintenanceOperation } from '../../../core/world/process-deployment.ts';
 import { column, runAll, type SqlSession, withSession } from '../shared/sql/session.ts';
+import type { MaintenanceOperation } from '../toolkit.ts';
 import { findCorruption } from './amcheck.ts';
 import type { PrimaryOf } from './options.ts';
 import { tablesUsedBy } from './server.ts';

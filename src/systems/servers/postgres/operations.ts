@@ -1,5 +1,5 @@
 import type { Client as Connection } from 'pg';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
+import type { Completion, Invocation } from '../toolkit.ts';
 
 type MicroOperation = readonly [f: 'r' | 'append' | 'w', key: string, value: unknown];
 

@@ -1,4 +1,4 @@
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { NodeSite } from '../toolkit.ts';
 import type { ClientOptions } from './client.ts';
 
 /** Options that all topologies share. */

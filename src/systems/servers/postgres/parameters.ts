@@ -1,5 +1,4 @@
-import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
-import { SERVER_PARAMETERS } from '../shared/parameters.ts';
+import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
 const LEVELS = ['serializable', 'repeatable-read', 'read-committed'] as const;
 

@@ -1,11 +1,16 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import { POSTGRES } from '../../../worlds/servers/postgres.ts';
 import { CLIENT_PORT } from '../etcd/api.ts';
 import { ETCD, etcdProcess } from '../etcd/process.ts';
 import { ask } from '../shared/http.ts';
+import {
+  type Cluster,
+  MILLISECOND,
+  type NodeSite,
+  POSTGRES,
+  type ProcessDeployment,
+  SECOND,
+} from '../toolkit.ts';
 import { amcheck } from './amcheck.ts';
 import { newClient } from './clients.ts';
 import { PG } from './connection.ts';

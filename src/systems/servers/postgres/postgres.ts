@@ -1,4 +1,4 @@
-import type { Guarantee, System } from '../../../core/world/system.ts';
+import type { Guarantee, System } from '../toolkit.ts';
 import { postgresDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 import { TUNABLES } from './tunables.ts';

@@ -1,9 +1,6 @@
-import { ALL_MONEY, FIRST_ACCOUNT } from '../../../core/world/bank-accounts.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
-import { own } from '../../../core/world/own.ts';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { MEMBERS, SQL_SCHEMA, SQL_TABLES } from '../shared/sql/schema.ts';
 import { column, type SqlSession } from '../shared/sql/session.ts';
+import { ALL_MONEY, FIRST_ACCOUNT, type Nanos, type NodeSite } from '../toolkit.ts';
 import { connect } from './connection.ts';
 import type { ClusterOptions } from './options.ts';
 
@@ -37,7 +34,7 @@ const TABLE_OF: Readonly<Record<string, string>> = {
 /** The tables that a workload changes. */
 export function tablesUsedBy(workload: string): readonly string[] {
   if (workload === 'sql') return [...SQL_TABLES, MEMBERS];
-  const table = own(TABLE_OF, workload);
+  const table = Object.hasOwn(TABLE_OF, workload) ? TABLE_OF[workload] : undefined;
   return table === undefined ? Object.values(TABLE_OF) : [table];
 }
 

@@ -1,10 +1,11 @@
-import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Login } from '../shared/sql/login.ts';
 import type { SqlSession } from '../shared/sql/session.ts';
+import type { NodeId } from '../toolkit.ts';
 import { connect } from './connection.ts';
 
 /** Opens a session on the server at this address. */
-export async function openSession(address: string, node?: NodeId): Promise<SqlSession> {
-  const connection = await connect(address);
+export async function openSession(address: string, node?: NodeId, login?: Login): Promise<SqlSession> {
+  const connection = await connect(address, login);
   return {
     node,
     async query(sql) {

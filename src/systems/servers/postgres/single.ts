@@ -1,7 +1,15 @@
 import { join } from 'node:path';
-import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import { initdbFlags, OPEN_TO_ALL, POSTGRES, postgresFlags } from '../../../worlds/servers/postgres.ts';
+import {
+  type Cluster,
+  initdbFlags,
+  MILLISECOND,
+  type NodeSite,
+  OPEN_TO_ALL,
+  POSTGRES,
+  type ProcessDeployment,
+  postgresFlags,
+  SECOND,
+} from '../toolkit.ts';
 import { amcheck } from './amcheck.ts';
 import { newClient } from './clients.ts';
 import { PG } from './connection.ts';

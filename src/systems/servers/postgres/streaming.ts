@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import { OPEN_TO_ALL, POSTGRES } from '../../../worlds/servers/postgres.ts';
 import { equalReplicas } from '../shared/sql/replicas.ts';
 import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
+import { type Cluster, type NodeSite, OPEN_TO_ALL, POSTGRES, type ProcessDeployment } from '../toolkit.ts';
 import type { ClusterOptions } from './options.ts';
 import { tablesOf } from './server.ts';
 import { openSession } from './session.ts';

@@ -1,4 +1,4 @@
-import type { System } from '../../../core/world/system.ts';
+import type { System } from '../toolkit.ts';
 
 /** Settings of versions 10 to 18 that make eviction, checkpoints, vacuum and lock promotion happen in a short run. */
 export const TUNABLES: NonNullable<System['tunables']> = {

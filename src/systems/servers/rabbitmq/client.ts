@@ -1,9 +1,7 @@
 import type { ChannelModel, ConfirmChannel } from 'amqplib';
-import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { type Attempt, NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
+import { CONNECTION_ERRORS, type Completion, type Invocation, type ServerClientContext } from '../toolkit.ts';
 import { connect, QUEUE } from './connection.ts';
 
 /** Errors of RabbitMQ's client. Any other leaves the outcome of an enqueue open. */

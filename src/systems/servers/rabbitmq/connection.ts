@@ -1,5 +1,5 @@
 import type { ChannelModel } from 'amqplib';
-import type { NodeSite, NpmPackage } from '../../../core/world/process-deployment.ts';
+import type { NodeSite, NpmPackage } from '../toolkit.ts';
 
 export const AMQPLIB: NpmPackage = { name: 'amqplib', version: '2.3.1', oldest: '0.8.0' };
 

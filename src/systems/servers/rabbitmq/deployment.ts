@@ -1,9 +1,17 @@
 import { join } from 'node:path';
-import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
-import { ownSettings, SERVER_PARAMETERS } from '../shared/parameters.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  MILLISECOND,
+  type Nanos,
+  type NodeSite,
+  ownSettings,
+  type Parameters,
+  type ParameterValues,
+  type ProcessDeployment,
+  SECOND,
+  SERVER_PARAMETERS,
+} from '../toolkit.ts';
 import { RabbitClient } from './client.ts';
 import {
   AMQPLIB,

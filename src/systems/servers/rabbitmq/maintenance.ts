@@ -1,4 +1,4 @@
-import type { MaintenanceOperation } from '../../../core/world/process-deployment.ts';
+import type { MaintenanceOperation } from '../toolkit.ts';
 import { COOKIE, nameOf, QUEUE, type QueueKind } from './connection.ts';
 
 /**

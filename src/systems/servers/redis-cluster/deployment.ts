@@ -1,12 +1,17 @@
-import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
-import { ownSettings } from '../shared/parameters.ts';
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
 import { MAINTENANCE, MANUAL_FAILOVER } from '../shared/redis/maintenance.ts';
 import type { Settings } from '../shared/redis/parameters.ts';
 import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  MILLISECOND,
+  type NodeSite,
+  ownSettings,
+  type ProcessDeployment,
+  SECOND,
+} from '../toolkit.ts';
 import { ClusterLocator } from './locator.ts';
 
 /** Three primaries, the fewest that Redis takes, with a replica each. */

@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import type { Locator } from '../shared/redis/client.ts';
 import { connect } from '../shared/redis/connection.ts';
+import type { NodeSite } from '../toolkit.ts';
 
 /** One row of `CLUSTER SLOTS`: the slots from the first to the second, their primary, its replicas. */
 type SlotRow = readonly [

@@ -1,5 +1,5 @@
-import type { Cluster, NodeSite } from '../../../core/world/process-deployment.ts';
 import { REDIS_PORT } from '../shared/redis/connection.ts';
+import type { Cluster, NodeSite } from '../toolkit.ts';
 import { GROUP, SENTINEL_PORT } from './locator.ts';
 
 /** A primary that does not answer for this long is suspected, ms. */

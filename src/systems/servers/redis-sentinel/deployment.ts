@@ -1,16 +1,22 @@
 import { join } from 'node:path';
-import { UsageError } from '../../../core/errors/usage-error.ts';
-import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
-import { ownSettings } from '../shared/parameters.ts';
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
 import { MAINTENANCE } from '../shared/redis/maintenance.ts';
 import { PARAMETERS } from '../shared/redis/parameters.ts';
 import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
 import { userAdministration } from '../shared/redis/users.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  MILLISECOND,
+  type NodeSite,
+  ownSettings,
+  type Parameters,
+  type ParameterValues,
+  type ProcessDeployment,
+  SECOND,
+  UsageError,
+} from '../toolkit.ts';
 import { watchTogether } from './bootstrap.ts';
 import { PrimaryLocator, SENTINEL_PORT } from './locator.ts';
 

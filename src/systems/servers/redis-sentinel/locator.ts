@@ -1,8 +1,8 @@
 import type { Redis } from 'ioredis';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import type { Locator } from '../shared/redis/client.ts';
 import { askOnce, connect } from '../shared/redis/connection.ts';
 import { saysPrimary } from '../shared/redis/server.ts';
+import type { NodeSite } from '../toolkit.ts';
 
 /** The name by which the sentinels know the primary and its replicas. */
 export const GROUP = 'momus';

@@ -1,6 +1,6 @@
-import type { System } from '../../../core/world/system.ts';
 import { TUNABLES } from '../shared/redis/parameters.ts';
 import { ASYNCHRONOUS_REPLICATION, DAMAGED_LOG } from '../shared/redis/weaknesses.ts';
+import type { System } from '../toolkit.ts';
 import { redisSentinelDeployment, SENTINEL_PARAMETERS } from './deployment.ts';
 
 export const redisSentinel: System = {

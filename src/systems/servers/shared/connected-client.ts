@@ -1,4 +1,4 @@
-import type { Completion, Invocation } from '../../../core/world/client.ts';
+import type { Completion, Invocation } from '../toolkit.ts';
 import { type Attempt, ServerClient } from './server-client.ts';
 
 /** A client with one connection, made when it is first needed and again after an error that ended it. */

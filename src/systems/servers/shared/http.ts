@@ -1,7 +1,6 @@
 import { type Agent, type IncomingHttpHeaders, request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import { type Nanos, type NodeSite, type ProcessDeployment, SECOND } from '../toolkit.ts';
 import { HttpPool } from './http-pool.ts';
 
 export interface Question {

@@ -1,5 +1,4 @@
-import type { Completion } from '../../../core/world/client.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
+import type { Completion, Nanos } from '../toolkit.ts';
 
 /** The resource that a lock guards: a value, and the token of its last writer. */
 export interface Resource {

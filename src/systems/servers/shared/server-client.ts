@@ -1,7 +1,13 @@
-import { failedBy, type KnownError } from '../../../core/errors/error-table.ts';
-import type { NodeId } from '../../../core/faults/fault.ts';
-import type { Client, Completion, Invocation } from '../../../core/world/client.ts';
-import type { NodeSite, ServerClientContext } from '../../../core/world/process-deployment.ts';
+import {
+  type Client,
+  type Completion,
+  failedBy,
+  type Invocation,
+  type KnownError,
+  type NodeId,
+  type NodeSite,
+  type ServerClientContext,
+} from '../toolkit.ts';
 
 /** An operation that is under way. */
 export interface Attempt {

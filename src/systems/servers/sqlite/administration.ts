@@ -1,5 +1,5 @@
-import type { IntegrityCheck, MaintenanceOperation } from '../../../core/world/process-deployment.ts';
 import { column, withSession } from '../shared/sql/session.ts';
+import type { IntegrityCheck, MaintenanceOperation } from '../toolkit.ts';
 import { openSession } from './connection.ts';
 
 /** Messages of SQLITE_CORRUPT and SQLITE_NOTADB. */

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import type { SqlResult, SqlSession } from '../shared/sql/session.ts';
+import { CONNECTION_ERRORS, type KnownError, type NodeSite } from '../toolkit.ts';
 
 export const PORT = 7400;
 

@@ -1,12 +1,16 @@
 import { join } from 'node:path';
-import { SECOND } from '../../../core/world/nanos.ts';
-import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
-import { ownSettings } from '../shared/parameters.ts';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { SQLITE_DIALECT } from '../shared/sql/dialects.ts';
 import { SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { runAll, withSession } from '../shared/sql/session.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  type NodeSite,
+  ownSettings,
+  type ProcessDeployment,
+  SECOND,
+} from '../toolkit.ts';
 import { INTEGRITY_CHECK, maintenanceOf } from './administration.ts';
 import { ERRORS, openSession, PORT } from './connection.ts';
 import type { Settings } from './parameters.ts';

@@ -1,9 +1,13 @@
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
-import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { isTokened, LeasedLocks } from '../shared/leased-locks.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import {
+  CONNECTION_ERRORS,
+  type Completion,
+  type Invocation,
+  type KnownError,
+  type ServerClientContext,
+} from '../toolkit.ts';
 import { ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 import { zookeeperLocks } from './locks.ts';
 import type { Settings } from './parameters.ts';

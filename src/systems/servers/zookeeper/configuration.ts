@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { NodeSite } from '../toolkit.ts';
 import { CLIENT_PORT, SESSION_TIMEOUT } from './connection.ts';
 
 export const ADMIN_PORT = 8080;

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { onAbort } from '../../../core/runtime/on-abort.ts';
+import { onAbort } from '../toolkit.ts';
 import { FrameSplitter, MessageReader, MessageWriter } from './wire.ts';
 
 export const CLIENT_PORT = 2181;

@@ -1,8 +1,11 @@
-import { SECOND } from '../../../core/world/nanos.ts';
-import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import type { DeployOptions } from '../../../core/world/system.ts';
 import { httpDate } from '../shared/http.ts';
-import { ownSettings } from '../shared/parameters.ts';
+import {
+  type DeployOptions,
+  type NodeSite,
+  ownSettings,
+  type ProcessDeployment,
+  SECOND,
+} from '../toolkit.ts';
 import { ZooKeeperClient } from './client.ts';
 import {
   ADMIN_PORT,

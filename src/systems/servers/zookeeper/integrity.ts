@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { IntegrityCheck, NodeSite } from '../../../core/world/process-deployment.ts';
+import type { IntegrityCheck, NodeSite } from '../toolkit.ts';
 import { statusOf } from './status.ts';
 
 /** Sessions that expire still change the tree, so the servers are compared several times. */

@@ -1,4 +1,4 @@
-import type { MaintenanceOperation } from '../../../core/world/process-deployment.ts';
+import type { MaintenanceOperation } from '../toolkit.ts';
 import { QUORUM_PORT } from './configuration.ts';
 import { ZooKeeperConnection } from './connection.ts';
 import { configurationAt, isOf } from './members.ts';

@@ -1,4 +1,4 @@
-import type { MemberChanges, MemberStep, NodeSite } from '../../../core/world/process-deployment.ts';
+import type { MemberChanges, MemberStep, NodeSite } from '../toolkit.ts';
 import { changingConfiguration, dataOf, fileOf, memberLine, type OwnSettings } from './configuration.ts';
 import { ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 

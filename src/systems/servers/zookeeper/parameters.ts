@@ -1,6 +1,4 @@
-import { SECOND } from '../../../core/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
-import { SERVER_PARAMETERS } from '../shared/parameters.ts';
+import { type Parameters, type ParameterValues, SECOND, SERVER_PARAMETERS } from '../toolkit.ts';
 
 export const PARAMETERS = {
   sync: {

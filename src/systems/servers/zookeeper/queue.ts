@@ -1,5 +1,5 @@
-import type { Completion } from '../../../core/world/client.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion } from '../toolkit.ts';
 import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 
 /** Elements of the queue are children of the root with this prefix, and a number that ZooKeeper gives them. */

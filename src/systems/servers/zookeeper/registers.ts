@@ -1,5 +1,5 @@
-import type { Completion } from '../../../core/world/client.ts';
 import type { Attempt } from '../shared/server-client.ts';
+import type { Completion } from '../toolkit.ts';
 import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 
 /** The value of a register, and its version; null and null where it was never written. */

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { NodeSite } from '../toolkit.ts';
 import { CLIENT_PORT } from './connection.ts';
 
 /** The server's response to the command `srvr`. */

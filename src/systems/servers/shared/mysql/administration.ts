@@ -1,8 +1,4 @@
-import type {
-  IntegrityCheck,
-  MaintenanceOperation,
-  NodeSite,
-} from '../../../../core/world/process-deployment.ts';
+import type { IntegrityCheck, MaintenanceOperation, NodeSite } from '../../toolkit.ts';
 import { type SqlSession, withSession } from '../sql/session.ts';
 import { tablesOf } from './session.ts';
 

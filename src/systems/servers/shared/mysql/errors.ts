@@ -1,4 +1,4 @@
-import { CONNECTION_ERRORS, type KnownError } from '../../../../core/errors/error-table.ts';
+import { CONNECTION_ERRORS, type KnownError } from '../../toolkit.ts';
 
 /** Errors of MySQL, MariaDB and their client. Any other leaves the outcome open. */
 export const ERRORS: readonly KnownError[] = [

@@ -1,4 +1,4 @@
-import type { System } from '../../../../core/world/system.ts';
+import type { System } from '../../toolkit.ts';
 
 /** No detector sees a deadlock between a row lock and a table's metadata lock. With the default of 50 s, it would outlast the run. */
 export const SHORT_LOCK_WAITS = 'innodb_lock_wait_timeout=1';

@@ -1,6 +1,5 @@
 import type { Redis } from 'ioredis';
-import type { Completion, Invocation } from '../../../../core/world/client.ts';
-import type { NodeSite, ServerClientContext } from '../../../../core/world/process-deployment.ts';
+import type { Completion, Invocation, NodeSite, ServerClientContext } from '../../toolkit.ts';
 import { type Attempt, ServerClient } from '../server-client.ts';
 import { REDIS_ERRORS } from './errors.ts';
 

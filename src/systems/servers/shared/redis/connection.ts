@@ -1,5 +1,5 @@
 import type { Redis } from 'ioredis';
-import type { NodeSite, NpmPackage } from '../../../../core/world/process-deployment.ts';
+import type { NodeSite, NpmPackage } from '../../toolkit.ts';
 
 export const IOREDIS: NpmPackage = { name: 'ioredis', version: '6.0.0', oldest: '4.11.2' };
 

@@ -1,4 +1,4 @@
-import { CONNECTION_ERRORS, type KnownError } from '../../../../core/errors/error-table.ts';
+import { CONNECTION_ERRORS, type KnownError } from '../../toolkit.ts';
 
 /** Errors of Redis and its client. Any other leaves the outcome of a write open. */
 export const REDIS_ERRORS: readonly KnownError[] = [

@@ -1,4 +1,4 @@
-import type { MaintenanceOperation } from '../../../../core/world/process-deployment.ts';
+import type { MaintenanceOperation } from '../../toolkit.ts';
 import { askOnce, REDIS_PORT } from './connection.ts';
 
 function command(about: string, name: string, ...args: string[]): MaintenanceOperation {

@@ -1,5 +1,4 @@
-import type { Parameters, ParameterValues } from '../../../../core/world/parameters.ts';
-import { SERVER_PARAMETERS } from '../parameters.ts';
+import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../../toolkit.ts';
 
 /** Parameters that both ways to run Redis share. */
 export const PARAMETERS = {

@@ -1,6 +1,5 @@
 import type { Redis } from 'ioredis';
-import type { Nanos } from '../../../../core/world/nanos.ts';
-import type { NodeSite, ServerBinary } from '../../../../core/world/process-deployment.ts';
+import type { Nanos, NodeSite, ServerBinary } from '../../toolkit.ts';
 import { askOnce, REDIS_PORT } from './connection.ts';
 
 export const REDIS_SERVER: ServerBinary = {

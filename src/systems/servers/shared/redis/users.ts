@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Cluster, ProcessDeployment } from '../../../../core/world/process-deployment.ts';
+import type { Cluster, ProcessDeployment } from '../../toolkit.ts';
 import { askOnce, REDIS_PORT } from './connection.ts';
 
 /** The parts of a deployment that administer users. */

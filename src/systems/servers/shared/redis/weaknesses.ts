@@ -1,4 +1,4 @@
-import type { Weakness } from '../../../../core/world/system.ts';
+import type { Weakness } from '../../toolkit.ts';
 
 /** Any fault that can separate a primary from its replicas, or restart a server. */
 const FAILOVER_CAUSES = [

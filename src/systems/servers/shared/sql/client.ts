@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Completion, Invocation } from '../../../../core/world/client.ts';
-import type { NodeSite, ServerClientContext } from '../../../../core/world/process-deployment.ts';
+import type { Completion, Invocation, NodeSite, ServerClientContext } from '../../toolkit.ts';
 import { type Attempt, ServerClient, type ServerError } from '../server-client.ts';
 import { WRITE_CONFLICT } from './appends.ts';
 import type { Dialect } from './dialects.ts';

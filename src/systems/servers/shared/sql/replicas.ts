@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { IntegrityCheck, NodeSite } from '../../../../core/world/process-deployment.ts';
+import type { IntegrityCheck, NodeSite } from '../../toolkit.ts';
 import { type SqlSession, withSession } from './session.ts';
 
 /** A transaction that timed out may still commit during a comparison, so only a lasting difference counts. */

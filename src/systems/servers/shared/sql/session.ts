@@ -1,5 +1,4 @@
-import type { NodeId } from '../../../../core/faults/fault.ts';
-import { onAbort } from '../../../../core/runtime/on-abort.ts';
+import { type NodeId, onAbort } from '../../toolkit.ts';
 
 /** The result of one statement. */
 export interface SqlResult {

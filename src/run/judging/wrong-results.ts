@@ -1,0 +1,60 @@
+import type { Verdict } from '../../../checkers/checker.ts';
+import type { History } from '../../../histories/history.ts';
+import { OK } from '../../../histories/op.ts';
+import { CONTRACTS } from '../../../workloads/operations/contracts.ts';
+import { shapesOf } from '../../../workloads/operations/operation.ts';
+import { matcherOf } from '../../../workloads/operations/shape.ts';
+import { own } from '../../core/world/own.ts';
+
+const MAX_SHOWN = 200;
+
+/**
+ * Describes a function for which the client never returned the shape that the workload expects. A single wrong result among right ones is left to
+ * the checkers, since the server may have caused it.
+ */
+export function wrongResult(workload: string, history: History): string | undefined {
+  const contract = own(CONTRACTS, workload);
+  if (contract === undefined) return undefined;
+  const shapes = shapesOf(contract);
+  for (const [f, { returns }] of Object.entries(contract.operations)) {
+    if (returns === undefined) continue;
+    const matches = matcherOf(returns, shapes);
+    const results = resultsOf(f, history).filter((value) => value != null || !matches(null));
+    if (results.length === 0 || results.some(matches)) continue;
+    const shown = JSON.stringify(results[0] ?? null, (_, value) =>
+      typeof value === 'bigint' ? Number(value) : value,
+    );
+    const named = Object.entries(shapes).filter(([name]) => new RegExp(`\\b${name}\\b`).test(returns));
+    const where = named.map(([name, shape]) => `, where ${name} is ${shape}`).join('');
+    return `the client's ${f} returned the value ${shown.slice(0, MAX_SHOWN)}, but the workload ${workload} expects ${returns}${where}; docs/systems/workloads.md describes every operation`;
+  }
+  return undefined;
+}
+
+function resultsOf(f: string, history: History): unknown[] {
+  const results: unknown[] = [];
+  for (let i = 0; i < history.length; i++)
+    if (history.type[i] === OK && history.fName(i) === f) results.push(history.value(i));
+  return results;
+}
+
+/** Replaces the failures of the workload's checkers, which come first, if the client's results have the wrong shape. */
+export function withoutMisreadResults(
+  verdicts: readonly Verdict[],
+  checkers: number,
+  workload: string,
+  history: History,
+): readonly Verdict[] {
+  const ofWorkload = verdicts.slice(0, checkers);
+  const reason = ofWorkload.every(({ valid }) => valid === true) ? undefined : wrongResult(workload, history);
+  if (reason === undefined) return verdicts;
+  const misread: Verdict = {
+    checker: 'clients',
+    valid: 'unknown',
+    reason,
+    anomalies: [],
+    counts: {},
+    vacuous: [],
+  };
+  return [misread, ...ofWorkload.filter(({ valid }) => valid === true), ...verdicts.slice(checkers)];
+}

@@ -1,0 +1,87 @@
+import type { Login } from '../shared/sql/login.ts';
+import {
+  type Cluster,
+  type DeployOptions,
+  type NodeSite,
+  type ProcessDeployment,
+  SECOND,
+  SERVER_PARAMETERS,
+  type System,
+  UsageError,
+} from '../toolkit.ts';
+import { PROTOCOLS } from './protocols.ts';
+
+/** A server that speaks the protocol of a built-in one. Other fields of `System` replace the protocol's. */
+export interface CompatibleServer extends Partial<Omit<System, 'deploy'>> {
+  readonly name: string;
+  /** Nodes listen on the protocol's standard port. */
+  readonly protocol: 'postgres' | 'mysql' | 'redis' | 'etcd' | 'mongodb';
+  /** For `postgres`, the default is the user and database `postgres`. For `mysql`, it is the user and database `momus`, without a password. */
+  readonly login?: Login;
+  /**
+   * Only `processes` is required. With `leads`, SQL and Redis clients connect to the leader instead of their own node. Tables and collections are
+   * created after `bootstrap`.
+   */
+  deploy(options: DeployOptions): Pick<ProcessDeployment, 'processes'> & Partial<ProcessDeployment>;
+}
+
+/** Makes a system with the client, the error table and the workloads of a built-in server. It runs in virtual time by default. */
+export function compatibleServer({ protocol: name, login, deploy, ...given }: CompatibleServer): System {
+  if (!Object.hasOwn(PROTOCOLS, name))
+    throw new UsageError(
+      `${given.name}: unknown protocol "${name}"; use ${Object.keys(PROTOCOLS).join(', ')}`,
+    );
+  const protocol = PROTOCOLS[name];
+  if (login !== undefined && !protocol.hasLogin)
+    throw new UsageError(`${given.name}: login applies only to the protocols postgres and mysql`);
+  if (typeof deploy !== 'function')
+    throw new UsageError(`${given.name}: deploy must be a function that returns { processes }`);
+  return {
+    about: `a server that speaks the ${name} protocol`,
+    ...{ lecture: 'real servers', how: [], sources: [], bugs: {} },
+    assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+    worlds: ['virtual', 'linux', 'running'],
+    serves: protocol.serves,
+    guarantees: protocol.guarantees,
+    // The protocol's guarantees follow its parameters, and would override the user's.
+    ...(protocol.promises && !given.guarantees && { promises: protocol.promises }),
+    ...given,
+    parameters: { ...protocol.parameters, version: SERVER_PARAMETERS.version, ...given.parameters },
+    deploy(options) {
+      const own = deploy(options);
+      const primary = (node: NodeSite, nodes: readonly NodeSite[]) => leaderOf(own, node, nodes);
+      const { createSchema, ...client } = protocol.deploy(options, { login, primary });
+      return {
+        ...{ nodes: { default: 1, min: 1, max: 9 }, startsWithin: 60 * SECOND, keepsSetUp: true },
+        ...client,
+        ...own,
+        async bootstrap(cluster) {
+          await (own.bootstrap ?? startAll)(cluster);
+          await createSchema?.(cluster);
+        },
+      };
+    },
+  };
+}
+
+async function startAll(cluster: Cluster): Promise<void> {
+  for (const { id } of cluster.nodes) await cluster.start(id, { bootstrap: true });
+  for (const { id } of cluster.nodes) await cluster.ready(id);
+}
+
+/** The first node that reports being the leader, or the client's own node if the system has no leaders. */
+async function leaderOf(
+  deployment: Partial<ProcessDeployment>,
+  node: NodeSite,
+  nodes: readonly NodeSite[],
+): Promise<NodeSite> {
+  if (deployment.leads === undefined) return node;
+  // Asking all at once keeps a paused node from blocking the search.
+  const answers = [node, ...nodes.filter(({ id }) => id !== node.id)].map(async (candidate) => {
+    if (await deployment.leads!(candidate)) return candidate;
+    throw new Error('not the leader');
+  });
+  return Promise.any(answers).catch(() => {
+    throw new Error('no node is the leader');
+  });
+}

@@ -1,0 +1,32 @@
+import type { Redis } from 'ioredis';
+import type { Locator } from '../shared/redis/client.ts';
+import { connect } from '../shared/redis/connection.ts';
+import type { NodeSite } from '../toolkit.ts';
+
+/** Sends every key to one server, which it looks up again after each error. */
+export class PrimaryLocator implements Locator {
+  private readonly primary: (node: NodeSite) => Promise<NodeSite>;
+  private redis: Redis | undefined;
+  private isClosed = false;
+
+  constructor(primary: (node: NodeSite) => Promise<NodeSite>) {
+    this.primary = primary;
+  }
+
+  async locate(node: NodeSite): Promise<Redis> {
+    const redis = (this.redis ??= await connect((await this.primary(node)).address));
+    // The operation may have timed out while it was connecting.
+    if (this.isClosed) this.forget(redis);
+    return redis;
+  }
+
+  forget(redis: Redis): void {
+    redis.disconnect();
+    if (this.redis === redis) this.redis = undefined;
+  }
+
+  close(): void {
+    this.isClosed = true;
+    if (this.redis !== undefined) this.forget(this.redis);
+  }
+}

@@ -1,0 +1,22 @@
+import type { Login } from '../shared/sql/login.ts';
+import type { Cluster, DeployOptions, NodeSite, ProcessDeployment, System } from '../toolkit.ts';
+
+/** The settings with which a protocol's clients reach a user's server. */
+export interface Access {
+  readonly login: Login | undefined;
+  /** Finds the node that accepts the writes of a client of `node`. */
+  primary(node: NodeSite, nodes: readonly NodeSite[]): Promise<NodeSite>;
+}
+
+/** The parts of a system that depend only on its wire protocol. */
+export interface Protocol extends Pick<System, 'serves' | 'guarantees' | 'promises' | 'parameters'> {
+  /** Whether `login` applies. */
+  readonly hasLogin: boolean;
+  deploy(
+    options: DeployOptions,
+    access: Access,
+  ): Pick<ProcessDeployment, 'npm' | 'defaults' | 'ready' | 'leads' | 'newClient'> & {
+    /** Creates the tables or collections, once the nodes are ready. */
+    createSchema?(cluster: Cluster): Promise<void>;
+  };
+}

@@ -1,0 +1,135 @@
+import { etcdDeployment } from '../etcd/deployment.ts';
+import { etcd } from '../etcd/etcd.ts';
+import { MARIADB } from '../mariadb-galera/connection.ts';
+import { createCollections } from '../mongodb/bootstrap.ts';
+import { MongoClient } from '../mongodb/client.ts';
+import { hello } from '../mongodb/commands.ts';
+import { mongodb } from '../mongodb/mongodb.ts';
+import type { Settings as MongoSettings } from '../mongodb/parameters.ts';
+import { CLIENT_PORT as MONGO_PORT } from '../mongodb/topology.ts';
+import { openSession as openMysql } from '../mysql/connection.ts';
+import { mysqlDriver } from '../mysql/deployment.ts';
+import { mysql } from '../mysql/mysql.ts';
+import type { Settings as MysqlSettings } from '../mysql/parameters.ts';
+import { newClient as newPostgresClient } from '../postgres/clients.ts';
+import { PG } from '../postgres/connection.ts';
+import type { Settings as PostgresSettings } from '../postgres/parameters.ts';
+import { postgres } from '../postgres/postgres.ts';
+import { schemaFor } from '../postgres/server.ts';
+import { openSession as openPostgres } from '../postgres/session.ts';
+import { setIsolation } from '../shared/mysql/session.ts';
+import { RedisClient } from '../shared/redis/client.ts';
+import { askOnce, IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
+import { PARAMETERS as REDIS_PARAMETERS } from '../shared/redis/parameters.ts';
+import { SqlClient } from '../shared/sql/client.ts';
+import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { runAll, withSession } from '../shared/sql/session.ts';
+import { type NodeSite, SECOND, type System } from '../toolkit.ts';
+import { PrimaryLocator } from './primary-locator.ts';
+import type { Protocol } from './protocol.ts';
+
+/** The workloads and guarantees of a built-in system, with those of its parameters that concern clients. */
+function like({ serves, guarantees, promises, parameters }: System, ...names: readonly string[]) {
+  return {
+    serves,
+    guarantees: { safety: guarantees.safety, liveness: [] },
+    ...(promises && { promises }),
+    parameters: Object.fromEntries(names.map((name) => [name, parameters[name]!])),
+  };
+}
+
+const POSTGRES: Protocol = {
+  ...like(postgres, 'isolation', 'judged-as'),
+  hasLogin: true,
+  deploy({ workload, parameters }, { login, primary }) {
+    const { isolation } = parameters as PostgresSettings;
+    const options = {
+      isolation,
+      workload,
+      login,
+      settings: {},
+      storage: {},
+      readsStandbys: false,
+      failsOver: true,
+    };
+    const run = (node: NodeSite, statements: readonly string[]) =>
+      withSession(openPostgres(node.address, node.id, login), (session) => runAll(session, statements));
+    return {
+      npm: [PG],
+      ready: (node) => run(node, ['SELECT 1']).then(() => true),
+      createSchema: async ({ nodes }) => run(await primary(nodes[0]!, nodes), schemaFor(options).split('; ')),
+      newClient: (context) =>
+        newPostgresClient(context, options, async (node, nodes) => (await primary(node, nodes)).address),
+    };
+  },
+};
+
+const MYSQL: Protocol = {
+  ...like(mysql, 'isolation', 'judged-as'),
+  hasLogin: true,
+  deploy({ parameters }, { login, primary }) {
+    const setup = [setIsolation((parameters as MysqlSettings).isolation)];
+    const run = (node: NodeSite, statements: readonly string[]) =>
+      withSession(openMysql(node, [], login), (session) => runAll(session, statements));
+    return {
+      npm: [MARIADB],
+      ready: (node) => run(node, ['SELECT 1']).then(() => true),
+      createSchema: async ({ nodes }) => run(await primary(nodes[0]!, nodes), SQL_SCHEMA),
+      newClient: (context) =>
+        new SqlClient(
+          context,
+          mysqlDriver(async (node) => openMysql(await primary(node, context.nodes), setup, login)),
+        ),
+    };
+  },
+};
+
+const REDIS: Protocol = {
+  serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
+  guarantees: { safety: ['linearizable'], liveness: [] },
+  parameters: { wait: REDIS_PARAMETERS.wait },
+  hasLogin: false,
+  deploy: ({ parameters }, { primary }) => ({
+    npm: [IOREDIS],
+    ready: (node) => askOnce(node, REDIS_PORT, async (redis) => (await redis.ping()) === 'PONG'),
+    newClient: (context) =>
+      new RedisClient(context, new PrimaryLocator((node) => primary(node, context.nodes)), {
+        wait: Number(parameters.wait),
+        parts: 1,
+      }),
+  }),
+};
+
+const ETCD: Protocol = {
+  ...like(etcd, 'reads', 'lease'),
+  hasLogin: false,
+  deploy(options) {
+    const { ready, leads, newClient } = etcdDeployment(options);
+    return { ready, ...(leads && { leads }), newClient };
+  },
+};
+
+const MONGODB: Protocol = {
+  ...like(mongodb, 'write-concern', 'read-concern', 'txn-read-concern'),
+  hasLogin: false,
+  deploy({ workload, parameters }) {
+    const settings = { ...parameters, topology: 'replica-set' } as MongoSettings;
+    const helloOf = ({ address }: NodeSite) => hello({ address, port: MONGO_PORT });
+    return {
+      // The timeout leaves time to retry a commit after an election.
+      defaults: { rate: 20, concurrency: 5, settle: 20 * SECOND, timeout: 10 * SECOND },
+      ready: (node) => helloOf(node).then(({ ismaster, secondary }) => ismaster || secondary === true),
+      leads: async (node) => (await helloOf(node)).ismaster,
+      createSchema: (cluster) => createCollections(cluster, settings.topology, workload),
+      newClient: (context) => new MongoClient(context, settings, workload),
+    };
+  },
+};
+
+export const PROTOCOLS = {
+  postgres: POSTGRES,
+  mysql: MYSQL,
+  redis: REDIS,
+  etcd: ETCD,
+  mongodb: MONGODB,
+} as const;

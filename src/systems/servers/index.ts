@@ -1,0 +1,2 @@
+export { type CompatibleServer, compatibleServer } from './compatible/compatible-server.ts';
+export * from './toolkit.ts';

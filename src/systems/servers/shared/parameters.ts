@@ -1,1 +1,0 @@
-export { ownSettings, SERVER_PARAMETERS } from '../../../core/world/server-parameters.ts';

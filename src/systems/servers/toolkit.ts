@@ -1,0 +1,40 @@
+// Everything that the built-in servers use from the rest of Momus. `momus/servers` exports all of it.
+
+export type {
+  BatchRequest,
+  BatchResult,
+  PollRequest,
+  ScanRequest,
+  ScanResult,
+  WatchEvent,
+  WatchMessage,
+  WatchRequest,
+} from '../../../histories/watch-operations.ts';
+export { CONNECTION_ERRORS, failedBy, type KnownError } from '../../core/errors/error-table.ts';
+export { thrownBy } from '../../core/errors/thrown.ts';
+export { UsageError } from '../../core/errors/usage-error.ts';
+export type { NodeId } from '../../core/faults/fault.ts';
+export { onAbort } from '../../core/runtime/on-abort.ts';
+export { ALL_MONEY, FIRST_ACCOUNT } from '../../core/world/bank-accounts.ts';
+export type { Client, Completion, Invocation } from '../../core/world/client.ts';
+export { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
+export type { Parameters, ParameterValues } from '../../core/world/parameters.ts';
+export type {
+  Cluster,
+  IntegrityCheck,
+  MaintenanceOperation,
+  MemberChanges,
+  MemberStep,
+  NodeSite,
+  NpmPackage,
+  PermittedEnd,
+  ProcessDeployment,
+  ServerBinary,
+  ServerClientContext,
+  ServerProcess,
+  StartOptions,
+} from '../../core/world/process-deployment.ts';
+export type { RandomStream } from '../../core/world/random.ts';
+export { ownSettings, SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
+export type { DeployOptions, Guarantee, System, Weakness } from '../../core/world/system.ts';
+export { initdbFlags, OPEN_TO_ALL, POSTGRES, postgresFlags } from '../../worlds/servers/postgres.ts';

@@ -1,0 +1,24 @@
+/** The contract of one function of a workload. Shapes use the notation of `matcherOf`. */
+export interface Operation {
+  /** The kind of object that the key names. Absent if the operation has no key. */
+  readonly key?: string;
+  /** The shape of the invocation's `value`. Default: null. */
+  readonly takes?: string;
+  /** The shape of the `value` of an `ok` completion. Absent if the client returns none. */
+  readonly returns?: string;
+  /** The errors of a `fail` completion that checkers treat as observations, or that the workload expects. */
+  readonly fails?: readonly string[];
+  readonly about: string;
+}
+
+/** The contract between a workload and a client. */
+export interface Contract {
+  readonly operations: Readonly<Record<string, Operation>>;
+  /** Shapes that the operations refer to by name, each with its meaning. */
+  readonly types?: Readonly<Record<string, readonly [shape: string, about: string]>>;
+}
+
+/** The named shapes of a contract, for `matcherOf`. */
+export function shapesOf({ types = {} }: Contract): Record<string, string> {
+  return Object.fromEntries(Object.entries(types).map(([name, [shape]]) => [name, shape]));
+}
