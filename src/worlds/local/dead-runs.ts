@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { cgroupOf, folderOf, hold, isDead, type Lease, leases, letGo } from './lease.ts';
+import { cgroupOf, folderOf, hold, isDead, type Lease, leases, unlock } from './lease.ts';
 import { loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
 import { entries, namespacesOf, undo } from './undo.ts';
@@ -51,7 +51,7 @@ export async function clean({ nameless: all }: { readonly nameless: boolean }): 
       undo(lease);
       cleaned.push(lease);
     } catch (error) {
-      letGo(lease);
+      unlock(lease);
       failures.push((error as Error).message);
     }
   }

@@ -67,12 +67,12 @@ export function hold(lease: Lease, flags: 'wx' | 'r', libc: Libc): boolean {
 /** Whether a run's controller is dead and no other process is cleaning up after it. */
 export function isDead(lease: Lease, libc: Libc): boolean {
   const isFree = hold(lease, 'r', libc);
-  if (isFree) letGo(lease);
+  if (isFree) unlock(lease);
   return isFree;
 }
 
 /** Unlocks a lease without deleting its file. */
-export function letGo({ id }: Named): void {
+export function unlock({ id }: Named): void {
   const lock = held.get(id);
   held.delete(id);
   if (lock !== undefined) closeSync(lock);
@@ -81,7 +81,7 @@ export function letGo({ id }: Named): void {
 /** Deletes a lease. Call it after all of the run's resources are removed. */
 export function release(lease: Named): void {
   removeFile(leaseFile(lease));
-  letGo(lease);
+  unlock(lease);
 }
 
 /** All leases on this machine. */

@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { addressOf, folderOf, type Lease } from './lease.ts';
-import { give, type Owner, userOf } from './users.ts';
+import { chownTo, type Owner, userOf } from './users.ts';
 
 /** Returns a node's address and directories, without creating them. */
 export function siteOf(lease: Lease, id: NodeId, number: number): NodeSite {
@@ -25,13 +25,13 @@ export function makeSite(site: NodeSite, sites: readonly NodeSite[], deployment:
       throw new UsageError(`files() gives ${typeof content} for "${path}" of ${site.id}; it must be text`);
     makeFolder(dirname(file), owner);
     writeFileSync(file, content, { mode: content.startsWith('#!') ? 0o755 : 0o644 });
-    give(file, owner);
+    chownTo(file, owner);
   }
 }
 
 function makeFolder(path: string, owner: Owner): void {
   mkdirSync(path, { recursive: true });
-  give(path, owner);
+  chownTo(path, owner);
 }
 
 function sync(folder: string): void {

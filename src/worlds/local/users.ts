@@ -17,14 +17,14 @@ export function userOf(name: string): Owner {
   return { uid: Number(line[2]), gid: Number(line[3]) };
 }
 
-/** Changes a file's owner. Does nothing if root is the only mapped user (see `isRootAlone`). */
-export function give(path: string, { uid, gid }: Owner): void {
-  if (!isRootAlone()) chownSync(path, uid, gid);
+/** Changes a file's owner. Does nothing if root is the only mapped user (see `isRootOnlyUser`). */
+export function chownTo(path: string, { uid, gid }: Owner): void {
+  if (!isRootOnlyUser()) chownSync(path, uid, gid);
 }
 
 /** Wraps a command so that it runs as the given user. */
 export function asUser({ uid, gid }: Owner, command: readonly string[]): string[] {
-  const become = isRootAlone()
+  const become = isRootOnlyUser()
     ? // Maps the only user to another ID, which satisfies servers that refuse to run as root.
       ['unshare', '--user', `--map-user=${uid}`, `--map-group=${gid}`]
     : ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups'];
@@ -32,7 +32,7 @@ export function asUser({ uid, gid }: Owner, command: readonly string[]): string[
 }
 
 /** Whether root is the only mapped user, as in a user namespace created by a non-root user. */
-export function isRootAlone(): boolean {
+export function isRootOnlyUser(): boolean {
   const ranges = readFileSync('/proc/self/uid_map', 'utf8').trim().split('\n');
   return ranges.length === 1 && ranges[0]!.trim().split(/\s+/)[2] === '1';
 }

@@ -38,7 +38,7 @@ const IN_USE_MS = 6 * 3600 * 1000;
  * Marks a cached directory as used, and evicts its siblings with the same `prefix`, keeping the `maxKept` most recently
  * used.
  */
-export function useKept(path: string, prefix: string, maxKept: number): void {
+export function touchAndEvict(path: string, prefix: string, maxKept: number): void {
   const now = new Date();
   const parent = dirname(path);
   try {

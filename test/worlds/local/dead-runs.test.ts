@@ -8,8 +8,8 @@ import {
   folderOf,
   type Lease,
   leaseFile,
-  letGo,
   release,
+  unlock,
 } from '../../../src/worlds/local/lease.ts';
 import { linuxSupport } from '../../../src/worlds/local/support.ts';
 
@@ -35,7 +35,7 @@ describe.skipIf(support !== true)(
       expect(ids((await clean({ nameless: true })).cleaned)).not.toContain(lease.id);
       expect(existsSync(folderOf(lease))).toBe(true);
       // As the kernel does when the controller dies.
-      letGo(lease);
+      unlock(lease);
       expect(ids(await deadRuns())).toContain(lease.id);
       expect(ids((await clean({ nameless: false })).cleaned)).toContain(lease.id);
       expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);

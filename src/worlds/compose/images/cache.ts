@@ -17,9 +17,9 @@ import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
 import type { UsedImages } from '../../../core/spec/test-spec.ts';
 import { lockFile } from '../../local/file-lock.ts';
 import { loadLibc, loadSetAttribute } from '../../local/libc.ts';
-import { isRootAlone } from '../../local/users.ts';
+import { isRootOnlyUser } from '../../local/users.ts';
 import { type ImageConfig, type PackedImage, unpackImage } from './layers/unpack.ts';
-import { keptName, parseReference } from './reference.ts';
+import { canonicalName, parseReference } from './reference.ts';
 
 /** Images and layers that no run has used for this long are deleted. */
 const MAX_AGE_MS = 30 * 24 * 3600 * 1000;
@@ -178,7 +178,7 @@ export class ImageCache {
   }
 
   private nameFile(name: string): string {
-    return join(this.folder, 'names', encodeURIComponent(keptName(name)));
+    return join(this.folder, 'names', encodeURIComponent(canonicalName(name)));
   }
 
   /**
@@ -242,7 +242,7 @@ export function cacheFolder(): string {
 
 /** Whether this process can change file owners. */
 function ownsAll(): boolean {
-  return process.getuid?.() === 0 && process.platform === 'linux' && !isRootAlone();
+  return process.getuid?.() === 0 && process.platform === 'linux' && !isRootOnlyUser();
 }
 
 function textIn(file: string): string | undefined {

@@ -61,7 +61,7 @@ export function parseReference(name: string): ImageReference {
 /**
  * Normalizes an image name for the cache: `docker.io/library/postgres` becomes `postgres:latest`. An ID is unchanged.
  */
-export function keptName(name: string): string {
+export function canonicalName(name: string): string {
   if (DIGEST.test(name)) return name;
   const { short, tag, digest } = parseReference(name);
   return digest === null ? `${short}:${tag}` : `${short}@${digest}`;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { UsedImages } from '../../../core/spec/test-spec.ts';
 import type { NodeSite, ServerProcess } from '../../../core/world/process-deployment.ts';
-import { isRootAlone } from '../../local/users.ts';
+import { isRootOnlyUser } from '../../local/users.ts';
 import { hostsFile } from '../host/plan.ts';
 import { copyNotes, sharedVolumes } from '../host/storage.ts';
 import type { ComposeProject } from '../project.ts';
@@ -19,7 +19,7 @@ export interface LinuxStack extends Stack {
 
 /** Like `prepareStack`, with the checks and readiness probes of the linux world. */
 export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<LinuxStack> {
-  if (isRootAlone())
+  if (isRootOnlyUser())
     throw new UsageError(
       'compose files need root, since images define their own users: run it with sudo --preserve-env',
     );

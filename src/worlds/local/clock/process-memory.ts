@@ -66,7 +66,7 @@ export function findVdso(pid: number | 'self'): Mapping | null {
  * Detects how this kernel allows writes to a vDSO. Returns null if /proc/PID/mem works, and the ptrace bindings
  * otherwise (CONFIG_PROC_MEM_ALWAYS_FORCE off). The test writes to `unusedByte`, an address in this process.
  */
-export async function wayToWrite(unusedByte: number): Promise<Ptrace | null> {
+export async function detectWriteMethod(unusedByte: number): Promise<Ptrace | null> {
   const own = new ProcessMemory(process.pid, null);
   try {
     own.write(unusedByte, new Uint8Array(1));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Ptrace } from '../libc.ts';
-import { findVdso, ProcessMemory, wayToWrite } from './process-memory.ts';
+import { detectWriteMethod, findVdso, ProcessMemory } from './process-memory.ts';
 import { PATCH_BYTES, patchFor, SKEW_CODE } from './routine.ts';
 import { parseVdso } from './vdso.ts';
 
@@ -22,7 +22,7 @@ export async function clockSupport(): Promise<{ readonly ptrace: Ptrace | null }
   } catch (error) {
     return `the vDSO of this kernel is not as expected: ${(error as Error).message}`;
   }
-  const ptrace = await wayToWrite(mapping.address + mapping.length - 1);
+  const ptrace = await detectWriteMethod(mapping.address + mapping.length - 1);
   if (ptrace !== null && ptraceScope() === 3)
     return 'this kernel lets nobody write to another process (kernel.yama.ptrace_scope is 3 until the next boot)';
   return { ptrace };

@@ -19,7 +19,7 @@ import {
 } from './fuse.ts';
 import type { Inode } from './inode.ts';
 import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
-import { HANDLERS, type Service, SILENT, type SyncRequest, syncAsked } from './requests.ts';
+import { decodeSync, HANDLERS, type Service, SILENT, type SyncRequest } from './requests.ts';
 import { VolatileDisk } from './volatile-disk.ts';
 
 const { backing, objects, seed, fileSystem }: LoopSetup = workerData;
@@ -110,7 +110,7 @@ function answer(request: Request): void {
     for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port))
       perform(next.message);
   try {
-    const sync = syncAsked(disk, request);
+    const sync = decodeSync(disk, request);
     const handler = HANDLERS[opcode];
     if (sync !== null) beginSync(unique, sync);
     else if (handler === undefined) send(encodeError(unique, 'ENOSYS'));

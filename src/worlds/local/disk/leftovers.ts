@@ -11,7 +11,7 @@ export interface MountedDisk {
 }
 
 /** Timeout for mount(8) and umount(8), in ms. */
-export const MOUNT_WITHIN = 10_000;
+export const MOUNT_TIMEOUT_MS = 10_000;
 
 const PREFIX = 'momus';
 const FILE_SYSTEM = 'fuse.momus';
@@ -42,7 +42,7 @@ export function disksIn(mountinfo: string): MountedDisk[] {
 /** Unmounts a disk that was left behind, even if its process is gone and programs still have files open. */
 export async function removeDisk({ path }: MountedDisk): Promise<void> {
   await promisify(execFile)('umount', ['-i', '-f', '-l', path], {
-    timeout: stretched(MOUNT_WITHIN),
+    timeout: stretched(MOUNT_TIMEOUT_MS),
     killSignal: 'SIGKILL',
   });
 }

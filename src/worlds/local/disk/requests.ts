@@ -178,7 +178,7 @@ export interface SyncRequest {
 }
 
 /** Decodes an fsync request. Returns null for other requests. */
-export function syncAsked(disk: VolatileDisk, { opcode, node, body }: Request): SyncRequest | null {
+export function decodeSync(disk: VolatileDisk, { opcode, node, body }: Request): SyncRequest | null {
   if (opcode !== OPCODE.FUSE_FSYNC && opcode !== OPCODE.FUSE_FSYNCDIR) return null;
   return {
     inode: inodeById(disk, node),

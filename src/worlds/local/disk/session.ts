@@ -5,7 +5,7 @@ import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { stretched } from '../../../core/watchdog/deadline.ts';
 import { encodeInvalidation } from './fuse.ts';
-import { MOUNT_WITHIN } from './leftovers.ts';
+import { MOUNT_TIMEOUT_MS } from './leftovers.ts';
 import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
 import type { DiskTrouble } from './messages.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
@@ -138,7 +138,7 @@ export class Session {
 async function run(program: string, args: readonly string[], fd?: number): Promise<void> {
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', ...(fd === undefined ? [] : [fd])],
-    timeout: stretched(MOUNT_WITHIN),
+    timeout: stretched(MOUNT_TIMEOUT_MS),
     killSignal: 'SIGKILL',
   });
   let errorOutput = '';

@@ -35,7 +35,7 @@ interface Sample {
  * Detects that a program has become idle. An idle program that is not listening presumably never will, so it counts as
  * ready.
  */
-export class Calm {
+export class IdleDetector {
   private readonly samples: Sample[] = [];
 
   /**

@@ -12,9 +12,9 @@ import { NodeProcesses } from '../process/node-processes.ts';
 import { processesMarked } from '../process/process-table.ts';
 import { commandsWith } from '../programs/required.ts';
 import { CommandOutput } from './command-output.ts';
-import { Calm, isListening } from './listening.ts';
+import { IdleDetector, isListening } from './listening.ts';
 import type { HostProgram } from './program.ts';
-import { type Mount, surrounded } from './surroundings.ts';
+import { inOwnNamespaces, type Mount } from './surroundings.ts';
 
 /** Interval and default timeout of readiness checks. */
 const POLL_INTERVAL_MS = 50;
@@ -100,7 +100,7 @@ export class ProcessInstance {
     this.isKilled = false;
     this.log.markStart();
     const folder = project?.folder ?? (program.runsInData ? site.data : site.home);
-    const whole = user === undefined ? surrounded(command, site, mounts, folder) : command;
+    const whole = user === undefined ? inOwnNamespaces(command, site, mounts, folder) : command;
     this.processes.start([{ name, env, command: whole }]);
   }
 
@@ -132,7 +132,7 @@ export class ProcessInstance {
     const { ready, readyWithin = READY_TIMEOUT_MS } = program;
     const deadline = new Deadline(readyWithin);
     let answer = '';
-    const calm = new Calm();
+    const idle = new IdleDetector();
     while (!this.isKilled) {
       if (this.exit !== null) {
         if (this.exit.code === 0) return;
@@ -149,7 +149,7 @@ export class ProcessInstance {
       } else {
         // Find the processes by their mark, because the cgroup may be shared by the whole host.
         const pids = processesMarked(`${PROGRAM_MARK}=${this.options.mark}`);
-        if (isListening(pids) || calm.has(pids)) return;
+        if (isListening(pids) || idle.has(pids)) return;
       }
       if (deadline.isOver)
         throw new Error(

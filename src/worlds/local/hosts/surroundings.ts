@@ -16,7 +16,7 @@ export function hostsFileOf(folder: string): string {
  * Wraps a command so that it runs in `folder` with its own host name and mounts. The UTS and mount namespaces end with
  * the command, so a kill leaves nothing behind.
  */
-export function surrounded(
+export function inOwnNamespaces(
   command: readonly string[],
   { id }: NodeSite,
   mounts: readonly Mount[],

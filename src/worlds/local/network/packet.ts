@@ -101,7 +101,7 @@ export function payloadOf(packet: Uint8Array): Uint8Array {
 }
 
 /** Recomputes the TCP or UDP checksum, to model corruption that the checksum fails to detect. */
-export function mendChecksum(packet: Uint8Array): void {
+export function fixChecksum(packet: Uint8Array): void {
   const tcp = segmentOf(packet, IPPROTO_TCP, 20);
   const udp = segmentOf(packet, IPPROTO_UDP, 8);
   if (tcp !== null) putChecksum(packet, tcp, IPPROTO_TCP, tcp + 16);

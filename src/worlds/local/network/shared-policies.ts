@@ -16,9 +16,9 @@ export interface SharedMemory {
   /** Per link, the numbers of packets sent and of packets lost. */
   readonly sent: Int32Array<SharedArrayBuffer>;
   readonly lost: Int32Array<SharedArrayBuffer>;
-  /** Per link, the number of requests to deliver delayed packets after its shaping was removed. Written by `call`. */
+  /** Per link, the number of requests to flush delayed packets after unshaping. Written by `signalLinks`. */
   readonly lifts: Int32Array<SharedArrayBuffer>;
-  /** Per link, the number of requests to reset its connections. Written by `call`. */
+  /** Per link, the number of requests to reset its connections. Written by `signalLinks`. */
   readonly resets: Int32Array<SharedArrayBuffer>;
   /** A single flag that is set to 1 to stop the switch. */
   readonly stop: Int32Array<SharedArrayBuffer>;
@@ -60,13 +60,13 @@ export function writePolicy({ policies, versions }: SharedMemory, link: number, 
  * Signals a request (`lifts` or `resets`) to the switch. Increments the counter of each link, and then the last
  * element, which lets the switch detect any change with one read.
  */
-export function call(counts: Int32Array, links: readonly number[]): void {
+export function signalLinks(counts: Int32Array, links: readonly number[]): void {
   for (const link of links) Atomics.add(counts, link, 1);
   Atomics.add(counts, counts.length - 1, 1);
 }
 
-/** Reads the counters that `call` increments, and returns the links signalled since the last read. */
-export class CallReader {
+/** Reads the counters that `signalLinks` increments, and returns the links signalled since the last read. */
+export class LinkSignalReader {
   private readonly counts: Int32Array;
   private readonly seen: Int32Array;
 

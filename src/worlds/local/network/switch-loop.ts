@@ -11,8 +11,8 @@ import { type Libc, loadLibc } from '../libc.ts';
 import { CaptureRing } from './capture.ts';
 import { Connections } from './connections.ts';
 import { DuePackets } from './due-packets.ts';
-import { destination, isIpv4, mendChecksum, payloadOf, resets } from './packet.ts';
-import { CallReader, PolicyReader, type SharedMemory } from './shared-policies.ts';
+import { destination, fixChecksum, isIpv4, payloadOf, resets } from './packet.ts';
+import { LinkSignalReader, PolicyReader, type SharedMemory } from './shared-policies.ts';
 
 /** The `workerData` of the switch thread. */
 export interface SwitchTask {
@@ -51,8 +51,8 @@ class SwitchLoop {
   private readonly libc: Libc;
   private readonly hostOf: ReadonlyMap<number, number>;
   private readonly policies: PolicyReader;
-  private readonly lifts: CallReader;
-  private readonly resets: CallReader;
+  private readonly lifts: LinkSignalReader;
+  private readonly resets: LinkSignalReader;
   /** Null if connections are not tracked. */
   private readonly connections: Connections | null;
   private readonly states: readonly LinkState[];
@@ -69,8 +69,8 @@ class SwitchLoop {
     this.libc = libc;
     this.hostOf = new Map(task.addresses.map((address, host) => [address, host]));
     this.policies = new PolicyReader(task.memory);
-    this.lifts = new CallReader(task.memory.lifts);
-    this.resets = new CallReader(task.memory.resets);
+    this.lifts = new LinkSignalReader(task.memory.lifts);
+    this.resets = new LinkSignalReader(task.memory.resets);
     this.connections = task.breaks ? new Connections(task.addresses) : null;
     this.states = Array.from(task.memory.versions, () => ({ lastArrival: 0, busyUntil: 0 }));
     this.random = randomOf(task.seed);
@@ -157,7 +157,7 @@ class SwitchLoop {
     const flipped = corrupted(policy, payload, this.random);
     if (flipped !== payload) {
       payload.set(flipped);
-      mendChecksum(packet);
+      fixChecksum(packet);
     }
     if (at <= time) this.write(to, packet);
     else this.delay(link, at, to, packet);

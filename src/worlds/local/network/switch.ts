@@ -5,7 +5,7 @@ import { LinkTable } from '../../../core/faults/link-table.ts';
 import type { Seed } from '../../../core/world/random.ts';
 import { addressOf, clientsAddress, type Lease } from '../lease.ts';
 import { CaptureRing } from './capture.ts';
-import { call, newSharedMemory, type SharedMemory, writePolicy } from './shared-policies.ts';
+import { newSharedMemory, type SharedMemory, signalLinks, writePolicy } from './shared-policies.ts';
 import type { SwitchTask } from './switch-loop.ts';
 
 const WORKER = new URL('./switch-worker.js', import.meta.url);
@@ -87,7 +87,7 @@ export class Switch {
     if (fault.kind === 'network/reset') {
       if (!this.options.breaks) throw new Error("connections can't be broken in this run");
       const back = fault.links.map(([from, to]): Link => [to, from]);
-      call(memory.resets, this.withClientLinks(table.numbers([...fault.links, ...back])));
+      signalLinks(memory.resets, this.withClientLinks(table.numbers([...fault.links, ...back])));
       return null;
     }
     if (fault.kind === 'network/cut') table.cut(fault.grudge, fault.mode);
@@ -109,7 +109,7 @@ export class Switch {
   private unshape(links?: readonly Link[]): void {
     const lifted = this.table.unshape(links);
     this.publish();
-    call(this.memory.lifts, this.withClientLinks(lifted));
+    signalLinks(this.memory.lifts, this.withClientLinks(lifted));
   }
 
   /** Stops the switch, and resolves when it no longer uses the devices. Writes captured packets to the file `pcap`. */

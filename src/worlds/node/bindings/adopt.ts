@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import type { YoungRealm } from '../realm/realm.ts';
+import type { BootingRealm } from '../realm/realm.ts';
 
 /** Built-in classes that can occur in cloned data, most specific first. */
 const KINDS: readonly (readonly [name: string, is: (value: object) => boolean])[] = [
@@ -21,7 +21,7 @@ const KINDS: readonly (readonly [name: string, is: (value: object) => boolean])[
  * Gives the objects of a fresh clone the prototypes of a realm, and returns the clone. Native code creates clones in
  * the host's realm, so `instanceof` would otherwise fail in a simulated process.
  */
-export function adopt<T>(realm: Pick<YoungRealm, 'global' | 'requireBuiltin'>, copy: T): T {
+export function adopt<T>(realm: Pick<BootingRealm, 'global' | 'requireBuiltin'>, copy: T): T {
   const seen = new Set<object>();
   const visit = (value: unknown): void => {
     if (typeof value !== 'object' || value === null || seen.has(value)) return;
@@ -42,7 +42,7 @@ export function adopt<T>(realm: Pick<YoungRealm, 'global' | 'requireBuiltin'>, c
  */
 function prototypeFor(
   value: object,
-  { global, requireBuiltin }: Pick<YoungRealm, 'global' | 'requireBuiltin'>,
+  { global, requireBuiltin }: Pick<BootingRealm, 'global' | 'requireBuiltin'>,
 ): object | undefined {
   if (Buffer.isBuffer(value)) return requireBuiltin!('internal/buffer').FastBuffer.prototype;
   const name = nameOf(value);

@@ -31,7 +31,7 @@ import { options } from './process/options.ts';
 import { processMethods } from './process/process-methods.ts';
 import { report } from './process/report.ts';
 import { os, performance, signals } from './process/surroundings.ts';
-import { ONLY_TRIED, refusal, refusedClass, unusable } from './refused.ts';
+import { OFTEN_PROBED, refusal, refusedClass, unusable } from './refused.ts';
 import { messaging } from './threads/messaging.ts';
 import { worker } from './threads/worker.ts';
 import { tls } from './tls.ts';
@@ -136,5 +136,5 @@ export function bindingFor(name: string, owner: Owner): Binding {
   const what = UNUSABLE[name];
   if (what !== undefined) return unusable(what)(owner, internals().binding(name));
   if (LENT.has(name)) return lent(internals().binding(name));
-  throw refusal(owner, `Node's ${name}`, ONLY_TRIED);
+  throw refusal(owner, `Node's ${name}`, OFTEN_PROBED);
 }

@@ -4,7 +4,7 @@ import type { Kernel } from '../machine/kernel.ts';
 import type { Modules } from '../modules/modules.ts';
 import type { ProgramToRun } from '../process/program.ts';
 import type { Untyped } from '../realm/internals.ts';
-import type { Realm, YoungRealm } from '../realm/realm.ts';
+import type { BootingRealm, Realm } from '../realm/realm.ts';
 import type { Thread, ThreadGroup, ThreadToRun } from '../threads/thread-group.ts';
 
 /** A resource that a process has open, such as a socket, a listener or a signal handler. */
@@ -48,7 +48,7 @@ export interface Owner {
   readonly hasBegun: boolean;
   readonly random: RandomStream;
   /** Incomplete while the library is booting. */
-  readonly realm: YoungRealm & Partial<Realm>;
+  readonly realm: BootingRealm & Partial<Realm>;
   readonly clock: OwnerClock;
   readonly loop: OwnerLoop;
   readonly async: OwnerAsync;

@@ -9,7 +9,7 @@ type Refusing = Pick<Owner, 'realm' | 'refused' | 'kernel'>;
  * An `isMissed` callback for features that many programs only probe while loading. Such a feature counts as needed only
  * if the program uses it later, or fails.
  */
-export const ONLY_TRIED = () => true;
+export const OFTEN_PROBED = () => true;
 
 /**
  * Creates the error for a feature that would escape the simulation, and reports it to the process. See `Owner.refused`

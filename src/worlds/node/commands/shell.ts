@@ -12,7 +12,7 @@ export interface ShellCommand {
 const BUILT_IN = new Set([':', 'true', 'false', 'echo', 'cd', 'exit']);
 
 /** Keywords and built-ins that need a real shell. They do not exist as programs. */
-const OF_SHELL =
+const SHELL_ONLY_WORDS =
   /^(if|then|elif|else|fi|for|while|until|do|done|case|esac|select|function|\.|source|eval|command|builtin|export|readonly|declare|typeset|local|let|set|unset|shopt|alias|unalias|shift|getopts|read|trap|wait|jobs|fg|bg|umask|ulimit|type|hash|times|break|continue|return|pushd|popd)$/;
 
 /**
@@ -42,7 +42,7 @@ export function readScript(text: string, env: Readonly<Record<string, string>>):
       Object.assign(variables, own);
       words.push(':');
     }
-    takesShell ||= OF_SHELL.test(words[0] ?? '');
+    takesShell ||= SHELL_ONLY_WORDS.test(words[0] ?? '');
     if (words.length > 0) commands.push({ words, env: own, when, isBuiltIn: BUILT_IN.has(words[0]!) });
     words = [];
     own = {};

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { USUAL_DEPTH, WHOLE_STACK } from '../realm/globals.ts';
+import { INITIAL_STACK_LIMIT, VISIBLE_STACK_DEPTH } from '../realm/globals.ts';
 import { memoize } from '../realm/memoize.ts';
 
 /** The directory of Momus's own modules. */
@@ -29,7 +29,7 @@ export function withoutSimulator(trace: readonly NodeJS.CallSite[], limit: unkno
     // Also drop the `node:vm` frame of the empty script that drains microtasks.
     else if (fileOf(kept.at(-1)) === 'node:vm') kept.pop();
   }
-  return limit === WHOLE_STACK ? kept.slice(0, USUAL_DEPTH) : kept;
+  return limit === INITIAL_STACK_LIMIT ? kept.slice(0, VISIBLE_STACK_DEPTH) : kept;
 }
 
 /** Cuts a stack where the simulator called the innermost program. The frames below belong to suspended processes. */

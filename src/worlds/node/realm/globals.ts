@@ -1,10 +1,10 @@
 import type { Untyped } from './internals.ts';
 
 /** The initial `Error.stackTraceLimit`. It is high because the simulator's frames count towards it. */
-export const WHOLE_STACK = 200;
+export const INITIAL_STACK_LIMIT = 200;
 
 /** Number of stack frames that a program sees unless it changes the limit. */
-export const USUAL_DEPTH = 10;
+export const VISIBLE_STACK_DEPTH = 10;
 
 /** Sources of time and random numbers for the globals of a realm. */
 export interface GlobalSources {

@@ -1,7 +1,7 @@
 import { isNativeError } from 'node:util/types';
 import vm from 'node:vm';
 import { type AtomicsSources, virtualiseAtomics } from './atomics.ts';
-import { type GlobalSources, virtualiseGlobals, WHOLE_STACK } from './globals.ts';
+import { type GlobalSources, INITIAL_STACK_LIMIT, virtualiseGlobals } from './globals.ts';
 import { type Binding, internals, type Untyped } from './internals.ts';
 import { libraryScript } from './library.ts';
 import { Scripts } from './scripts.ts';
@@ -33,7 +33,7 @@ export interface Realm {
 }
 
 /** A realm whose library is still booting, as bindings see it. */
-export type YoungRealm = Omit<Realm, keyof Library> & Partial<Library>;
+export type BootingRealm = Omit<Realm, keyof Library> & Partial<Library>;
 
 export interface RealmOptions {
   /** The name shown in debuggers. */
@@ -47,7 +47,7 @@ export interface RealmOptions {
   /** File hooks for its WebAssembly. */
   readonly files: WebAssemblyFiles;
   /** Creates `internalBinding(name)`. */
-  binding(name: string, realm: YoungRealm): Binding;
+  binding(name: string, realm: BootingRealm): Binding;
   /** The fields of `process` that Node's C++ fills in, such as argv, env and versions. */
   readonly process: object;
 }
@@ -86,7 +86,7 @@ export function bootRealm(options: RealmOptions): Realm {
   const scripts = new Scripts(context, options.program);
   const evaluate = (text: string): Untyped => vm.runInContext(text, context);
   const adopted = new AdoptedContexts(options);
-  const realm: YoungRealm = {
+  const realm: BootingRealm = {
     context,
     global: PLAIN_GLOBAL === undefined ? evaluate('globalThis') : context,
     scripts,
@@ -97,7 +97,10 @@ export function bootRealm(options: RealmOptions): Realm {
     evaluate,
     adopt: (other) => adopted.add(other),
   };
-  inRealm(evaluate, virtualiseGlobals)({ ...options.clocks, isNativeError, stackTraceLimit: WHOLE_STACK });
+  inRealm(
+    evaluate,
+    virtualiseGlobals,
+  )({ ...options.clocks, isNativeError, stackTraceLimit: INITIAL_STACK_LIMIT });
   inRealm(evaluate, virtualiseAtomics)(options.atomics);
   inRealm(evaluate, virtualiseWebAssembly)({ compiledModule, files: options.files });
   return Object.assign(realm, startLibrary(realm, scripts, options));
@@ -127,7 +130,7 @@ class AdoptedContexts {
     inRealm(
       evaluate,
       virtualiseGlobals,
-    )({ ...this.options.clocks, isNativeError, stackTraceLimit: WHOLE_STACK });
+    )({ ...this.options.clocks, isNativeError, stackTraceLimit: INITIAL_STACK_LIMIT });
     this.fresh.push(context);
   }
 
@@ -150,7 +153,7 @@ class AdoptedContexts {
 
 type Library = Pick<Realm, 'process' | 'primordials' | 'perContext' | 'requireBuiltin' | 'internalBinding'>;
 
-function startLibrary(realm: YoungRealm, scripts: Scripts, options: RealmOptions): Library {
+function startLibrary(realm: BootingRealm, scripts: Scripts, options: RealmOptions): Library {
   const { binding, builtins: known, ids, sources } = internals();
   const compile = (id: string) => scripts.ofLibrary(libraryScript(id));
   const run = (id: string, ...args: unknown[]) => compile(id)(...args);

@@ -41,7 +41,7 @@ export function needsNetem({
  * Returns the script that replaces a host's rules with the policies of `peers`. `ways` are the ssh connections to
  * exempt. Only Momus's own table and queueing discipline are changed.
  */
-export function networkScript(table: string, peers: readonly Peer[], ways: readonly Way[]): string {
+export function networkScript(table: string, peers: readonly Peer[], ways: readonly SshConnection[]): string {
   const receive = peers.flatMap(({ address, receives }) =>
     rulesFor(`${family(address)} saddr ${address}`, receives),
   );
@@ -80,14 +80,14 @@ export function undoNetwork(table: string): string {
 }
 
 /** An ssh connection, as seen from one of its endpoints. */
-export interface Way {
+export interface SshConnection {
   readonly other: string;
   readonly port: string;
   /** Whether `port` is on this host, as opposed to the other one. */
   readonly isOwn: boolean;
 }
 
-function wayRule({ other, port, isOwn }: Way, end: 's' | 'd'): string {
+function wayRule({ other, port, isOwn }: SshConnection, end: 's' | 'd'): string {
   const isHere = isOwn === (end === 's');
   return `${family(other)} ${end}addr ${other} tcp ${isHere ? 'dport' : 'sport'} ${port}`;
 }
@@ -146,7 +146,7 @@ function shapeLines(peers: readonly Peer[]): string[] {
  * Returns a filter that routes an ssh connection through the first band, which has no delay. The filter added last
  * takes precedence.
  */
-function spareLine({ other, port, isOwn }: Way): string {
+function spareLine({ other, port, isOwn }: SshConnection): string {
   const match = `match ${family(other)} dst ${other} match ${family(other)} ${isOwn ? 'sport' : 'dport'} ${port} 0xffff`;
   return `tc filter add dev "$(towards ${other})" parent ${HANDLE} protocol ${protocol(other)} u32 ${match} flowid ${HANDLE}1 || exit`;
 }

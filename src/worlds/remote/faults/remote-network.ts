@@ -3,7 +3,7 @@ import { BARE_LINK } from '../../../core/faults/link.ts';
 import { LinkTable } from '../../../core/faults/link-table.ts';
 import { quoted } from '../reach/shell.ts';
 import type { RemoteHost } from '../remote-host.ts';
-import { networkScript, type Peer, packetsLost, undoNetwork, type Way } from './network.ts';
+import { networkScript, type Peer, packetsLost, type SshConnection, undoNetwork } from './network.ts';
 
 /** Packets that the rules have dropped. */
 interface Losses {
@@ -94,8 +94,8 @@ export class RemoteNetwork {
   }
 
   /** Lists the ssh connections that start or end at an address. A host may be the jump host of another. */
-  private waysAt(address: string): Way[] {
-    return [...this.hosts.values()].flatMap(({ traits }): Way[] => {
+  private waysAt(address: string): SshConnection[] {
+    return [...this.hosts.values()].flatMap(({ traits }): SshConnection[] => {
       const { entrance } = traits;
       if (entrance === undefined) return [];
       if (traits.address === address) return [{ other: entrance.client, port: entrance.port, isOwn: true }];

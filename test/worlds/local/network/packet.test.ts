@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import {
   destination,
-  mendChecksum,
+  fixChecksum,
   payloadOf,
   resets,
   source,
@@ -31,7 +31,7 @@ function tcp({ flags, sequence = 0, acknowledgement = 0, payload = '' }: Tcp): U
   view.setUint32(28, acknowledgement);
   packet.set([5 << 4, flags], 32);
   packet.set(new TextEncoder().encode(payload), 40);
-  mendChecksum(packet);
+  fixChecksum(packet);
   return packet;
 }
 
@@ -102,6 +102,6 @@ test.each(['', 'x', 'odd', 'even'])('the checksum of %j is right, and is again a
   if (payload === '') return;
   payloadOf(packet)[0]! ^= 4;
   expect(tcpSum(packet)).not.toBe(0xffff);
-  mendChecksum(packet);
+  fixChecksum(packet);
   expect(tcpSum(packet)).toBe(0xffff);
 });

@@ -13,7 +13,7 @@ export interface Blob {
 }
 
 /** Maximum size of a manifest, index or configuration, matching the limit of registries. */
-export const LARGEST_TEXT = 4 * 2 ** 20;
+export const MAX_MANIFEST_BYTES = 4 * 2 ** 20;
 
 /** Maximum unpacked size of an image, as a guard against decompression bombs. */
 const MAX_BYTES = 64 * 2 ** 30;
@@ -48,7 +48,7 @@ export function limitBytes(maxBytes = MAX_BYTES): (parts: AsyncIterable<Buffer>)
 
 /** Reads a small blob into memory. */
 export function readBlob({ file, at, size }: Blob): Buffer {
-  if (size > LARGEST_TEXT) throw new Error(`a description of ${size} bytes is too long`);
+  if (size > MAX_MANIFEST_BYTES) throw new Error(`a description of ${size} bytes is too long`);
   const bytes = Buffer.alloc(size);
   const descriptor = openSync(file, 'r');
   try {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { STATUS_CODES } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { LARGEST_TEXT } from '../archives/blob.ts';
+import { MAX_MANIFEST_BYTES } from '../archives/blob.ts';
 import { digestOf } from '../digest.ts';
 import type { Descriptor } from '../manifest.ts';
 import type { ImageReference } from '../reference.ts';
@@ -171,7 +171,8 @@ async function readAll({ body }: Reply): Promise<Buffer> {
   let size = 0;
   for await (const part of body as AsyncIterable<Uint8Array>) {
     size += part.length;
-    if (size > LARGEST_TEXT) throw new RegistryError('the registry sent a description that is too long');
+    if (size > MAX_MANIFEST_BYTES)
+      throw new RegistryError('the registry sent a description that is too long');
     parts.push(part);
   }
   return Buffer.concat(parts);

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { keptFolder, OWN_CACHE, useKept } from '../../../servers/kept-folder.ts';
+import { keptFolder, OWN_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
 import { AskedInput } from '../../../traced/descriptors/asked-input.ts';
 import { lookAt } from '../../../traced/disk/look-at.ts';
@@ -90,7 +90,7 @@ export function afterFirstStart(first: FirstStart): KeptStart {
     .update(JSON.stringify([folders, how, date, name, neighbours, versions]))
     .digest('hex');
   const kept = keptFolder(join(OWN_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) => make(first, into));
-  useKept(kept, PREFIX, MAX_KEPT);
+  touchAndEvict(kept, PREFIX, MAX_KEPT);
   const mounts = new Map(root.mounts.map((mount) => [mount.target, mount]));
   for (const [i, target] of folders.entries()) {
     const source = join(kept, String(i));

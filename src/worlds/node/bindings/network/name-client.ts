@@ -21,7 +21,7 @@ export type Server = readonly [address: string, port: number];
  * A DNS client's retry policy: the initial timeout in ms, which doubles each round, and the number of rounds over all
  * servers.
  */
-export interface Patience {
+export interface RetryPolicy {
   readonly timeout: number;
   readonly tries: number;
 }
@@ -48,7 +48,7 @@ export function askServers(
   owner: Owner,
   servers: readonly Server[],
   question: Question,
-  patience: Patience,
+  patience: RetryPolicy,
   done: QueryCallback,
 ): void {
   const inquiry = new Inquiry(owner, servers, question, patience, done);
@@ -61,7 +61,7 @@ class Inquiry implements Handle {
   private readonly owner: Owner;
   private readonly servers: readonly Server[];
   private readonly question: Question;
-  private readonly patience: Patience;
+  private readonly patience: RetryPolicy;
   private readonly done: QueryCallback;
   /** Cleanup functions of the current attempt. */
   private opened: (() => void)[] = [];
@@ -70,7 +70,7 @@ class Inquiry implements Handle {
     owner: Owner,
     servers: readonly Server[],
     question: Question,
-    patience: Patience,
+    patience: RetryPolicy,
     done: QueryCallback,
   ) {
     this.owner = owner;

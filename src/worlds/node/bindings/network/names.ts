@@ -8,7 +8,7 @@ import { adopt } from '../adopt.ts';
 import { errnoOf, OK } from '../errno.ts';
 import { changed } from '../lent.ts';
 import type { Owner } from '../owner.ts';
-import { askServers, type Patience, type Server } from './name-client.ts';
+import { askServers, type RetryPolicy, type Server } from './name-client.ts';
 import { type FoundRecord, resultOf, resultOfAny } from './name-results.ts';
 import { requestClass } from './request.ts';
 
@@ -16,7 +16,7 @@ import { requestClass } from './request.ts';
 const LOOKUP_NS = 100_000;
 
 /** The default timeout and number of tries of c-ares. */
-const DEFAULT_RETRIES: Patience = { timeout: 5_000, tries: 4 };
+const DEFAULT_RETRIES: RetryPolicy = { timeout: 5_000, tries: 4 };
 
 /** `internalBinding('cares_wrap')`: name resolution, which knows only the simulated machines. */
 export function names(owner: Owner, real: Binding): Binding {
@@ -49,7 +49,7 @@ export function names(owner: Owner, real: Binding): Binding {
   /** The DNS client behind `dns.Resolver`. */
   class ChannelWrap {
     private servers: readonly Server[] = [[NAME_SERVER, PORT]];
-    private readonly patience: Patience;
+    private readonly patience: RetryPolicy;
 
     constructor(timeout = -1, tries = DEFAULT_RETRIES.tries) {
       this.patience = { timeout: timeout > 0 ? timeout : DEFAULT_RETRIES.timeout, tries };

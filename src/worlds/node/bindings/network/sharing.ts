@@ -30,7 +30,7 @@ interface Turns {
 const turnsOf = new WeakMap<QueueingSocket, Turns>();
 
 /** Subscribes a handle to a socket's connections or datagrams. Several handles receive them round-robin. */
-export function takeTurns(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
+export function subscribeHandle(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
   const known = turnsOf.get(socket);
   if (known !== undefined) known.handles.push(onReady);
   else {
@@ -41,8 +41,8 @@ export function takeTurns(kernel: Kernel, socket: QueueingSocket, onReady: () =>
   wakeNext(kernel, socket);
 }
 
-/** Unsubscribes a handle that `takeTurns` subscribed. */
-export function leaveTurns(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
+/** Unsubscribes a handle that `subscribeHandle` subscribed. */
+export function unsubscribeHandle(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
   const handles = turnsOf.get(socket)?.handles;
   const at = handles?.indexOf(onReady) ?? -1;
   if (at < 0) return;

@@ -6,7 +6,7 @@ import { internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
 import { refusal } from '../refused.ts';
 import { NativeHandle, NEXT_ROUND } from './native-handle.ts';
-import { leaveTurns, release, takeTurns } from './sharing.ts';
+import { release, subscribeHandle, unsubscribeHandle } from './sharing.ts';
 import { WriteQueue } from './write-queue.ts';
 
 /** Size of libuv's read buffer. */
@@ -140,7 +140,7 @@ export abstract class StreamHandle extends NativeHandle {
   protected serve(listener: Listener | NetworkError): number {
     if (typeof listener === 'string') return errnoOf(listener);
     this.listener = listener;
-    takeTurns(this.machine, listener, this.accept);
+    subscribeHandle(this.machine, listener, this.accept);
     this.process.listening();
     return OK;
   }
@@ -170,7 +170,7 @@ export abstract class StreamHandle extends NativeHandle {
     else if (this.socket !== null && release(this.socket)) this.socket.close();
     if (this.listener === null) return;
     if (release(this.listener)) this.listener.close();
-    else leaveTurns(this.machine, this.listener, this.accept);
+    else unsubscribeHandle(this.machine, this.listener, this.accept);
   }
 
   protected override lost(): void {

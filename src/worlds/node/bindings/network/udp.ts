@@ -9,7 +9,7 @@ import { changed } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { NativeHandle } from './native-handle.ts';
 import { portOf, requestClass } from './request.ts';
-import { leaveTurns, release, share, takeTurns } from './sharing.ts';
+import { release, share, subscribeHandle, unsubscribeHandle } from './sharing.ts';
 import { showEnd, type Version } from './show-end.ts';
 
 /** Default socket buffer size (`net.core.rmem_default`). When a size is set, Linux reports twice that value. */
@@ -74,13 +74,13 @@ export function udp(owner: Owner, real: Binding): Binding {
     recvStart(): number {
       if (this.isReceiving) return errnoOf('EALREADY');
       this.isReceiving = true;
-      if (this.socket !== null) takeTurns(this.machine, this.socket, this.receive);
+      if (this.socket !== null) subscribeHandle(this.machine, this.socket, this.receive);
       return OK;
     }
 
     recvStop(): number {
       this.isReceiving = false;
-      if (this.socket !== null) leaveTurns(this.machine, this.socket, this.receive);
+      if (this.socket !== null) unsubscribeHandle(this.machine, this.socket, this.receive);
       return OK;
     }
 
@@ -167,7 +167,7 @@ export function udp(owner: Owner, real: Binding): Binding {
     protected leave(): void {
       if (this.socket === null) return;
       if (release(this.socket)) this.socket.close();
-      else leaveTurns(this.machine, this.socket, this.receive);
+      else unsubscribeHandle(this.machine, this.socket, this.receive);
     }
 
     /** Prepares the handle to be sent to another process. */

@@ -56,6 +56,6 @@ async function run(line: string): Promise<{ readonly how: string | null; readonl
 }
 
 /** Whether a command applies to a pair of hosts, as opposed to isolating one host from all others. */
-export function isAboutTwo(command: Command): boolean {
+export function isPairwise(command: Command): boolean {
   return typeof command === 'function' ? command.length > 1 : /\{other(Address)?\}/.test(command);
 }

@@ -12,7 +12,7 @@ import { type HostFault, healHosts, injectOnHosts } from '../../../../remote/fau
 import type { ServiceChange } from '../../../../remote/reach/remote.ts';
 import type { RemoteHosts } from '../../../../remote/remote-hosts.ts';
 import type { HostProvider, Place } from '../../host-provider.ts';
-import { execute, isAboutTwo } from './commands.ts';
+import { execute, isPairwise } from './commands.ts';
 import { hasCommand } from './support.ts';
 
 /** The parts of the provider that faults need. */
@@ -139,13 +139,13 @@ export class FaultInjector {
   private async onLinks(name: 'cut' | 'heal' | 'reset', links: readonly Link[]): Promise<string> {
     const command = this.hosts.options[name]!;
     const between = links.filter((link) => link.every((end) => this.hosts.places.has(end)));
-    const isolated = isAboutTwo(command) ? [] : this.isolatedBy(links);
-    const isPossible = isAboutTwo(command)
+    const isolated = isPairwise(command) ? [] : this.isolatedBy(links);
+    const isPossible = isPairwise(command)
       ? between.length > 0
       : links.every((link) => link.some((end) => isolated.includes(end)));
     if (!isPossible)
       throw new Error(
-        isAboutTwo(command)
+        isPairwise(command)
           ? `${name}: only hosts that have an address can be cut off from each other`
           : `${name}: the command has no {other}, so it can only cut a host off from all others: ${command}`,
       );
