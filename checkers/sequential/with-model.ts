@@ -5,7 +5,7 @@ import { listed, phrase, sentences } from '../history/phrase.ts';
 import { intervalsOf, NEVER } from '../linearizable/intervals.ts';
 import type { AnyModel } from '../linearizable/model.ts';
 import { type ModelProblem, modelProblems } from '../linearizable/search/model-problem.ts';
-import { IMPOSSIBLE } from '../linearizable/search/problem.ts';
+import { IMPOSSIBLE, NONE } from '../linearizable/search/problem.ts';
 
 /** An operation on one of the objects, or on one of its independent parts. */
 interface Step {
@@ -128,8 +128,9 @@ function interleave(
       const after = objects[object]!.automaton.step(kind, states[object]!);
       if (after === IMPOSSIBLE) continue;
       successors.push({ call, place: { ...onward, states: states.with(object, after) } });
-      // An operation that leaves the state unchanged is placed now, without trying the alternatives.
-      if (after === states[object] && !step.isOptional) {
+      // A read-only operation is placed now, without trying the alternatives. An unchanged state is not
+      // enough: a write of the current value may be needed later, to restore that value.
+      if (objects[object]!.effect[kind] === NONE && !step.isOptional) {
         successors.splice(0, successors.length - 1);
         break;
       }
