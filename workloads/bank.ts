@@ -21,7 +21,7 @@ const PARAMETERS = {
  */
 export const bank: Workload = {
   name: 'bank',
-  about: 'moves money between accounts and reads all balances at once',
+  about: 'transfers money between accounts, and reads all balances in one transaction',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const {

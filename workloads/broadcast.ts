@@ -23,7 +23,7 @@ const PARAMETERS = {
  */
 export const broadcast: Workload = {
   name: 'broadcast',
-  about: 'nodes broadcast unique messages, and report at the end what each delivered in which order',
+  about: 'nodes broadcast unique messages, and finally report the order in which they delivered them',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { logs } = parameters as ParameterValues<typeof PARAMETERS>;

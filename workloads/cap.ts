@@ -19,7 +19,7 @@ const PARAMETERS = {
  */
 export const cap: Workload = {
   name: 'cap',
-  about: 'reads and writes of one register: consistency beside availability on each side of a partition',
+  about: 'reads and writes one register, to measure consistency and availability on each side of a partition',
   parameters: PARAMETERS,
   generator: (options) => register.generator(ofOneRegister(options)),
   afterHealing: (options) => register.afterHealing?.(options),

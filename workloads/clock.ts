@@ -24,7 +24,7 @@ const PARAMETERS = {
  */
 export const clock: Workload = {
   name: 'clock',
-  about: "clients read the nodes' clocks, and let them measure how long something takes",
+  about: "clients read the nodes' clocks, and ask the nodes to measure durations",
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { stopwatches } = parameters as ParameterValues<typeof PARAMETERS>;

@@ -33,7 +33,7 @@ const PARAMETERS = {
  */
 export const consensus: Workload = {
   name: 'consensus',
-  about: 'clients propose unique values for each of many keys, one of which must be decided',
+  about: 'clients propose unique values for many keys; one value must be decided for each key',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { proposals, proposers } = typed(parameters);

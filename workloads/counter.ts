@@ -17,7 +17,7 @@ const PARAMETERS = {
 /** One counter, initially 0 (Jepsen's `counter`, Maelstrom's `pn-counter`). `add` takes an amount, and `read` returns the sum. */
 export const counter: Workload = {
   name: 'counter',
-  about: 'adds to a counter and reads it, at the end on every node',
+  about: 'adds to a counter and reads it, with a final read on every node',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { reads, decrements, 'max-amount': maxAmount } = parameters as ParameterValues<typeof PARAMETERS>;

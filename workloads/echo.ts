@@ -6,7 +6,7 @@ import type { Workload } from './shared/workload.ts';
 /** Maelstrom's `echo` workload: `echo` takes a string, and must return the same string. */
 export const echo: Workload = {
   name: 'echo',
-  about: 'sends strings, which must come back unchanged',
+  about: 'sends strings, which must be returned unchanged',
   parameters: {},
   generator: () => operations(({ random }) => ({ f: 'echo', value: `Please echo ${random.int(128)}` })),
   finale: () => ({ next: () => 'done' }),

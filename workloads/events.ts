@@ -19,7 +19,7 @@ const PARAMETERS = {
  */
 export const events: Workload = {
   name: 'events',
-  about: 'clients make nodes act and send messages to each other; each event gets a logical timestamp',
+  about: 'clients trigger local events and messages between nodes; each event gets a logical timestamp',
   parameters: PARAMETERS,
   generator({ nodes, parameters }) {
     const { sends, logs } = parameters as ParameterValues<typeof PARAMETERS>;

@@ -7,7 +7,7 @@ import { deadlineFor } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
-  attacks: { type: 'probability', default: 0.7, about: 'share of the orders that are to attack' },
+  attacks: { type: 'probability', default: 0.7, about: 'share of attack orders among the orders' },
 } as const satisfies Parameters;
 
 /**
@@ -18,7 +18,8 @@ const PARAMETERS = {
  */
 export const generals: Workload = {
   name: 'generals',
-  about: 'each general in turn gives orders, to attack or to retreat, on which all loyal generals must agree',
+  about:
+    'the generals take turns ordering an attack or a retreat; all loyal generals must agree on each order',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { attacks } = parameters as ParameterValues<typeof PARAMETERS>;

@@ -43,7 +43,7 @@ type MicroOperation = readonly ['send', string, number] | readonly ['poll', Read
  */
 export const kafka: Workload = {
   name: 'kafka',
-  about: 'clients send unique values to logs and poll them, each from where it left off',
+  about: 'clients append unique values to logs, and poll each log from their last offset',
   parameters: PARAMETERS,
   generator(options) {
     const { sends, assigns, 'max-length': maxLength } = typed(options);

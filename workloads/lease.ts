@@ -19,7 +19,7 @@ const PARAMETERS = {
   grace: {
     type: 'duration',
     default: EXPIRY_GRACE,
-    about: 'for how long a lease may outlive its time to live',
+    about: 'how long a lease may outlive its time to live',
   },
   'stale-renewals': {
     type: 'boolean',
@@ -36,7 +36,7 @@ type Values = ParameterValues<typeof PARAMETERS>;
 /** Leases, keyed by their numbers. `checkers/locks/lease.ts` describes the values of the operations. */
 export const lease: Workload = {
   name: 'lease',
-  about: 'grants, renews and revokes leases, lets others expire, and waits for a lock with them',
+  about: 'grants, renews and revokes leases, lets some expire, and uses them to acquire a lock',
   parameters: PARAMETERS,
   shapes: { leases: [1, 3, 8], ttl: ['2s', '4s'], renewals: [0.1, 0.3, 0.6] },
   generator: leaseOperations,

@@ -41,7 +41,7 @@ interface Holding {
  */
 export const lock: Workload = {
   name: 'lock',
-  about: 'clients acquire locks with leases, write to the resource that a lock guards, and release it',
+  about: 'clients acquire a lock with a lease, write to the resource that it guards, and release it',
   parameters: PARAMETERS,
   // A holder keeps its lock from one burst to the next, so with few locks nearly every acquisition would fail.
   shapes: { locks: [12, 32], 'max-writes': [1, 3] },

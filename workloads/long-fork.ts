@@ -32,7 +32,7 @@ interface Group {
  */
 export const longFork: Workload = {
   name: 'long-fork',
-  about: 'writes each key once and reads groups of keys, whose writes must seem to come in one order',
+  about: 'writes each key once and reads groups of keys; all reads must agree on the order of the writes',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { groups: count, 'group-size': size, reads } = parameters as ParameterValues<typeof PARAMETERS>;

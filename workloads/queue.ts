@@ -24,7 +24,7 @@ const PARAMETERS = {
  */
 export const queue: Workload = {
   name: 'queue',
-  about: 'enqueues unique elements and dequeues them, at the end all that are left',
+  about: 'enqueues unique elements and dequeues them, and finally drains the queue',
   parameters: PARAMETERS,
   shapes: { enqueues: [0.4, 0.5, 0.6] },
   generator({ parameters }) {

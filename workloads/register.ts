@@ -121,7 +121,7 @@ function functionDrawer(
   const total = drawn.reduce((sum, [, share]) => sum + share, 0);
   if (total === 0)
     throw new UsageError(
-      `workload register: nothing to do; give one of ${served.join(', ')} a share above 0`,
+      `workload register has no operations to generate; give one of ${served.join(', ')} a share above 0`,
     );
   return (random) => {
     let left = random.float() * total;

@@ -13,14 +13,14 @@ const PARAMETERS = {
   latencies: {
     type: 'boolean',
     default: false,
-    about: 'whether to measure how long reads miss what was added',
+    about: 'whether to measure how long an added element takes to become visible to reads',
   },
 } as const satisfies Parameters;
 
 /** One grow-only set. `add` takes a unique element, and `read` returns an array of all elements. */
 export const set: Workload = {
   name: 'set',
-  about: 'adds unique elements to a set and reads it, at the end on every node',
+  about: 'adds unique elements to a set and reads it, with a final read on every node',
   parameters: PARAMETERS,
   shapes: { reads: [0.02, 0.1] },
   generator({ functions, parameters }) {

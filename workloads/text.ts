@@ -34,7 +34,7 @@ const BEGINNING = 3;
  */
 export const text: Workload = {
   name: 'text',
-  about: 'clients insert elements into a text that replicas edit together, delete and read them',
+  about: 'clients concurrently insert, delete and read the elements of a replicated text',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { reads, length, crowd } = parameters as ParameterValues<typeof PARAMETERS>;

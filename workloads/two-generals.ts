@@ -14,7 +14,7 @@ import type { Workload } from './shared/workload.ts';
  */
 export const twoGenerals: Workload = {
   name: 'two-generals',
-  about: 'either general plans battles, in each of which both must attack, or neither',
+  about: 'either general proposes battles; in each battle, both generals or neither must attack',
   parameters: {},
   generator() {
     let planned = 0;

@@ -6,7 +6,7 @@ import type { Workload } from './shared/workload.ts';
 /** Jepsen's and Maelstrom's `unique-ids` workload: `generate` must return an ID that no other call returns. */
 export const uniqueIds: Workload = {
   name: 'unique-ids',
-  about: 'requests ids, which must all be unique',
+  about: 'requests IDs, which must all be unique',
   parameters: {},
   generator: () => repeat({ f: 'generate', value: null }),
   finale: () => ({ next: () => 'done' }),

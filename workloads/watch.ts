@@ -47,7 +47,7 @@ const PARAMETERS = {
   stall: {
     type: 'duration',
     default: MAX_STALL,
-    about: 'time after which a watch that withholds a change has stalled',
+    about: 'a watch counts as stalled if it withholds a change for this long',
   },
 } as const satisfies Parameters;
 

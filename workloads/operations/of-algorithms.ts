@@ -55,7 +55,7 @@ export const OF_ALGORITHMS: Readonly<Record<string, Contract>> = {
       elapsed: {
         takes: 'number',
         returns: 'number',
-        about: 'Waits so many ns, and returns the duration that the node measured.',
+        about: 'Waits for this number of ns, and returns the duration that the node measured.',
       },
     },
   },
@@ -74,14 +74,14 @@ export const OF_ALGORITHMS: Readonly<Record<string, Contract>> = {
     operations: {
       command: {
         ...{ takes: '"attack" | "retreat"', returns: '{ council: any, decision: string }' },
-        about: 'Has this general give an order. `council` identifies the agreement on it.',
+        about: 'Makes this general give an order. `council` identifies the instance of agreement.',
       },
       log: { returns: '[council: any, decision: string][]', about: "Returns the general's decisions." },
     },
   },
   'two-generals': {
     operations: {
-      plan: { key: 'battle', about: 'Has this general propose the battle.' },
+      plan: { key: 'battle', about: 'Makes this general propose the battle.' },
       log: {
         returns: '[battle: string, decision: string][]',
         about: 'Returns the battles in which the general attacks, with the decision `attack`.',

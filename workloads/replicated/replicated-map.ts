@@ -24,8 +24,7 @@ const PARAMETERS = {
  */
 export const replicatedMap: Workload = {
   name: 'replicated-map',
-  about:
-    'clients put unique values into a replicated map, delete and read them; concurrent values are all kept',
+  about: 'clients put, delete and read unique values in a replicated map; concurrent values are all kept',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { reads, deletes, keys } = parameters as ParameterValues<typeof PARAMETERS>;

@@ -11,7 +11,7 @@ const PARAMETERS = {
   removes: {
     type: 'probability',
     default: 0.5,
-    about: 'share of removals among the updates, where there are any',
+    about: 'share of removals among the updates, if the system supports them',
   },
   elements: {
     type: 'integer',
@@ -29,7 +29,7 @@ const PARAMETERS = {
 export const replicatedSet: Workload = {
   name: 'replicated-set',
   about:
-    'clients add the same few elements to a replicated set and remove them again; an add wins over a concurrent remove',
+    'clients repeatedly add and remove a few elements of a replicated set; an add wins over a concurrent remove',
   parameters: PARAMETERS,
   generator({ functions, parameters }) {
     const { reads, removes, elements } = parameters as ParameterValues<typeof PARAMETERS>;

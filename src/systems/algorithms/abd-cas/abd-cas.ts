@@ -6,11 +6,11 @@ import { AbdCasNode } from './program.ts';
 /** An atomic register with compare-and-set. Quorums alone cannot provide it, so each change uses consensus. */
 export const abdCas: System = {
   name: 'abd-cas',
-  about: 'atomic register with compare-and-set: reads by majorities, every next version decided by consensus',
+  about: 'atomic register with compare-and-set: quorum reads, and consensus on each new version',
   lecture: 'replica consistency',
   how: [
-    'Reads are those of the ABD register: the latest of a majority, written back. Timestamps alone cannot implement compare-and-set, because it requires consensus on the next version.',
-    'So each version of a key is decided by a consensus of its own (Paxos), and a compare-and-set proposes the version after the one that it saw.',
+    'Reads work as in the ABD register: they take the latest version from a majority and write it back. Timestamps alone cannot implement compare-and-set, because it requires consensus on the next version.',
+    'Each version of a key is therefore decided by its own instance of Paxos. A compare-and-set proposes the successor of the version that it read.',
   ],
   sources: [
     'Attiya, Bar-Noy and Dolev, Sharing Memory Robustly in Message-Passing Systems, JACM 1995',
@@ -34,12 +34,14 @@ export const abdCas: System = {
       nemeses: ['partition:kinds=bridge+random-halves', 'packet'],
     },
     'cas-without-consensus': {
-      about: 'compare-and-set reads, compares and then writes: two that find the same value both succeed',
+      about:
+        'compare-and-set reads, compares and writes in separate steps, so two operations that read the same value both succeed',
       workload: 'register',
       nemeses: ['packet'],
     },
     'acknowledged-before-stored': {
-      about: 'a change is acknowledged when it is decided, before a majority has stored it where reads look',
+      about:
+        'a change is acknowledged as soon as it is decided, before a majority has stored it in the register that serves reads',
       workload: 'register',
       nemeses: ['packet:kinds=loss+delay,loss=0.5,delay=20ms,interval=500ms,duration=3s'],
     },

@@ -6,11 +6,12 @@ import { AbdNode } from './program.ts';
 /** The atomic register without consensus. */
 export const abd: System = {
   name: 'abd',
-  about: 'multi-writer atomic register over majorities: read or find the timestamp, then write (back)',
+  about:
+    'multi-writer atomic register with majority quorums: each operation has a query phase and a write phase',
   lecture: 'replica consistency',
   how: [
-    "A write asks a majority for the latest timestamp, then stores the value with a later one, made unique by the client's id, on a majority.",
-    'A read asks a majority for the latest value and writes it back to a majority before it answers: so no later read can see an older one.',
+    "A write asks a majority for the latest timestamp, and then stores the value on a majority with a higher timestamp. The client's ID makes the timestamp unique.",
+    'A read asks a majority for the latest value, and writes it back to a majority before it returns. No later read can then see an older value.',
   ],
   sources: [
     'Attiya, Bar-Noy and Dolev, Sharing Memory Robustly in Message-Passing Systems, JACM 1995',
@@ -34,7 +35,7 @@ export const abd: System = {
       nemeses: ['packet'],
     },
     'acks-counted-twice': {
-      about: 'duplicate responses from one node count separately, so a minority passes for a quorum',
+      about: 'duplicate responses from one node are counted separately, so a minority can form a quorum',
       workload: 'register',
       nemeses: ['packet', 'partition'],
     },

@@ -6,11 +6,11 @@ import { FLOODING_PARAMETERS } from '../shared/broadcast/parameters.ts';
 /** The weakest broadcast: only the sender retransmits its message, and no other node relays it. */
 export const bestEffortBroadcast: System = {
   name: 'best-effort-broadcast',
-  about: 'the sender sends its message to each node until that acknowledges it',
+  about: 'the sender retransmits a message to each node until that node acknowledges it',
   lecture: 'broadcast',
   how: [
-    'A lossy link becomes a reliable one when unacknowledged messages are retransmitted and duplicates are dropped (stubborn links, then perfect links).',
-    'A sender that dies halfway leaves some nodes with its message and others without: best-effort broadcast allows that. A restarted node recovers its state from disk.',
+    'Retransmitting unacknowledged messages and dropping duplicates turns a lossy link into a reliable link (stubborn links, then perfect links).',
+    'If the sender crashes during a broadcast, only some nodes may receive the message. Best-effort broadcast allows that. A restarted node recovers its state from disk.',
   ],
   sources: [
     'Cachin, Guerraoui and Rodrigues, Reliable and Secure Distributed Programming, 2011, §3.2 and §3.6',

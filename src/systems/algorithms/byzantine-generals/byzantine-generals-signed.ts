@@ -8,11 +8,11 @@ import { signedMessages } from './signed.ts';
 /** Byzantine agreement with signed messages. */
 export const byzantineGeneralsSigned: System = {
   name: 'byzantine-generals-signed',
-  about: 'the Byzantine generals with signed messages, SM(m): three of them are enough, one a traitor',
+  about: 'Byzantine generals with signed messages, SM(m): three generals can tolerate one traitor',
   lecture: 'models',
   how: [
-    'The commander signs his order. A general who receives a new, properly signed order adds his own signature and passes it on to all who have not signed. After as many rounds as there may be traitors and one more, a general who knows of exactly one order obeys it; who knows of two, or none, retreats.',
-    'A traitor can keep a message to himself, but can not change what a loyal general has signed. Two different orders with the signature of the commander prove him a traitor, and every loyal general sees that proof in time: an order that arrives in the last round has passed a loyal one before.',
+    'The commander signs the order. A general who receives a new order with valid signatures adds a signature, and forwards the order to all generals who have not signed it. The algorithm tolerates m traitors in m + 1 rounds. At the end, a general who has received exactly one order obeys it, and any other general retreats.',
+    "A traitor can withhold a message, but cannot change what a loyal general has signed. Two different orders with the commander's signature prove that the commander is a traitor. Every loyal general sees that proof in time, because an order that arrives in the last round has already passed through a loyal general.",
   ],
   sources: [
     'Lamport, Shostak and Pease, The Byzantine Generals Problem, TOPLAS 1982, section 4',
@@ -30,13 +30,13 @@ export const byzantineGeneralsSigned: System = {
   },
   bugs: {
     'one-round-too-few': {
-      about: 'orders are passed on for one round less: a traitor has the last word',
+      about:
+        'orders are relayed for one round too few, so a traitor can send an order that no loyal general has time to forward',
       workload: 'generals',
       nemeses: ['byzantine'],
     },
     'unsigned-relay-believed': {
-      about:
-        'signatures are not verified: what a traitor passes on is believed as if the commander had signed it',
+      about: "signatures are not verified, so an order that a traitor forged is accepted as the commander's",
       workload: 'generals',
       nemeses: ['byzantine'],
     },

@@ -14,13 +14,12 @@ function generalsFor(traitors: number, bugs: ReadonlySet<string>): number {
 /** Byzantine agreement with oral (unsigned) messages. */
 export const byzantineGenerals: System = {
   name: 'byzantine-generals',
-  about:
-    'the Byzantine generals with oral messages, OM(m): loyal generals agree although traitors lie to them',
+  about: 'Byzantine generals with oral messages, OM(m): loyal generals agree although traitors lie to them',
   lecture: 'models',
   how: [
-    'A commander sends his order to all others, his lieutenants. Each of them tells all others what he heard, who tell what they heard that he heard, and so on for as many rounds as there may be traitors and one more. In the end each takes, from the inside out, what the majority says.',
-    'A lieutenant alone can not find out whether the commander or another lieutenant lied to him. With more than three times as many generals as traitors the loyal ones outvote them at every step; with three times as many there is no algorithm at all.',
-    'Messages are oral: the receiver knows who sent it, and nothing more. With signed messages fewer generals are enough: see byzantine-generals-signed.',
+    'The commander sends an order to all other generals, the lieutenants. In each later round, every lieutenant relays the values that it received in the previous round. The algorithm tolerates m traitors in m + 1 rounds. At the end, each lieutenant decides by a recursive majority vote, starting with the values of the last round.',
+    'A single lieutenant cannot determine whether the commander or another lieutenant lied. With more than 3m generals, the loyal generals outvote the traitors at every step. With 3m generals or fewer, no algorithm exists.',
+    'Messages are oral: the receiver knows the sender, but cannot verify a relayed value. Signed messages need fewer generals; see byzantine-generals-signed.',
   ],
   sources: [
     'Lamport, Shostak and Pease, The Byzantine Generals Problem, TOPLAS 1982',
@@ -38,12 +37,12 @@ export const byzantineGenerals: System = {
   },
   bugs: {
     'n-is-3f': {
-      about: 'assumes that n = 3f generals are enough: two loyal ones against a liar among three',
+      about: 'assumes that n = 3f generals are enough, for example two loyal generals and one traitor',
       workload: 'generals',
       nemeses: ['byzantine'],
     },
     'one-round-too-few': {
-      about: 'the generals tell each other what they heard for one round less: a traitor has the last word',
+      about: 'values are relayed for one round too few, so traitors can make the loyal generals disagree',
       workload: 'generals',
       nemeses: ['byzantine'],
     },

@@ -8,7 +8,7 @@ export const capAp: System = {
   about: 'one register, available under partition: a node without a majority continues alone (CAP without C)',
   lecture: 'replica consistency',
   how: [
-    'The same register, but a node that cannot reach a majority responds from its local state and updates the others later: both sides of a partition are available, and they disagree until it heals.',
+    'This is the register of cap-cp, except that a node that cannot reach a majority responds from its local state and updates the other nodes later. Both sides of a partition stay available, and they disagree until the partition heals.',
   ],
   sources: [
     "Gilbert and Lynch, Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services, SIGACT News 2002",
@@ -24,7 +24,8 @@ export const capAp: System = {
   },
   bugs: {
     'waits-for-majority': {
-      about: 'a node without a majority rejects requests: consistent, and no longer available',
+      about:
+        'a node without a majority rejects requests, so the register is consistent but no longer available',
       workload: 'cap',
       nemeses: ['partition'],
     },

@@ -9,7 +9,7 @@ export const capCp: System = {
     'one register, consistent under partition: a node without a majority rejects requests (CAP without A)',
   lecture: 'replica consistency',
   how: [
-    "One register over majorities. A node that cannot reach a majority rejects requests: the minority's side of a partition is consistent but not available.",
+    'The register uses majority quorums. A node that cannot reach a majority rejects requests, so the minority side of a partition is consistent but not available.',
   ],
   sources: [
     "Gilbert and Lynch, Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services, SIGACT News 2002",
@@ -22,7 +22,7 @@ export const capCp: System = {
   bugs: {
     'goes-on-alone': {
       about:
-        'a node that finds no majority continues with the nodes that respond: available, and no longer consistent',
+        'a node without a majority continues with the nodes that respond, so the register is available but no longer consistent',
       workload: 'cap',
       nemeses: ['partition'],
     },

@@ -9,7 +9,7 @@ export const causalBroadcast: System = {
   about: 'reliable broadcast that delivers a message after its causal predecessors',
   lecture: 'broadcast',
   how: [
-    'A message carries a vector clock: for each node, the number of its messages that the sender had delivered. A node holds it back until it has delivered at least as many (≤ in each place) itself.',
+    'Each message carries a vector clock, which counts the messages from each node that the sender had delivered. The receiver holds the message back until it has delivered at least as many messages from every node.',
     'Concurrent messages may be delivered in different orders.',
   ],
   sources: [
@@ -31,13 +31,13 @@ export const causalBroadcast: System = {
   bugs: {
     'deliveries-left-out': {
       about:
-        'a message depends on what its sender has sent, not on what it has delivered: an answer comes before its question',
+        "a message's dependencies omit the messages that its sender delivered, so a reply can be delivered before the message that it answers",
       workload: 'broadcast',
       nemeses: ['packet'],
     },
     'strict-comparison': {
       about:
-        'vector clocks are compared with < instead of ≤: a message waits for more than its sender had seen, and may wait for ever',
+        'vector clocks are compared with < instead of ≤, so a message waits for more than its dependencies, possibly forever',
       workload: 'broadcast',
       nemeses: ['packet'],
     },

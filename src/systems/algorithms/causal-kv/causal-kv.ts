@@ -9,7 +9,7 @@ const PARAMETERS = {
   roam: {
     type: 'probability',
     default: 0.1,
-    about: "how often an operation goes to another replica than its session's own",
+    about: "how often an operation goes to a replica other than its session's usual replica",
   },
   gossip: {
     type: 'duration',
@@ -22,11 +22,11 @@ const PARAMETERS = {
 export const causalKv: System = {
   name: 'causal-kv',
   about:
-    'replicated registers in causal order: a client that sees a write sees all that causally precede it, as in COPS',
+    'causally consistent registers, as in COPS: a client that sees a write also sees its causal predecessors',
   lecture: 'replica consistency',
   how: [
-    'Each write carries what its session had seen (its dependencies); a replica makes a write visible only after all of those.',
-    'A session that moves to another replica takes its vector along, and waits until that replica has caught up with it.',
+    'Each write carries its dependencies, which are the writes that its session had seen. A replica makes a write visible only after all its dependencies.',
+    'A session that moves to another replica brings its version vector, and waits until that replica has caught up.',
   ],
   sources: [
     "Lloyd, Freedman, Kaminsky and Andersen, Don't Settle for Eventual: COPS, SOSP 2011",
@@ -43,7 +43,7 @@ export const causalKv: System = {
   bugs: {
     'read-dependencies-dropped': {
       about:
-        'a write depends on what its session wrote before, not on what it read: an answer comes without its question',
+        "a write's dependencies omit the writes that its session read, so an effect can be visible without its cause",
       workload: 'register',
       nemeses: ['packet', 'partition:kinds=bridge+ring'],
     },

@@ -6,12 +6,13 @@ import { CollabNode } from './program.ts';
 /** A text that replicas edit concurrently, through a server that transforms their operations. */
 export const collabText: System = {
   name: 'collab-text',
-  about: 'collaborative text by operational transformation through a server, as in Jupiter and Google Docs',
+  about:
+    'collaborative text editing with operational transformation and a central server, as in Jupiter and Google Docs',
   lecture: 'case studies',
   how: [
-    'An edit names a place in the text that its author saw, and takes effect there at once. The server (the first node) puts all edits in one order; one whose author had not seen others before it is transformed, so that it does after them what it would have done instead.',
-    'A replica does the same with the edits that come from the server and its own that the server has not placed yet. Both sides come to the same text if transformation closes the diamond: a, then b past a, is the same as b, then a past b. Two inserts at one place need a rule that both sides know: here the lesser author goes first.',
-    'Unlike rga, it uses positions instead of ids and needs no tombstones, but all edits must pass through a server. Its guarantee is weaker: two elements that are never seen together may be in an order that a third contradicts.',
+    "An edit refers to a position in its author's copy of the text, and is applied there immediately. The server (the first node) puts all edits in one order. It transforms each edit against the earlier edits that the author had not seen, so that the edit keeps its intended effect.",
+    'A replica likewise transforms edits from the server against its own unacknowledged edits. Both sides converge if applying a and then the transformed b gives the same text as applying b and then the transformed a. Two inserts at the same position need a common tie-break: here the author with the lower ID goes first.',
+    'Unlike rga, this algorithm uses positions instead of IDs and needs no tombstones, but all edits must pass through a server. Its guarantee is weaker: each read is consistent with the others, but there may be no single order of all elements, including the deleted ones.',
   ],
   sources: [
     'Ellis and Gibbs, Concurrency Control in Groupware Systems, SIGMOD 1989',
@@ -29,7 +30,7 @@ export const collabText: System = {
   bugs: {
     'insert-ties': {
       about:
-        'of two inserts at the same place neither moves for the other: each replica has its own first, and the texts drift apart',
+        'two inserts at the same position have no tie-break, so each replica puts its own insert first and the texts diverge',
       workload: 'text',
       nemeses: ['packet'],
     },

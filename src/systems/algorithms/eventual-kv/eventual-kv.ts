@@ -10,28 +10,29 @@ const PARAMETERS = {
     default: 2,
     min: 1,
     max: 10_000,
-    about: 'peers to which a node forwards a write that is new to it',
+    about: 'number of peers to which a node forwards a new write',
   },
   'anti-entropy': {
     type: 'duration',
     default: 200 * MILLISECOND,
-    about: 'mean time between two comparisons of a node with a random peer',
+    about: "mean time between a node's anti-entropy rounds with a random peer",
   },
   roam: {
     type: 'probability',
     default: 0.1,
-    about: 'how often an operation goes to another replica than its client usually asks',
+    about: "how often an operation goes to a replica other than its client's usual replica",
   },
 } as const satisfies Parameters;
 
 /** Eventual consistency, the weakest useful guarantee: replicas converge once writes stop. */
 export const eventualKv: System = {
   name: 'eventual-kv',
-  about: 'replicated registers spread by gossip: rumors make it fast, anti-entropy makes it reliable',
+  about:
+    'eventually consistent registers: gossip spreads writes quickly, and anti-entropy repairs what it misses',
   lecture: 'replica consistency',
   how: [
-    'Every replica answers by itself, at once. A write is a rumor: whoever hears it for the first time tells it to a few random peers. Rumors may die out before all have heard them, so each replica also compares what it has with a random peer now and then, and both take what is later.',
-    'Writes are stamped by a hybrid logical clock: the wall clock where that is ahead of all that the replica has seen, else one more than that. So a write that follows another is the later one whatever the wall clock says.',
+    'Every replica responds immediately from its local state. A replica that receives a write for the first time forwards it to a few random peers (rumor mongering). A rumor may die out before it reaches every replica, so each replica also compares its state with a random peer periodically, and both keep the newer values (anti-entropy).',
+    'Timestamps come from a hybrid logical clock: the wall clock if it is ahead of every timestamp that the replica has seen, and otherwise the highest such timestamp plus one. A write that causally follows another write therefore has the higher timestamp, even if the wall clock is wrong.',
     'A client that moves between replicas may read older state. The test reports which session guarantees held.',
   ],
   sources: [
@@ -56,12 +57,14 @@ export const eventualKv: System = {
       nemeses: ['clock:kinds=bump'],
     },
     'no-anti-entropy': {
-      about: 'rumors only: a write whose rumor died out, or was lost, never reaches the others',
+      about:
+        'there is no anti-entropy, so a write whose rumor dies out or is lost never reaches the other replicas',
       workload: 'register',
       nemeses: ['partition'],
     },
     'merge-not-commutative': {
-      about: 'a replica prefers what its own clients wrote: two that took writes of the same key never agree',
+      about:
+        'a replica prefers the writes of its own clients, so two replicas that accepted writes to the same key never converge',
       workload: 'register',
       nemeses: ['partition'],
     },

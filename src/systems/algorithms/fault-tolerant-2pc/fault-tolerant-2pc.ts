@@ -17,13 +17,12 @@ const PARAMETERS = {
 /** Atomic commitment that survives a crash of the coordinator, because no single node makes the decision. */
 export const faultTolerant2pc: System = {
   name: 'fault-tolerant-2pc',
-  about:
-    'two-phase commit in which votes go by total-order broadcast: nobody is blocked while a majority lives',
+  about: 'two-phase commit with votes sent by total-order broadcast: no node blocks while a majority is up',
   lecture: 'replica consistency',
   how: [
-    'The coordinator only asks for votes. Each shard broadcasts its vote in total order, so all nodes count the same votes in the same order and come to the same decision: commit once every participant has said yes, abort with the first no.',
-    'A node that waits too long for a vote broadcasts a no on behalf of the silent node. Only the first delivered vote for each node counts: if its own yes came first, the suspicion changes nothing; if not, everybody aborts alike.',
-    'The broadcast is that of state-machine-replication, which keeps nothing on disk: so a node that crashes does not come back.',
+    'The coordinator only requests the votes. Each shard sends its vote by total-order broadcast, so all nodes count the same votes in the same order and reach the same decision: commit once every participant has voted yes, or abort at the first no.',
+    "A node that waits too long for a vote broadcasts a no on behalf of the silent node. Only the first delivered vote for each node counts. If the node's own yes is delivered first, the no is ignored. Otherwise all nodes abort.",
+    'The broadcast is the same as in state-machine-replication. It stores nothing on disk, so a crashed node cannot rejoin.',
   ],
   sources: [
     'Kleppmann, Distributed Systems (lecture notes, University of Cambridge), 2020, §7.1: fault-tolerant two-phase commit',
@@ -49,18 +48,19 @@ export const faultTolerant2pc: System = {
   bugs: {
     'votes-without-order': {
       about:
-        'votes are counted as they come in: a late yes and a no cast after a timeout reach different nodes in different orders',
+        "votes are counted in order of arrival, so nodes disagree on whether a late yes or a timeout's no came first",
       workload: 'transfer',
       nemeses: ['packet:kinds=delay,delay=400ms', 'partition'],
     },
     'waits-for-the-dead': {
       about:
-        'no node votes on behalf of a silent node: a node that has voted yes is blocked by one that has crashed',
+        'no node votes on behalf of a silent node, so a crashed participant blocks every node that has voted yes',
       workload: 'transfer',
       nemeses: ['kill:restart=no'],
     },
     'aborts-after-yes': {
-      about: 'a node that misses votes aborts by itself, without asking the broadcast which vote came first',
+      about:
+        'a node that times out aborts unilaterally, instead of letting the broadcast decide which vote came first',
       workload: 'transfer',
       nemeses: ['partition', 'packet'],
     },

@@ -6,10 +6,10 @@ import { FLOODING_PARAMETERS } from '../shared/broadcast/parameters.ts';
 /** Reliable broadcast with sequence numbers. */
 export const fifoBroadcast: System = {
   name: 'fifo-broadcast',
-  about: "reliable broadcast that delivers each sender's messages in the order in which it sent them",
+  about: "reliable broadcast that delivers each sender's messages in the order in which they were sent",
   lecture: 'broadcast',
   how: [
-    'A sender numbers its messages. A node that gets one before its turn holds it back until those before it have come.',
+    'Each sender gives its messages sequence numbers. A node holds a message back until it has delivered all earlier messages from the same sender.',
     'Sequence numbers and deliveries are stored on disk, so a restarted node continues counting where it stopped.',
   ],
   sources: [
@@ -24,18 +24,19 @@ export const fifoBroadcast: System = {
       {
         property: 'delivery',
         given:
-          'a live node can intermittently reach another live node that has the message and all before it',
+          'a live node can intermittently reach another live node that has the message and its predecessors',
       },
     ],
   },
   bugs: {
     'no-hold-back': {
-      about: 'a message is delivered as it comes, also one that has overtaken an earlier one of its sender',
+      about:
+        'messages are delivered on arrival, even if they have overtaken an earlier message from the same sender',
       workload: 'broadcast',
       nemeses: ['packet'],
     },
     'sequence-reset': {
-      about: 'a restarted node numbers its messages from 1 again, so the others drop them as duplicates',
+      about: 'a restarted node numbers its messages from 1 again, so the other nodes drop them as duplicates',
       workload: 'broadcast',
       nemeses: ['kill'],
     },

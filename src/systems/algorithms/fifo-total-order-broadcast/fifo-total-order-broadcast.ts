@@ -8,12 +8,12 @@ import { TOTAL_ORDER_PARAMETERS } from '../shared/total-order/parameters.ts';
 /** The strongest broadcast: FIFO order layered on top of total order. */
 export const fifoTotalOrderBroadcast: System = {
   name: 'fifo-total-order-broadcast',
-  about: "total-order broadcast in which each sender's messages keep their order, and so causal too",
+  about: "total-order broadcast that also preserves each sender's order, and therefore causal order",
   lecture: 'broadcast',
   how: [
-    'Senders number their messages; a leader orders them as they come to it, as in total-order-broadcast. A node that delivers one out of its turn in that order holds it back.',
-    'All nodes go through the same order and hold back the same messages until the same moments of it: so what comes out is again the same everywhere.',
-    'It is causal as well: what a node had delivered has its place already when the node asks for the next one.',
+    'Senders give their messages sequence numbers, and a leader orders the messages as they arrive, as in total-order-broadcast. A node holds a message back if an earlier message from the same sender is still missing.',
+    'All nodes process the same log and hold back the same messages until the same log positions, so they all deliver in the same order.',
+    'The order is also causal, because every message that a node has delivered is already in the log when the node broadcasts its next message.',
   ],
   sources: [
     'Hadzilacos and Toueg, A Modular Approach to Fault-Tolerant Broadcasts and Related Problems, 1994',
@@ -29,13 +29,14 @@ export const fifoTotalOrderBroadcast: System = {
   },
   bugs: {
     'no-hold-back': {
-      about: 'messages are delivered as the leader ordered them, which is as they came to it',
+      about:
+        "messages are delivered in the order in which they reached the leader, even if that differs from the sender's order",
       workload: 'broadcast',
       nemeses: ['packet'],
     },
     'delivers-on-receipt': {
       about:
-        'a follower delivers what the leader sends as soon as it has it, though the next leader may order otherwise',
+        'a follower delivers a message as soon as it arrives from the leader, although the next leader may choose another order',
       workload: 'broadcast',
       nemeses: ['partition:kinds=leader+bridge+halves'],
     },

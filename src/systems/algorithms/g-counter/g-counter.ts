@@ -6,21 +6,21 @@ import { merge, type Vector } from '../shared/vector.ts';
 export const gCounter: System = stateBasedSystem({
   name: 'g-counter',
   about:
-    'grow-only counter: each replica counts its own additions, the merge keeps the greater count of each',
+    'grow-only counter: each replica counts its own increments, and a merge takes the maximum of each count',
   how: [
-    'The state has an entry for each replica, which only that replica increases; the value is their sum. The merge takes the greater of two counts for the same replica, which is the later one.',
-    'A single sum would not work: the merge could not tell which additions two sums share.',
+    "The state has one entry for each replica, and only that replica increases it. The counter's value is the sum of the entries. A merge takes the maximum of each entry, which is its more recent value.",
+    'A single sum would not work, because a merge could not determine which increments two sums have in common.',
   ],
   sources: ['Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 6'],
   bugs: {
     'merge-adds': {
       about:
-        'the merge adds up the counts of two replicas that differ, instead of taking the greater: it is not idempotent, and counts the same additions again',
+        'a merge adds counts that differ instead of taking their maximum, so it is not idempotent and counts increments twice',
       workload: 'replicated-counter',
       nemeses: ['packet'],
     },
     'one-sum': {
-      about: 'the state is a single sum, of which the merge keeps the greater: concurrent additions are lost',
+      about: 'the state is a single sum and a merge takes the maximum, so concurrent increments are lost',
       workload: 'replicated-counter',
       nemeses: ['partition'],
     },

@@ -6,12 +6,13 @@ type Elements = readonly number[];
 /** A set that only grows. */
 export const gSet: System = stateBasedSystem({
   name: 'g-set',
-  about: 'grow-only set: replicas exchange their elements, the merge is the union',
-  how: ['The state is the set itself, and the merge is the union: the simplest of all semilattices.'],
+  about: 'grow-only set: replicas exchange their elements, and a merge takes the union',
+  how: ['The state is the set itself, and a merge takes the union. This is the simplest semilattice.'],
   sources: ['Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 11'],
   bugs: {
     'larger-wins': {
-      about: 'the merge keeps the larger of two sets instead of both: what only the smaller one had is lost',
+      about:
+        'a merge keeps the larger set instead of the union, so elements that only the smaller set contains are lost',
       workload: 'replicated-set',
       nemeses: ['partition'],
     },

@@ -18,7 +18,7 @@ const PARAMETERS = {
   interval: {
     type: 'duration',
     default: 200 * MILLISECOND,
-    about: 'how often a node compares what it has with another one',
+    about: "interval between a node's anti-entropy rounds with a peer",
   },
 } as const satisfies Parameters;
 
@@ -29,7 +29,7 @@ export const gossipBroadcast: System = {
     'epidemic broadcast: each node forwards new messages to a few peers, and periodically runs anti-entropy with one',
   lecture: 'broadcast',
   how: [
-    'A node that hears a rumour for the first time tells a few others, drawn at random: a message reaches nearly all nodes in few steps, at a cost that each node shares, and needs no acknowledgements.',
+    'A node that receives a message for the first time forwards it to a few random peers. The message reaches nearly all nodes in a few rounds, the nodes share the cost evenly, and no acknowledgements are needed.',
     'To reach the remaining nodes, each node periodically compares its messages with a peer, and the two exchange the missing ones. This anti-entropy continues until all nodes have the same messages.',
   ],
   sources: [
@@ -43,23 +43,23 @@ export const gossipBroadcast: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'delivery',
-        given: 'all can communicate: with probability 1, and after about log n rounds',
+        given: 'all nodes can communicate; delivery then has probability 1, and takes about log n rounds',
       },
     ],
   },
   bugs: {
     'no-anti-entropy': {
-      about: 'no anti-entropy: a node that the rumours miss never gets the message',
+      about: 'there is no anti-entropy, so a node that the gossip misses never receives the message',
       workload: 'broadcast',
       nemeses: ['partition'],
     },
     'no-relay': {
-      about: 'a node gossips only its own broadcasts, which are lost with it when it crashes',
+      about: 'a node gossips only its own broadcasts, so they are lost when it crashes',
       workload: 'broadcast',
       nemeses: ['kill:restart=no'],
     },
     'no-dedupe': {
-      about: 'a message that was heard from two others is delivered twice',
+      about: 'a message that arrives from two peers is delivered twice',
       workload: 'broadcast',
       nemeses: ['packet'],
     },

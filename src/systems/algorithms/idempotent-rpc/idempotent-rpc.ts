@@ -21,11 +21,11 @@ const PARAMETERS = {
 export const idempotentRpc: System = {
   name: 'idempotent-rpc',
   about:
-    'remote procedure calls that take effect exactly once: request ids, retries and a deduplication table',
+    'remote procedure calls that take effect exactly once: request IDs, retries and a deduplication table',
   lecture: 'replication',
   how: [
-    'Clients call through any node; the first node is the server, which holds a counter and who likes what. A call that gets no answer is sent again, also through another node: it may have been lost, or its answer, or the server may have crashed.',
-    'Each try carries the same id. The server keeps, for each client, the id and the response of its last request, and serves duplicates from that table. The table is written to disk in the same records as the state, before any response is sent.',
+    'Clients call through any node. The first node is the server, and stores a counter and the likes of each post. A call without a response is retried, possibly through another node, because the request or the response may have been lost, or the server may have crashed.',
+    "Every retry carries the same request ID. The server stores the ID and the response of each client's last request, and answers duplicates from that table. The table is written to disk in the same records as the state, before any response is sent.",
     'Repeating an addition corrupts a counter. It also corrupts a set if the element was removed in between. So idempotent operations are no substitute for the table.',
   ],
   sources: [
@@ -45,13 +45,13 @@ export const idempotentRpc: System = {
   },
   bugs: {
     'no-dedupe': {
-      about: 'at-least-once: each copy of a call that arrives is performed',
+      about: 'at-least-once semantics: the server executes every copy of a call that it receives',
       workload: 'counter',
       nemeses: ['packet'],
     },
     'no-retry': {
       about:
-        'at-most-once: a call without an answer is given up and reported as failed, though it may have been performed',
+        'at-most-once semantics: a call without a response is reported as failed, although the server may have executed it',
       workload: 'counter',
       nemeses: ['packet'],
     },
@@ -64,7 +64,7 @@ export const idempotentRpc: System = {
       ],
     },
     'dedupe-by-value': {
-      about: 'a request that is the same as an earlier one of its client is taken for a retry of that',
+      about: "a new request with the same content as its client's earlier request is mistaken for a retry",
       workload: 'counter',
       nemeses: ['packet'],
     },

@@ -6,12 +6,11 @@ import { LamportClock } from './clock.ts';
 /** Logical time in one number. */
 export const lamportClock: System = {
   name: 'lamport-clock',
-  about:
-    'Lamport clocks: a counter on each node that gives every event a number, greater than those of its causes',
+  about: 'Lamport clocks: a counter on each node gives every event a higher timestamp than its causes',
   lecture: 'time',
   how: [
     'A node increments its counter at each event. A message carries the timestamp of its send event. The receiver raises its counter to at least that timestamp, and then increments it.',
-    'So an event that leads to another has the smaller number: along the events of one node the counter grows, and from a sending to its receipt too. The converse does not hold: a smaller number may belong to a concurrent event.',
+    'If one event happens before another, it therefore has the lower timestamp: the counter increases along the events of a node, and from a send event to its receive event. The converse does not hold: an event with a lower timestamp may be concurrent.',
   ],
   sources: ['Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978'],
   assumes: { network: 'reliable', nodes: 'crash-stop', timing: 'asynchronous' },
@@ -19,13 +18,13 @@ export const lamportClock: System = {
   bugs: {
     'no-increment-on-receive': {
       about:
-        'a receipt does not increment the counter: it may get the number of the sending, or of the event before',
+        'a receive event does not increment the counter, so it may share its timestamp with the send event or the previous local event',
       workload: 'events',
       nemeses: ['pause'],
     },
     'missing-max': {
       about:
-        'a receipt increments the counter without regard to the number in the message, which may be greater',
+        "a receive event increments the counter but ignores the message's timestamp, which may be higher",
       workload: 'events',
       nemeses: ['pause'],
     },

@@ -6,12 +6,13 @@ import { LamportOrder } from './lamport-order.ts';
 /** Total-order broadcast without a leader. It blocks while any node is down. */
 export const lamportTotalOrderBroadcast: System = {
   name: 'lamport-total-order-broadcast',
-  about: 'total-order broadcast by Lamport clocks: delivered once every node has passed its timestamp',
+  about:
+    'total-order broadcast with Lamport clocks: a message is delivered once every node has passed its timestamp',
   lecture: 'broadcast',
   how: [
-    "Every message carries its sender's Lamport clock; messages are delivered in the order of their timestamps, those of the same time in the order of their senders' names.",
-    'When may the first of them be delivered? When every node has been heard with its time or a later one: its links being FIFO, nothing earlier can follow. A node that has nothing to say tells its time now and then.',
-    'So one node that is gone stops all the others; to go on without it they would have to agree that it is gone, which takes consensus.',
+    "Every message carries its sender's Lamport timestamp. Messages are delivered in timestamp order, and the sender's name breaks ties.",
+    'A node delivers the earliest pending message once it has received an equal or higher timestamp from every node. Links are FIFO, so no earlier message can arrive after that. An idle node sends its clock periodically.',
+    'One crashed node therefore blocks all the others. To continue without it, they would have to agree that it has crashed, which requires consensus.',
     'It runs on reliable FIFO broadcast, so that all nodes receive the same messages from a node that crashes. A client gets its response when its own node has delivered the message.',
   ],
   sources: ['Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978'],
@@ -25,12 +26,13 @@ export const lamportTotalOrderBroadcast: System = {
   },
   bugs: {
     'ties-not-broken': {
-      about: 'messages with the same timestamp are delivered in the order in which they came',
+      about: 'messages with the same timestamp are delivered in order of arrival',
       workload: 'broadcast',
       nemeses: ['packet'],
     },
     'does-not-wait': {
-      about: 'the first of the messages that have come is delivered, though an earlier one may be on its way',
+      about:
+        'the earliest received message is delivered immediately, although an earlier message may still be in flight',
       workload: 'broadcast',
       nemeses: ['packet'],
     },

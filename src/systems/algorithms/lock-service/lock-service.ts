@@ -6,11 +6,11 @@ import { PARAMETERS, type Settings } from './settings.ts';
 /** Locks that expire when their holder fails (Burrows 2006; Kleppmann, How to do distributed locking, 2016). */
 export const lockService: System = {
   name: 'lock-service',
-  about: 'locks with leases and fencing tokens, kept in a log that is replicated by Multi-Paxos',
+  about: 'locks with leases and fencing tokens, stored in a log that Multi-Paxos replicates',
   lecture: 'consensus',
   how: [
-    'A lock is held by lease: it ends by itself when its holder does not renew it, because a crashed holder never releases.',
-    'A holder that was paused may wake after its lease has ended and another holds the lock. So each grant has a greater fencing token, and the resource refuses a token lower than one it has seen.',
+    'Each lock has a lease, because a crashed holder never releases its lock. The lock expires unless the holder renews the lease.',
+    'A paused holder may resume after its lease has expired and another client has acquired the lock. Each grant therefore has a higher fencing token, and the resource rejects any token lower than the highest that it has seen.',
   ],
   sources: [
     'Gray and Cheriton, Leases, SOSP 1989',
@@ -24,13 +24,14 @@ export const lockService: System = {
       {
         property: 'progress',
         given:
-          'a majority can communicate within a leader lease; a lock whose holder is gone comes free after its lease',
+          "a majority can communicate within a leader lease; a crashed holder's lock is released when its lease expires",
       },
     ],
   },
   bugs: {
     'no-fencing': {
-      about: "the resource ignores fencing tokens: a delayed write takes effect after the next holder's",
+      about:
+        'the resource ignores fencing tokens, so a delayed write can overwrite a write of the next holder',
       workload: 'lock',
       nemeses: ['pause:targets=leader'],
     },
@@ -42,7 +43,7 @@ export const lockService: System = {
     },
     'release-without-token': {
       about:
-        'any release frees the lock, also that of a client whose lease has expired, though another holds it now',
+        "a release is not checked against the holder, so a client whose lease has expired can release another client's lock",
       workload: 'lock',
       nemeses: ['pause', 'packet'],
     },

@@ -6,11 +6,11 @@ import { LwwMapNode } from './program.ts';
 /** An eventually consistent map: available on every side of a partition, and loses concurrent writes by design. */
 export const lwwMap: System = {
   name: 'lww-map',
-  about: 'replicated map: the last writer by logical time wins, replicas gossip until they converge',
+  about: 'last-writer-wins map with logical timestamps: replicas gossip until they converge',
   lecture: 'replica consistency',
   how: [
-    "Every write carries a Lamport timestamp and the node's id; a replica keeps, for each key, the value with the greatest.",
-    'Replicas tell each other what they have; the merge takes the greater timestamp, so it may come in any order and any number of times. Of two concurrent writes one is lost: that is what last writer wins means.',
+    "Every write carries a Lamport timestamp and the node's ID. For each key, a replica keeps the value with the highest timestamp.",
+    'Replicas gossip their entries. A merge keeps the higher timestamp, so reordered and duplicated messages are harmless. By design, one of two concurrent writes is lost.',
   ],
   sources: [
     'Johnson and Thomas, The Maintenance of Duplicate Databases, RFC 677, 1975',
@@ -32,13 +32,14 @@ export const lwwMap: System = {
       nemeses: ['clock:kinds=bump'],
     },
     'no-anti-entropy': {
-      about: 'a write is sent to each peer once: a peer that misses it never gets it',
+      about:
+        'a write is sent to each peer only once, so a peer that misses the message never receives the write',
       workload: 'register',
       nemeses: ['partition'],
     },
     'merge-not-commutative': {
       about:
-        'of two writes with equal times each node keeps the one that it heard first, which differs from node to node',
+        'when two writes have equal timestamps, each node keeps the write that it received first, so nodes diverge',
       workload: 'register',
       nemeses: ['packet:kinds=delay,delay=300ms,targets=all,interval=10ms,duration=5s'],
     },

@@ -14,10 +14,10 @@ type Registers = Readonly<Record<string, Version>>;
 /** Last-writer-wins registers: each keeps the write with the latest timestamp. */
 export const lwwRegister: System = stateBasedSystem({
   name: 'lww-register',
-  about: 'last-writer-wins registers: every write has a timestamp, the merge keeps the later',
+  about: 'last-writer-wins registers: every write has a timestamp, and a merge keeps the later write',
   how: [
-    "A write's timestamp is greater than that of the value which its replica has, so it wins over all that its writer could have seen; of concurrent writes the one with the greater time wins, on equal times that of the greater node. One of two concurrent writes is lost by design.",
-    'The system lww-map is the same with many keys, of which replicas exchange only what is new.',
+    "A write gets a higher timestamp than the replica's current value, so it supersedes every write that the writer could have seen. Among concurrent writes the highest timestamp wins, and the higher node ID breaks ties. By design, one of two concurrent writes is lost.",
+    'The system lww-map uses the same rule for many keys, and its replicas exchange only new entries.',
   ],
   sources: [
     'Johnson and Thomas, The Maintenance of Duplicate Databases, RFC 677, 1975',
@@ -26,13 +26,13 @@ export const lwwRegister: System = stateBasedSystem({
   bugs: {
     'ties-unbroken': {
       about:
-        "timestamps don't say who wrote, and of two values with equal times each replica keeps its own: the merge is not commutative",
+        'timestamps omit the node ID and each replica keeps its own value in a tie, so the merge is not commutative',
       workload: 'replicated-register',
       nemeses: ['partition'],
     },
     'clock-not-merged': {
       about:
-        'a replica counts only its own writes: a write may get an earlier time than the value that it replaces, and be lost',
+        "a replica's clock counts only local writes, so a write may get a lower timestamp than the value that it replaces, and be lost",
       workload: 'replicated-register',
       nemeses: ['packet'],
     },

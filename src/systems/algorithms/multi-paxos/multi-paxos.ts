@@ -9,11 +9,11 @@ import { emptyStateMachine, perform } from '../shared/state-machine.ts';
 export const multiPaxos: System = {
   name: 'multi-paxos',
   about:
-    'replicated log: one leader proposes for every slot, its successor fills the gaps; reads by lease as an option',
+    'replicated log: one leader proposes for every slot, and its successor fills the gaps; optional lease reads',
   lecture: 'consensus',
   how: [
-    'One ballot serves all slots of a log: its leader needs a single round for each command. A new leader learns what a majority has accepted, proposes it again under its own ballot, and fills the gaps with commands that do nothing.',
-    'Reads go through the log, or, as an option, are answered by the leader alone while its lease lasts.',
+    'One ballot covers all slots of the log, so the leader needs only one round trip for each command. A new leader learns which values a majority has accepted, proposes them again under its own ballot, and fills the gaps with no-ops.',
+    'Reads go through the log. Optionally, the leader serves them locally while it holds a lease.',
   ],
   sources: [
     'Lamport, The Part-Time Parliament, TOCS 1998',
@@ -33,18 +33,18 @@ export const multiPaxos: System = {
   bugs: {
     'gap-filled-with-new-value': {
       about:
-        'a new leader gives slots that its own log lacks to new commands, whatever the others have accepted there',
+        'a new leader assigns new commands to the gaps in its own log, and ignores the values that other nodes have accepted there',
       workload: 'register',
       nemeses: ['partition', 'kill'],
     },
     'lease-by-wall-clock': {
-      about: 'the lease under which a leader answers reads is measured by the wall clock',
+      about: "the leader's read lease is measured with the wall clock",
       workload: 'register',
       nemeses: ['clock:kinds=bump', 'partition:kinds=leader'],
     },
     'commits-other-ballot': {
       about:
-        "a follower treats whatever it has accepted as decided once the leader's decisions have passed that slot",
+        'a follower treats its accepted value as decided once the leader has committed that slot, even if the value is from another ballot',
       workload: 'set',
       nemeses: ['partition:kinds=leader'],
     },

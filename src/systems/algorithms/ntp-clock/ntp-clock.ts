@@ -8,12 +8,12 @@ import { PARAMETERS, type Settings } from './settings.ts';
 export const ntpClock: System = {
   name: 'ntp-clock',
   about:
-    'clients of a time server, as in NTP: each corrects its clock and knows how wrong it may be; n1 is the server',
+    'clock synchronization as in NTP: each client corrects its clock and maintains an error bound; n1 is the server',
   lecture: 'time',
   how: [
-    'A client notes when it asks (t1), the server when it gets the question (t2) and when it answers (t3), the client when it has the answer (t4). The client is behind by θ = ((t2 - t1) + (t3 - t4)) / 2, if both ways took the same time. They took δ = (t4 - t1) - (t3 - t2) together; if all of that was one way, θ is wrong by δ / 2. That is the error bound; it grows by the worst drift of an oscillator, 200 ppm, until a better answer comes.',
-    'An offset below 125 ms is slewed away: the clock runs 500 ppm fast or slow until it is gone, and never goes back. From 125 ms on it is stepped away at once. An offset above 1000 s is too strange to be corrected: the client panics, and answers no more.',
-    'How long something took is never measured by such a clock, which may be stepped meanwhile, but by the monotonic one.',
+    "The client sends a request at t1. The server receives it at t2 and responds at t3, and the client receives the response at t4. If both directions take equally long, the client's clock is behind by θ = ((t2 - t1) + (t3 - t4)) / 2. The round-trip delay is δ = (t4 - t1) - (t3 - t2). If all of that delay was in one direction, θ is wrong by δ / 2, which is the error bound. The bound grows at the maximum oscillator drift, 200 ppm, until a better sample arrives.",
+    'An offset below 125 ms is corrected by slewing: the clock runs 500 ppm fast or slow, and never goes backwards. A larger offset is corrected by stepping the clock. An offset above 1000 s is considered implausible: the client panics and stops responding.',
+    'Durations are measured with the monotonic clock, because the corrected clock may be stepped during a measurement.',
   ],
   sources: [
     'Mills, Internet Time Synchronization: The Network Time Protocol, IEEE Transactions on Communications 1991',
@@ -33,19 +33,19 @@ export const ntpClock: System = {
   },
   bugs: {
     'asymmetry-ignored': {
-      about: 'the error bound leaves out half of the round trip, as if both ways always took the same time',
+      about:
+        'the error bound omits half the round-trip delay, as if both directions always took equally long',
       workload: 'clock',
       nemeses: ['packet:kinds=delay,delay=400ms,targets=all', 'kill:interval=500ms,duration=100ms'],
     },
     'elapsed-by-wall-clock': {
       about:
-        'elapsed time is measured by the corrected clock: a step while it is measured makes it wrong, or negative',
+        'durations are measured with the corrected clock, so a step during the measurement makes them wrong or negative',
       workload: 'clock',
       nemeses: ['kill:interval=500ms,duration=100ms', 'packet:kinds=loss,loss=0.7,targets=all'],
     },
     'steps-small-offsets': {
-      about:
-        'an offset is stepped away where it should be slewed: the clock goes back for a few milliseconds',
+      about: 'a small offset is stepped instead of slewed, so the clock jumps back by a few milliseconds',
       workload: 'clock',
       nemeses: ['kill:interval=500ms,duration=100ms', 'packet:kinds=loss,loss=0.7,targets=all'],
     },

@@ -17,9 +17,9 @@ interface Effect {
 export const opMap: System = operationBasedSystem({
   name: 'op-map',
   about:
-    'operation-based map: a put or delete replaces what its source had seen; concurrent values stand side by side',
+    'operation-based map: a put or delete replaces the values that its replica had seen; concurrent values are all kept',
   how: [
-    'A put names the puts that its source had seen under the key; every replica takes out these, and puts in the new value. So two concurrent puts leave two values, which a reader sees both, and a concurrent delete takes out neither. A later put that has seen both replaces both.',
+    'A put lists the earlier puts to the key that its replica had seen. Every replica removes those values and adds the new value. Two concurrent puts therefore leave two values, a read returns both, and a concurrent delete removes neither. A later put that has seen both values replaces both.',
   ],
   sources: [
     'Shapiro, Preguiça, Baquero and Zawirski, Conflict-free Replicated Data Types, SSS 2011',
@@ -29,19 +29,19 @@ export const opMap: System = operationBasedSystem({
   bugs: {
     'fifo-only': {
       about:
-        'operations come in the order of each sender, not in causal order: what was replaced may come after its successor, and stays',
+        'operations are delivered in FIFO order instead of causal order, so a replaced value can arrive after its replacement and remain',
       workload: 'replicated-map',
       nemeses: ['packet', 'partition:kinds=bridge+ring'],
     },
     'no-retry': {
       about:
-        'operations are broadcast once: one that is lost never arrives, and all that depend on it wait for it for ever',
+        'operations are sent only once, so a lost operation never arrives and blocks all operations that depend on it',
       workload: 'replicated-map',
       nemeses: ['partition'],
     },
     'replaces-all': {
       about:
-        'a put or delete takes out whatever a replica has under the key, also what its source had not seen: concurrent operations do not commute',
+        'a put or delete removes all values of the key, including values that its origin had not seen, so concurrent operations do not commute',
       workload: 'replicated-map',
       nemeses: ['partition'],
     },

@@ -17,10 +17,10 @@ const KEPT_TOMBSTONES = 5;
 /** An observed-remove set: a remove affects only the adds that its replica has seen. */
 export const orSet: System = stateBasedSystem({
   name: 'or-set',
-  about: 'observed-remove set: a remove takes out the adds that it has seen, so a concurrent add wins',
+  about: 'observed-remove set: a remove cancels only the adds that it has seen, so a concurrent add wins',
   how: [
-    'Each add gets a tag of its own. A remove moves the tags of the element that its replica has seen among the tombstones; the element is there as long as a tag of it lives. So an add that the remover had not seen survives it.',
-    'Tombstones are never forgotten here: a tombstone may be dropped only when every replica has seen it, or a stale replica brings the element back.',
+    'Each add gets a unique tag. A remove turns all tags of the element that its replica has seen into tombstones. The element is in the set while it has at least one live tag, so an add survives a remove that had not seen it.',
+    'This implementation keeps tombstones forever. A tombstone may be dropped only after every replica has seen it; otherwise a stale replica brings the element back.',
   ],
   sources: [
     'Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 15',
@@ -29,7 +29,7 @@ export const orSet: System = stateBasedSystem({
   bugs: {
     'remove-wins': {
       about:
-        'a remove is remembered by its element and not by the adds that it saw, so it also kills those that it never saw',
+        'a remove records the element instead of the observed tags, so it also cancels adds that it never saw',
       workload: 'replicated-set',
       nemeses: ['partition'],
     },
@@ -41,7 +41,7 @@ export const orSet: System = stateBasedSystem({
     },
     'tombstones-collected': {
       about:
-        'only the latest tombstones are kept, whether or not every replica has seen them: a replica that was away brings a removed element back',
+        'old tombstones are dropped before every replica has seen them, so a stale replica brings a removed element back',
       workload: 'replicated-set',
       nemeses: ['partition'],
     },

@@ -9,8 +9,8 @@ export const paxos: System = {
   about: 'single-decree Paxos: the nodes agree on one of the values proposed for each key',
   lecture: 'consensus',
   how: [
-    'A proposer asks a majority to promise a ballot; an acceptor that promises tells what it has accepted before, and will accept nothing of a lower ballot.',
-    'The proposer then proposes the value of the highest accepted ballot it heard of, its own only if there is none; a value that a majority accepts is decided. Promises and accepted values are synced to disk before the node responds.',
+    'A proposer asks a majority of the acceptors to promise a ballot. An acceptor that promises reports the value that it last accepted, and rejects all lower ballots from then on.',
+    'The proposer then proposes the reported value with the highest ballot, or its own value if none was reported. A value is decided once a majority accepts it. Promises and accepted values are synced to disk before the node responds.',
   ],
   sources: ['Lamport, The Part-Time Parliament, TOCS 1998', 'Lamport, Paxos Made Simple, 2001'],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
@@ -29,7 +29,8 @@ export const paxos: System = {
   },
   bugs: {
     'promise-not-persisted': {
-      about: 'promises live in memory only: a restarted acceptor accepts what it has promised to refuse',
+      about:
+        'promises are kept only in memory, so a restarted acceptor accepts a ballot that it had promised to reject',
       workload: 'consensus',
       nemeses: [
         'partition:kinds=bridge,interval=300ms',
@@ -38,23 +39,23 @@ export const paxos: System = {
       ],
     },
     'accepts-lower-ballot': {
-      about: 'an acceptor accepts any proposal, also one of a lower ballot than it has promised',
+      about: 'an acceptor accepts any proposal, even if it has promised a higher ballot',
       workload: 'consensus',
       nemeses: ['packet'],
     },
     'keeps-own-value': {
-      about: 'a proposer proposes its own value even where the promises report an accepted one',
+      about: 'a proposer proposes its own value even if an acceptor reports an accepted value',
       workload: 'consensus',
       nemeses: ['packet'],
     },
     'asks-once': {
       about:
-        'a proposer does not ask again when no majority answers: a proposal whose messages were lost is stuck for ever',
+        'a proposer does not retry when no majority responds, so a proposal whose messages were lost never completes',
       workload: 'consensus',
       nemeses: ['packet:kinds=loss,targets=all'],
     },
     'majority-of-half': {
-      about: 'n/2 nodes count as a majority: two such sets need not have a node in common',
+      about: 'n/2 nodes count as a majority, so two quorums need not overlap',
       workload: 'consensus',
       nemeses: ['partition'],
     },

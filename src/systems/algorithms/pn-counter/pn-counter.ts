@@ -12,15 +12,15 @@ interface Counts {
 /** A counter that goes up and down, as the difference of two grow-only counters. */
 export const pnCounter: System = stateBasedSystem({
   name: 'pn-counter',
-  about: 'counter that goes up and down: two grow-only counters, one for each direction',
+  about: 'counter with increments and decrements: two grow-only counters, one for each direction',
   how: [
-    'A value that only grows can be merged by taking the maximum, but a value that also shrinks cannot. So additions and subtractions are counted apart, each as in a g-counter, and the value is the difference.',
+    'A value that only grows can be merged by taking the maximum, but a value that also shrinks cannot. Increments and decrements are therefore counted in two separate g-counters, and the value is their difference.',
   ],
   sources: ['Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 7'],
   bugs: {
     'decrements-in-place': {
       about:
-        'a decrement lowers the count of its replica: the merge, which keeps the greater, brings the old count back',
+        "a decrement lowers its replica's count, so the next merge, which takes the maximum, restores the old count",
       workload: 'replicated-counter',
       nemeses: ['packet'],
     },

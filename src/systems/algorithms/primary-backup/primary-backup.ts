@@ -17,11 +17,11 @@ const PARAMETERS = {
 /** Passive replication: the primary executes operations, and the backups store the results. */
 export const primaryBackup: System = {
   name: 'primary-backup',
-  about: 'a primary performs the operations and answers when a majority of backups has the updates',
+  about: 'a primary executes each operation, and responds once a majority of the nodes has the update',
   lecture: 'replication',
   how: [
-    'The primary performs each operation and sends the resulting update to the backups, in one order; it answers once a majority has it.',
-    'When the primary is suspected, a backup that has every acknowledged update takes its place.',
+    'The primary executes each operation and sends the resulting updates to the backups in order. It responds once a majority has the update.',
+    'When the primary is suspected of having failed, a backup that has every acknowledged update takes over.',
   ],
   sources: [
     'Alsberg and Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976',
@@ -36,18 +36,18 @@ export const primaryBackup: System = {
   },
   bugs: {
     'promoted-behind': {
-      about: 'a backup that takes over goes on from its own updates, though others have more',
+      about: 'a promoted backup continues from its own state, although other backups have newer updates',
       workload: 'register',
       nemeses: ['partition', 'packet'],
     },
     'acks-before-apply': {
       about:
-        'a backup acknowledges an update and puts it aside until it is committed: promoted before that, it lacks it',
+        'a backup acknowledges an update but buffers it until the commit, and loses it if it is promoted before then',
       workload: 'register',
       nemeses: ['partition:kinds=leader'],
     },
     'answers-before-backups': {
-      about: 'the primary answers before any backup has the update, which is lost when another takes over',
+      about: 'the primary responds before any backup has the update, so a failover loses the update',
       workload: 'register',
       nemeses: ['partition:kinds=leader'],
     },

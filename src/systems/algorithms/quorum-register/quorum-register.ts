@@ -5,9 +5,14 @@ import { requestClient } from '../shared/request-client.ts';
 import { QuorumNode } from './program.ts';
 
 const PARAMETERS = {
-  replicas: { type: 'integer', default: 3, min: 0, about: 'nodes that hold a key (n); 0: all of them' },
-  r: { type: 'integer', default: 2, min: 0, about: 'replicas that a read asks; 0: a majority of n' },
-  w: { type: 'integer', default: 2, min: 0, about: 'replicas that a write is stored at; 0: a majority of n' },
+  replicas: {
+    type: 'integer',
+    default: 3,
+    min: 0,
+    about: 'number of nodes that store each key (n); 0: all nodes',
+  },
+  r: { type: 'integer', default: 2, min: 0, about: 'size of a read quorum; 0: a majority of n' },
+  w: { type: 'integer', default: 2, min: 0, about: 'size of a write quorum; 0: a majority of n' },
   patience: {
     type: 'duration',
     default: 2 * SECOND,
@@ -32,8 +37,8 @@ export const quorumRegister: System = {
     'replicated registers with quorums r + w > n, read repair, anti-entropy and tombstones, as in Dynamo',
   lecture: 'replication',
   how: [
-    'A write waits for w of n replicas, a read for r; with r + w > n every read meets the last acknowledged write. The latest timestamp wins.',
-    "Reads repair the stale replicas they meet, and replicas compare notes in the background (anti-entropy). A deletion leaves a tombstone, so that an old value can't come back.",
+    'A write waits for w of the n replicas, and a read waits for r. If r + w > n, every read quorum contains a replica with the last acknowledged write. The highest timestamp wins.',
+    'A read updates the stale replicas that it finds (read repair), and replicas synchronize in the background (anti-entropy). A deletion leaves a tombstone, so that the old value cannot reappear.',
   ],
   sources: [
     "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
@@ -49,13 +54,12 @@ export const quorumRegister: System = {
   },
   bugs: {
     'small-quorums': {
-      about: 'r + w = n: a read may ask just those replicas that an acknowledged write has not reached',
+      about: 'r + w = n, so a read quorum may miss an acknowledged write',
       workload: 'register',
       nemeses: ['partition', 'packet'],
     },
     'no-tombstone': {
-      about:
-        'a deletion removes the key: a replica that missed it gives the deleted value to the others again',
+      about: 'a deletion leaves no tombstone, so a replica that missed it spreads the deleted value again',
       workload: 'register',
       nemeses: ['partition'],
     },
@@ -67,7 +71,7 @@ export const quorumRegister: System = {
     },
     'sloppy-quorum': {
       about:
-        "when a key's own replicas don't answer, any nodes count: two quorums need not have one in common",
+        "when a key's replicas do not respond, other nodes count towards the quorum, so two quorums need not overlap",
       workload: 'register',
       nemeses: ['partition'],
     },

@@ -18,7 +18,7 @@ export const BUGS = {
   },
   'commit-earlier-term': {
     about:
-      'a leader counts replicas to commit entries of earlier terms (figure 3.7), and so sees no need for a no-op',
+      'a leader commits entries of earlier terms by counting replicas (figure 3.7), and appends no no-op entry',
     workload: 'register',
     nemeses: ['partition:kinds=leader,interval=10ms,duration=200ms'],
   },
@@ -28,7 +28,7 @@ export const BUGS = {
     nemeses: ['partition'],
   },
   'no-up-to-date-check': {
-    about: "votes go to any candidate, also to one whose log lacks the voter's committed entries",
+    about: "a node votes for any candidate, even if the candidate's log lacks committed entries",
     workload: 'register',
     nemeses: ['partition', 'kill'],
   },
@@ -56,7 +56,7 @@ export const BUGS = {
   },
   'never-resends': {
     about:
-      'a leader assumes that sent entries arrive: a follower that misses an entry never gets it, or any later one',
+      'a leader never retransmits entries, so a follower that misses an entry receives neither that entry nor any later entry',
     workload: 'register',
     nemeses: ['packet:kinds=loss,targets=all'],
   },

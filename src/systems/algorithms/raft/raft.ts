@@ -11,9 +11,9 @@ export const raft: System = {
   about: 'replicated log with a leader: elections with pre-vote, read-index, snapshots, membership changes',
   lecture: 'consensus',
   how: [
-    "A leader, elected by a majority for a term, appends the clients' commands to its log and sends them on; an entry that a majority stores, of the leader's own term, is committed, and every node applies the committed entries in order.",
-    'A node votes once a term, and only for a candidate whose log is at least as up to date as its own, so the next leader has every committed entry. Term, vote and log are synced to disk before the node responds.',
-    "A read asks a majority whether the leader still leads (read-index); a snapshot replaces the log's head; members change one at a time.",
+    "A majority elects a leader for a term. The leader appends client commands to its log and replicates them to the followers. An entry of the leader's current term is committed once a majority stores it, and every node applies the committed entries in order.",
+    'A node votes once per term, and only for a candidate whose log is at least as up to date as its own, so the next leader has every committed entry. The term, the vote and the log are synced to disk before the node responds.',
+    'Before it serves a read, the leader confirms its leadership with a majority (read-index). Snapshots replace the oldest log entries. Membership changes add or remove one node at a time.',
   ],
   sources: [
     'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, USENIX ATC 2014',

@@ -6,13 +6,13 @@ export const PARAMETERS = {
   'election-timeout': {
     type: 'duration',
     default: 150 * MILLISECOND,
-    about: 'a follower that hears from no leader for this long, or up to twice as long, starts an election',
+    about: 'a follower starts an election after one to two times this long without a message from a leader',
   },
   heartbeat: { type: 'duration', default: 50 * MILLISECOND, about: 'how often a leader sends heartbeats' },
   'step-down-after': {
     type: 'duration',
     default: 3 * SECOND,
-    about: 'a leader that no majority has answered for this long steps down',
+    about: 'a leader steps down after this long without responses from a majority',
   },
   'remove-after': {
     type: 'duration',

@@ -6,11 +6,11 @@ import { FLOODING_PARAMETERS } from '../shared/broadcast/parameters.ts';
 /** Eager reliable broadcast: best-effort broadcast in which every node relays each new message. */
 export const reliableBroadcast: System = {
   name: 'reliable-broadcast',
-  about: 'eager reliable broadcast: a node that gets a message for the first time forwards it to all others',
+  about: 'eager reliable broadcast: each node forwards every new message to all other nodes',
   lecture: 'broadcast',
   how: [
-    'A node that gets a message for the first time delivers it and sends it on to all others, as if it were its own: so if one live node has the message, all get it, even if the sender has crashed.',
-    'For n nodes that takes n² messages for each broadcast, acknowledgements not counted.',
+    'A node that receives a message for the first time delivers it and forwards it to all other nodes. If one live node has the message, all nodes therefore receive it, even if the sender has crashed.',
+    'With n nodes, each broadcast takes n² messages, plus acknowledgements.',
   ],
   sources: [
     'Cachin, Guerraoui and Rodrigues, Reliable and Secure Distributed Programming, 2011, §3.3',
@@ -30,18 +30,18 @@ export const reliableBroadcast: System = {
   bugs: {
     'no-relay': {
       about:
-        'only the sender sends: one that dies halfway leaves some nodes with its message and others without',
+        'nodes do not forward messages, so only some nodes receive a message if its sender crashes during the broadcast',
       workload: 'broadcast',
       nemeses: ['kill:restart=no', 'partition:interval=500ms'],
     },
     'no-retry': {
       about:
-        'each message is sent once over each link: a node that nobody reached at that time never gets it',
+        'each message is sent only once over each link, so a node that was unreachable at that time never receives it',
       workload: 'broadcast',
       nemeses: ['partition'],
     },
     'no-dedupe': {
-      about: 'every copy of a message is delivered, also those that the others send on',
+      about: 'every copy of a message is delivered, including the copies that other nodes forward',
       workload: 'broadcast',
       nemeses: ['packet'],
     },

@@ -6,10 +6,10 @@ import { GrowableArray } from './growable-array.ts';
 export const rga: System = operationBasedSystem({
   name: 'rga',
   about:
-    'replicated growable array: a text whose elements are inserted each behind another, by names that never change',
+    'replicated growable array: a text in which each element has a permanent ID and is inserted after another element',
   how: [
-    'Every element has an id: a Lamport time, and its replica. An insert names the element that it goes behind. Where several were put behind the same one, the greater id comes first: an insert goes past all elements with greater ids, which are its concurrent rivals and what was put behind those.',
-    'A deleted element stays as a tombstone, since others may yet be put behind it.',
+    'Every element has an ID, which consists of a Lamport timestamp and a replica name. An insert names the element that it follows. Elements inserted after the same element are sorted by descending ID: an insert skips all following elements with higher IDs, which are its concurrent siblings and their descendants.',
+    'A deleted element remains as a tombstone, because concurrent inserts may still refer to it.',
   ],
   sources: [
     'Roh, Jeon, Kim and Lee, Replicated abstract data types: Building blocks for collaborative applications, JPDC 2011',
@@ -19,19 +19,19 @@ export const rga: System = operationBasedSystem({
   bugs: {
     'siblings-unordered': {
       about:
-        'an insert goes right behind its element, not past the rivals with greater ids: the order of elements depends on the order of delivery',
+        'an insert does not skip concurrent siblings with higher IDs, so the order of elements depends on the order of delivery',
       workload: 'text',
       nemeses: ['partition'],
     },
     'ids-not-unique': {
       about:
-        'an id is a Lamport time without the name of its replica: of two elements with one id the second counts as known, and is dropped',
+        'IDs omit the replica name, so the second of two elements with the same timestamp is dropped as a duplicate',
       workload: 'text',
       nemeses: ['partition'],
     },
     'tombstones-collected': {
       about:
-        'a deleted element is forgotten at once: what another replica puts behind it has lost its place, and goes to the beginning',
+        'a deleted element leaves no tombstone, so a concurrent insert after it ends up at the start of the text',
       workload: 'text',
       nemeses: ['partition'],
     },

@@ -6,7 +6,7 @@ export const PARAMETERS = {
   epsilon: {
     type: 'duration',
     default: 4 * MILLISECOND,
-    about: 'how far from true time a wall clock may be: half the width of a TrueTime interval',
+    about: 'maximum error of a wall clock: half the width of a TrueTime interval',
   },
   groups: {
     type: 'integer',
@@ -23,7 +23,7 @@ export const PARAMETERS = {
   'vote-timeout': {
     type: 'duration',
     default: 1 * SECOND,
-    about: 'a transaction whose participants have not prepared by then is aborted',
+    about: 'a transaction is aborted if its participants have not prepared within this time',
   },
   idle: {
     type: 'duration',

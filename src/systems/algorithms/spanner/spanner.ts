@@ -10,10 +10,10 @@ export const spanner: System = {
   about: 'transactions over Paxos groups: TrueTime intervals, commit wait, two-phase commit, snapshot reads',
   lecture: 'case studies',
   how: [
-    'The keys are divided among groups; each group is a Paxos log, replicated on all nodes. A transaction that writes takes its locks from the leaders of its groups (two-phase locking, wound-wait) and commits by two-phase commit among these leaders, each step being an entry in a log: so no crash of a node blocks it.',
-    'The coordinator gives the transaction a time s that no clock in the world has surely passed: TT.now().latest. Then it waits until TT.after(s) (commit wait): no client learns of the commit before s. So a transaction that begins after another has ended has a later time, on whatever node.',
-    'A transaction that only reads takes no locks: it reads the versions as of TT.now().latest, on any replica, once that has everything up to there (its safe time): no entry to come is of that time or before, and no transaction prepared before it is still open.',
-    'All of it rests on one bound: no wall clock is further than epsilon from true time. The model of a test says so (--clock-error), and faults keep within it.',
+    'The keys are divided among groups, and each group is a Paxos log that is replicated on all nodes. A read-write transaction takes locks at the leaders of its groups (two-phase locking with wound-wait), and these leaders run two-phase commit. Every step is recorded in a Paxos log, so the crash of a node does not block the transaction.',
+    'The coordinator assigns the commit timestamp s = TT.now().latest, which is no earlier than true time. It then waits until TT.after(s) holds (commit wait), so no client learns of the commit before s. A transaction that begins after another has ended therefore gets a later timestamp, on any node.',
+    'A read-only transaction takes no locks. It reads the snapshot at TT.now().latest from any replica whose safe time has reached that timestamp. The safe time guarantees that no future log entry has an equal or earlier timestamp, and that no transaction prepared before it is still undecided.',
+    "The algorithm assumes that every wall clock is within epsilon of true time. The test's system model states this bound (--clock-error), and clock faults stay within it.",
   ],
   sources: [
     "Corbett et al., Spanner: Google's Globally-Distributed Database, OSDI 2012",
@@ -38,7 +38,7 @@ export const spanner: System = {
   bugs: {
     'no-commit-wait': {
       about:
-        "a commit is announced at once, without commit wait: a client that hears of it may read elsewhere at a time before the commit's",
+        'commit wait is skipped, so a transaction that starts after a commit may read a snapshot from before it',
       workload: 'append',
       nemeses: [
         'clock:kinds=bump+strobe,bump=4ms,strobe=4ms,interval=50ms,duration=1s,targets=minority+majority+all',
@@ -57,7 +57,7 @@ export const spanner: System = {
       nemeses: ['partition', 'packet'],
     },
     'locks-not-restored': {
-      about: 'a new leader knows nothing of the locks of transactions that its predecessor has prepared',
+      about: 'a new leader does not restore the locks of the transactions that its predecessor prepared',
       workload: 'append',
       nemeses: ['kill:targets=leader,interval=200ms,duration=200ms', 'packet:kinds=delay+loss,delay=30ms'],
     },

@@ -7,11 +7,11 @@ import { Replica } from './program.ts';
 /** Active replication: the replicas agree on an order, and each executes every command. */
 export const stateMachineReplication: System = {
   name: 'state-machine-replication',
-  about: 'every replica performs every command, in the order of a total-order broadcast',
+  about: 'every replica executes every command, in the order given by a total-order broadcast',
   lecture: 'replication',
   how: [
-    'Every replica starts in the same state and performs the same deterministic commands in the same order, which a total-order broadcast gives: so all replicas stay alike.',
-    'Reads go through the broadcast too; a replica that answers from its own state alone may be behind.',
+    'Every replica starts in the same state and executes the same deterministic commands in the same order, which a total-order broadcast provides. All replicas therefore pass through the same states.',
+    'Reads also go through the broadcast, because the local state of a replica may be stale.',
   ],
   sources: [
     'Schneider, Implementing Fault-Tolerant Services Using the State Machine Approach, ACM Computing Surveys 1990',
@@ -26,7 +26,7 @@ export const stateMachineReplication: System = {
   bugs: {
     'nondeterministic-apply': {
       about:
-        'each replica drops a command that is too old by its own clock, so some perform it and some do not',
+        'each replica uses its own clock to drop commands that are too old, so only some replicas execute a command',
       workload: 'register',
       nemeses: ['clock:kinds=bump', 'packet:kinds=delay'],
     },
@@ -36,7 +36,8 @@ export const stateMachineReplication: System = {
       nemeses: ['partition', 'packet'],
     },
     'applies-own-first': {
-      about: 'a replica performs a command of its own client at once, before the others have ordered it',
+      about:
+        "a replica executes its own clients' commands immediately, before the broadcast has ordered them",
       workload: 'register',
       nemeses: ['packet'],
     },

@@ -9,12 +9,12 @@ import { TOTAL_ORDER_PARAMETERS } from '../shared/total-order/parameters.ts';
 export const totalOrderBroadcast: System = {
   name: 'total-order-broadcast',
   about:
-    'total-order (atomic) broadcast by a leader: it gives each message its place, a majority keeps it there',
+    'leader-based total-order (atomic) broadcast: the leader assigns each message a log position, and a majority stores it',
   lecture: 'broadcast',
   how: [
-    'A node that wants to broadcast asks the leader, which puts the message in the next place of its log and sends it to all. It is delivered when a majority has it there, and no earlier: then every later leader finds it in the logs of the majority that elects it.',
-    'When the leader is suspected, the next node in turn takes over, with the most advanced log of a majority. So total-order broadcast is as hard as consensus: each log position is one instance of consensus.',
-    "Two messages of one sender may be ordered the other way round, if the first was lost on its way to the leader. Lamport's clocks give a total order without a leader: see lamport-total-order-broadcast.",
+    'A node sends its message to the leader, which appends it to the log and replicates it to all nodes. The message is delivered only after a majority has stored it, so every later leader finds it in the logs of the majority that elects it.',
+    'When the leader is suspected of having failed, the next node in turn takes over and adopts the most advanced log of a majority. Total-order broadcast is as hard as consensus: each log position is one instance of consensus.',
+    'Two messages from one sender may be reordered if the first is lost on its way to the leader. Lamport clocks give a total order without a leader; see lamport-total-order-broadcast.',
   ],
   sources: [
     'Chandra and Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, JACM 1996, §7',
@@ -31,7 +31,7 @@ export const totalOrderBroadcast: System = {
   bugs: {
     'delivers-on-receipt': {
       about:
-        'a follower delivers what the leader sends as soon as it has it, though the next leader may order otherwise',
+        'a follower delivers a message as soon as it arrives from the leader, although the next leader may choose another order',
       workload: 'broadcast',
       nemeses: ['partition:kinds=leader+bridge+halves'],
     },

@@ -9,7 +9,8 @@ const PARAMETERS = {
     default: 2,
     min: 0,
     max: 1000,
-    about: 'messengers after the first, each of which confirms the one before: k',
+    about:
+      'number of acknowledgements after the first message, each of which confirms the previous message (k)',
   },
 } as const satisfies Parameters;
 
@@ -20,7 +21,7 @@ export const twoGenerals: System = {
   lecture: 'models',
   how: [
     'One general sends a plan, the other confirms it, the first confirms the confirmation, and so on k times. The sender of the last messenger attacks, and the receiver attacks if that messenger arrives.',
-    'With a reliable network that works, however slow it is. If a messenger may be lost, no number of confirmations is enough: the last one may be lost as well, and its sender can not know. Were it not needed, it could be left out, and the one before would be the last; so, one by one, all could, and with no messenger at all nobody can agree. The mistake is not in the program. For any k, see: momus test two-generals --network fair-loss --nemesis packet:kinds=loss.',
+    'This works on a reliable network, however slow it is. If messengers can be lost, no number of confirmations is enough, because the sender of the last messenger cannot know whether it arrived. If the protocol worked without the last messenger, that messenger could be omitted, and by induction so could all the others; but the generals cannot agree without communicating. The failure is therefore not a bug in the program. To see it for any k, run: momus test two-generals --network fair-loss --nemesis packet:kinds=loss.',
   ],
   sources: [
     'Akkoyunlu, Ekanadham and Huber, Some Constraints and Tradeoffs in the Design of Network Communications, SOSP 1975',

@@ -13,23 +13,24 @@ const PARAMETERS = {
   'vote-timeout': {
     type: 'duration',
     default: 500 * MILLISECOND,
-    about: 'a vote that has not come by then counts as a no',
+    about: 'a vote that does not arrive within this time counts as a no',
   },
   cooperative: {
     type: 'boolean',
     default: false,
-    about: 'a participant in doubt asks the other participants too, not only the coordinator',
+    about: 'whether a participant in doubt also queries the other participants, and not only the coordinator',
   },
 } as const satisfies Parameters;
 
 /** Atomic commitment with a single coordinator. It is safe, but blocks while the coordinator is unavailable. */
 export const twoPhaseCommit: System = {
   name: 'two-phase-commit',
-  about: 'accounts on shards: a coordinator collects votes and commits a transfer only if all say yes',
+  about:
+    'accounts on shards: a coordinator collects votes, and commits a transfer only if all shards vote yes',
   lecture: 'replica consistency',
   how: [
-    'Phase 1: the node that the client asked is the coordinator and asks every shard of the transaction for its vote. A shard that can commit whatever happens locks what it needs, syncs its yes, and from then on may not abort by itself. Phase 2: with a yes from all the coordinator syncs the decision to commit and tells it; one no, or no vote in time, and it aborts.',
-    'Between its yes and the decision a shard is in doubt: it keeps its locks and can only ask. It is blocked for as long as the coordinator is unreachable, and the test reports that time. An abort needs no record: a coordinator that knows nothing of a transaction says that it was aborted (presumed abort).',
+    "In phase 1, the node that received the client's request becomes the coordinator, and asks every shard of the transaction to vote. A shard that is able to commit takes its locks and syncs its yes vote to disk. It may no longer abort unilaterally. In phase 2, if all shards voted yes, the coordinator syncs the commit decision and announces it. After a no vote or a timeout, it aborts.",
+    'Between its yes vote and the decision, a shard is in doubt: it keeps its locks and queries the outcome. It is blocked while the coordinator is unreachable, and the test reports that time. An abort needs no log record, because a coordinator reports every unknown transaction as aborted (presumed abort).',
   ],
   sources: [
     'Gray, Notes on Data Base Operating Systems, 1978',
@@ -48,14 +49,15 @@ export const twoPhaseCommit: System = {
       {
         property: 'termination',
         given:
-          'all participants are back and can communicate; while the coordinator is away, a node that has voted yes is blocked',
+          'all participants are back and can communicate; while the coordinator is down, a node that has voted yes is blocked',
         tolerates: 0,
       },
     ],
   },
   bugs: {
     'participant-forgets-yes': {
-      about: 'a yes lives in memory only: a restarted shard forgets the transactions that it has prepared',
+      about:
+        'yes votes are kept only in memory, so a restarted shard forgets the transactions that it has prepared',
       workload: 'transfer',
       nemeses: ['kill:interval=300ms,duration=100ms', 'packet:kinds=delay,delay=40ms'],
     },
@@ -66,8 +68,7 @@ export const twoPhaseCommit: System = {
       nemeses: ['kill:interval=300ms,duration=100ms', 'packet:kinds=loss,loss=0.5'],
     },
     'aborts-after-yes': {
-      about:
-        'a shard that has voted yes and hears nothing aborts after a while, though others may have committed',
+      about: 'a shard that has voted yes aborts after a timeout, although other shards may have committed',
       workload: 'transfer',
       nemeses: ['partition', 'packet'],
     },

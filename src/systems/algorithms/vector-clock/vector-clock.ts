@@ -7,11 +7,11 @@ import { VectorClock } from './clock.ts';
 export const vectorClock: System = {
   name: 'vector-clock',
   about:
-    'vector clocks: timestamps that show of any two events which causally precedes the other, or that they are concurrent',
+    'vector clocks: timestamps that show whether one event happens before another, or the two are concurrent',
   lecture: 'time',
   how: [
-    'A node counts its own events, and keeps for every other node how many of its events it knows of. A message carries these counts; the receiver takes the maximum of each entry, and counts the receipt as an event of its own.',
-    'A timestamp is the smaller one if no entry is greater and one is less. This holds exactly when the first event happens before the second, because nodes learn the counts of other nodes only through messages.',
+    'Each node counts its own events, and records how many events of every other node it knows about. Every message carries this vector. The receiver takes the maximum of each entry, and then increments its own entry for the receive event.',
+    'One timestamp is less than another if no entry is greater and at least one entry is less. This holds exactly when the first event happens before the second, because nodes learn the counts of other nodes only through messages.',
   ],
   sources: [
     'Mattern, Virtual Time and Global States of Distributed Systems, 1989',
@@ -24,13 +24,14 @@ export const vectorClock: System = {
   },
   bugs: {
     'own-entry-not-incremented': {
-      about: 'a receipt merges the counts and does not count itself: it is no later than what it follows',
+      about:
+        "a receive event merges the vectors but does not increment the node's own entry, so its timestamp may equal that of its cause",
       workload: 'events',
       nemeses: ['pause'],
     },
     'merge-overwrites': {
       about:
-        "a receipt takes the sender's counts over its own, also where its own are greater: it forgets causes",
+        "a receive event overwrites the node's entries with the sender's, even where they are lower, so the node forgets earlier events",
       workload: 'events',
       nemeses: ['pause'],
     },

@@ -3,13 +3,12 @@ import { antietcdDeployment, PARAMETERS } from './deployment.ts';
 
 export const antietcd: System = {
   name: 'antietcd',
-  about:
-    'a small replacement of etcd in JavaScript: a leader elected as in Raft, the whole state in one file',
+  about: 'a small etcd replacement in JavaScript, with Raft leader election and the whole state in one file',
   lecture: 'real servers',
   how: [
     'The nodes elect a leader as Raft does, but there is no log: the leader sends each change to its followers, and a node that joins gets the whole state.',
-    'Each node writes its state into one file, by default before a change is acknowledged. With --param persist-interval=500ms it does so at most every half second: then writes survive as long as some node stays up, but the latest acknowledged writes are lost when all nodes are killed at once. The test still checks for durability.',
-    'A read asks the leader whether it still leads; with --param stale-reads=true it does not, and may be old. A compare-and-set always asks the leader.',
+    'Each node writes its state to one file, by default before a change is acknowledged. With --param persist-interval=500ms it writes at most every half second. Writes then survive as long as some node stays up, but the latest acknowledged writes are lost when all nodes are killed at once. The test still checks for durability.',
+    'A read first confirms that the leader is still the leader. With --param stale-reads=true it skips this step, and may return stale data. A compare-and-set always goes through the leader.',
   ],
   sources: [
     'Filippov, AntiEtcd, git.yourcmc.ru/vitalif/antietcd',

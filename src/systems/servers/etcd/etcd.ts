@@ -4,13 +4,13 @@ import { PARAMETERS } from './parameters.ts';
 
 export const etcd: System = {
   name: 'etcd',
-  about: 'the key-value store under Kubernetes: a log replicated by Raft, on real servers',
+  about: 'the Raft-based key-value store that Kubernetes uses, on real servers',
   lecture: 'case studies',
   how: [
     'Every write goes through one log that Raft replicates to a majority; a node that cannot reach the leader cannot serve requests that need it.',
-    'A linearizable read waits until a majority has confirmed the leader and the node has applied what was committed by then (ReadIndex). A serializable read (--param reads=serializable) is answered from what the node has applied so far: cheap, possible without a leader, and stale where the node lags. The test still checks for linearizability, to show the trade-off.',
-    'Transactions compare revisions and then write: here a transaction reads its keys at once, and commits only if none of them has changed since.',
-    'A lock is a key with a lease, its fencing token the revision that made it; the resource rejects a writer whose token is older than one it has seen.',
+    "A linearizable read waits until a majority has confirmed the leader and the node has applied all entries committed by then (ReadIndex). A serializable read (--param reads=serializable) is served from the node's local state. It is cheap and needs no leader, but is stale if the node lags. The test still checks for linearizability, to show the trade-off.",
+    'An etcd transaction compares revisions and then writes. The client reads all keys of a transaction in one request, and commits only if none of them has changed since.',
+    'A lock is a key with a lease, and its fencing token is the revision that created the key. The resource rejects any token lower than the highest that it has seen.',
   ],
   sources: [
     'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, USENIX ATC 2014',

@@ -7,7 +7,7 @@ export const PARAMETERS = {
     default: 'linearizable',
     about: 'whether a read goes through the leader or is served by the local node',
   },
-  lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
+  lease: { type: 'duration', default: 3 * SECOND, about: "duration of a lock's lease" },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

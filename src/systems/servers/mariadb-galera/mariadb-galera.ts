@@ -6,12 +6,12 @@ import { PARAMETERS, type Settings } from './parameters.ts';
 export const mariadbGalera: System = {
   name: 'mariadb-galera',
   about:
-    'MariaDB on several servers, all of which take writes; Galera certifies each transaction at its commit',
+    'multi-primary MariaDB: every server accepts writes, and Galera certifies each transaction at commit',
   lecture: 'real servers',
   how: [
-    'A transaction runs on one server alone. At its commit what it has written is sent to all in one total order, and each server decides alike: it is aborted if somebody before it in the order has written one of the same rows since it began.',
-    'Certification ignores reads, so the rows that a transaction has read may be overwritten concurrently (write skew), and since MariaDB lets a statement at repeatable read write over rows that are newer than its snapshot, updates are lost even on one server. It is judged as if it gave snapshot isolation, as its documentation once said.',
-    'A server applies what others have committed a little later, so a read on another server may be stale; with --param sync-wait=true it first waits. Snapshot isolation permits that; --param judged-as=strict-serializable does not.',
+    'A transaction executes on a single server. At commit, its write set is sent to all servers in one total order, and each server makes the same decision: it aborts the transaction if a concurrent transaction earlier in that order wrote one of the same rows.',
+    'Certification ignores reads, so the rows that a transaction has read may be overwritten concurrently (write skew). At repeatable read, MariaDB also lets a statement overwrite rows that are newer than its snapshot, so updates are lost even on one server. The test checks for snapshot isolation, which the documentation once claimed.',
+    'A server applies the commits of other servers with a delay, so a read on another server may be stale. With --param sync-wait=true the read first waits for the server to catch up. Snapshot isolation permits stale reads; --param judged-as=strict-serializable does not.',
   ],
   sources: [
     'Kemme and Alonso, Database Replication for the Tired of Scalability, VLDB 2000',

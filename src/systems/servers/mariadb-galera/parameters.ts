@@ -7,12 +7,13 @@ export const PARAMETERS = {
     type: 'choice',
     of: ['repeatable-read', 'read-committed', 'serializable'],
     default: 'repeatable-read',
-    about: 'isolation level of every transaction; the servers know it only within themselves',
+    about: 'isolation level of every transaction; each server enforces it only locally',
   },
   'sync-wait': {
     type: 'boolean',
     default: false,
-    about: 'whether a statement first waits until its server has everything (wsrep_sync_wait)',
+    about:
+      'whether a statement first waits until its server has applied all committed transactions (wsrep_sync_wait)',
   },
   'judged-as': {
     type: 'choice',

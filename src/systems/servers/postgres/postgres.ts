@@ -12,11 +12,11 @@ const PROMISES = {
 
 export const postgres: System = {
   name: 'postgres',
-  about: 'the relational database: one server, or several that Patroni fails over',
+  about: 'the relational database: one server, or a cluster with failover by Patroni',
   lecture: 'real servers',
   how: [
-    'Transactions read snapshots (MVCC). At --param isolation=serializable PostgreSQL tracks read-write dependencies and aborts one transaction of each dangerous pattern (SSI); at repeatable-read it gives snapshot isolation, which permits write skew; at read-committed each statement has a snapshot of its own, so that updates are lost. --param judged-as says by which level the run is judged.',
-    'With --param replication=async or sync each node runs PostgreSQL, Patroni and etcd: Patroni holds a lease in etcd for the primary, and promotes a standby when it runs out. Commits that an asynchronous standby had not received by then are lost; a synchronous one has every commit that was acknowledged.',
+    'Transactions read snapshots (MVCC). At --param isolation=serializable PostgreSQL tracks read-write dependencies and aborts one transaction of each dangerous structure (SSI). At repeatable-read it provides snapshot isolation, which permits write skew. At read-committed each statement takes a new snapshot, so updates can be lost. --param judged-as selects the isolation level to check.',
+    'With --param replication=async or sync each node runs PostgreSQL, Patroni and etcd. Patroni holds a lease in etcd for the primary, and promotes a standby when the lease expires. Commits that an asynchronous standby had not received by then are lost. A synchronous standby has every acknowledged commit.',
     'With --param replication=streaming the first node is the primary and the others are hot standbys, without failover. With --param standby-reads=true read-only transactions run on all nodes. A standby does not support serializable transactions, so such a run is checked for snapshot isolation at most.',
   ],
   sources: [

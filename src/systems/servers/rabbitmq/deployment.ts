@@ -32,7 +32,7 @@ export const PARAMETERS = {
     of: QUEUE_KINDS,
     default: 'quorum',
     about:
-      'quorum: replicated by Raft; classic: on the first server alone; mirrored: classic, with a copy on each server',
+      'quorum: replicated by Raft; classic: only on the first server; mirrored: classic, with a copy on each server',
   },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;

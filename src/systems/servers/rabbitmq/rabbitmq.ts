@@ -3,13 +3,13 @@ import { PARAMETERS, rabbitmqDeployment } from './deployment.ts';
 
 export const rabbitmq: System = {
   name: 'rabbitmq',
-  about: 'the message broker: a queue that Raft replicates, or a classic one, mirrored or not',
+  about: 'the message broker, with a quorum queue (Raft), a classic queue or a mirrored queue',
   lecture: 'real servers',
   how: [
     'By default the queue is a quorum queue: a log that Raft replicates. An enqueue is confirmed once a majority of the replicas have the message.',
-    'A dequeue takes the message at the head and acknowledges it. Until then the broker keeps it, and gives it to another if the connection breaks; so a message may come twice, but one that was confirmed is not lost.',
-    'With --param queue=classic the queue is on the first server alone, and out of reach while that is dead. With queue=mirrored each server has a copy, and one of them leads; an enqueue is confirmed once all copies have it. A server that comes back gets what is enqueued from then on, and nothing from before; should the last copy that has everything die, one that has not leads. Either is judged as if it lost nothing, as its documentation has it of confirmed messages.',
-    'A server that sees only a minority of the others stops its work until it sees a majority again (pause_minority).',
+    'A dequeue takes the first message and acknowledges it. The broker keeps the message until the acknowledgement, and redelivers it if the connection breaks. A message may therefore be delivered twice, but a confirmed message is not lost.',
+    'With --param queue=classic the queue exists only on the first server, and is unavailable while that server is down. With queue=mirrored each server has a copy and one copy is the leader; an enqueue is confirmed once all copies have it. A server that rejoins receives new messages, but no earlier ones. If the last synchronized copy fails, an unsynchronized copy becomes the leader. For both types, the test checks that no confirmed message is lost, as the documentation states.',
+    'A server on the minority side of a partition pauses until it can reach a majority again (pause_minority).',
   ],
   sources: [
     'RabbitMQ, Quorum Queues, rabbitmq.com/docs/quorum-queues',

@@ -17,7 +17,7 @@ export const PARAMETERS = {
     omitsDefault: true,
     about: 'enables dynamic reconfiguration, and the maintenance operation reconfig',
   },
-  lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
+  lease: { type: 'duration', default: 3 * SECOND, about: "duration of a lock's lease" },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

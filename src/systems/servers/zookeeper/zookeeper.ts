@@ -4,15 +4,14 @@ import { PARAMETERS } from './parameters.ts';
 
 export const zookeeper: System = {
   name: 'zookeeper',
-  about:
-    'the coordination service: a tree of small nodes, replicated by atomic broadcast (Zab), on real servers',
+  about: 'the coordination service: a tree of znodes, replicated by atomic broadcast (Zab), on real servers',
   lecture: 'case studies',
   how: [
-    'Every write goes to the leader, which puts all into one order and commits each once a majority has it.',
-    'The server that a client is connected to serves reads from its local state. A client sees its own writes and its reads are monotonic, but they may be stale. With --param sync=true each read is preceded by a sync, which waits until the server has everything that the leader had committed; with sync=false it is not. In both cases the test checks for linearizability, to show the trade-off.',
-    'With --param force-sync=false servers acknowledge writes that are not on their disks yet, a setting that administrators use with slow disks. When all servers lose power, the latest acknowledged writes are lost.',
-    'A compare-and-set reads a node, and changes it only if its version is still the same. Before it reads, it writes to the root, so that the server has all that was committed: a mismatch, or an empty queue, is never concluded from old data, whatever sync says of reads. An element of the queue is a node whose name ends in a number that only grows; whoever deletes the first has it.',
-    'A lock is an ephemeral node, which is deleted when its session ends. Here each grant has its own session, which is never renewed and so acts as a lease; its fencing token is the number of the transaction that made the node, and the resource rejects a writer whose token is older than one it has seen.',
+    'Every write goes to the leader, which orders the writes and commits each one once a majority has stored it.',
+    'The server that a client is connected to serves reads from its local state. A client sees its own writes and its reads are monotonic, but they may be stale. With --param sync=true each read is preceded by a sync, which waits until the server has applied everything that the leader had committed. With sync=false the sync is omitted. In both cases the test checks for linearizability, to show the trade-off.',
+    'With --param force-sync=false servers acknowledge writes before syncing them, a setting that administrators use with slow disks. When all servers lose power, the latest acknowledged writes are lost.',
+    'A compare-and-set reads a znode, and changes it only if its version is unchanged. Before the read, the client writes to the root znode, which forces the server to catch up. A mismatch or an empty queue is therefore never reported from stale data, regardless of the sync parameter. Each queue element is a sequential znode, and a client dequeues by deleting the first.',
+    'A lock is an ephemeral znode, which is deleted when its session ends. Each grant has its own session, which is never renewed and so acts as a lease. The fencing token is the ID of the transaction that created the znode, and the resource rejects any token lower than the highest that it has seen.',
   ],
   sources: [
     'Hunt, Konar, Junqueira and Reed, ZooKeeper: Wait-free coordination for Internet-scale systems, USENIX ATC 2010',

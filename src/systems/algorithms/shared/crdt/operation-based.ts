@@ -154,7 +154,7 @@ export function operationBasedSystem<E extends object>({
     lecture: 'case studies',
     how: [
       ...how,
-      'Operations travel by reliable causal broadcast, as in the system causal-broadcast: each replica applies each of them once, and after all that its source had seen. So only operations that know nothing of each other may come in different orders, and those commute.',
+      'Operations are sent by reliable causal broadcast, as in the system causal-broadcast. Each replica applies each operation once, after all operations that its origin had seen. Only concurrent operations can arrive in different orders, and they commute.',
     ],
     assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
     guarantees: {

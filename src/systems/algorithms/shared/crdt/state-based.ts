@@ -134,7 +134,7 @@ export function stateBasedSystem<S>({ how, sources, object, ...rest }: StateBase
     lecture: 'case studies',
     how: [
       ...how,
-      'Each replica sends its whole state to another one now and then, which merges it into its own. The merge is a least upper bound, so it does no harm that states are lost, repeated or overtaken: who has heard, by whatever way, of the same updates has the same state.',
+      'Each replica periodically sends its whole state to a peer, which merges it into its own state. The merge is a least upper bound, so lost, duplicated and reordered messages are harmless: replicas that have received the same updates, by any route, have the same state.',
     ],
     sources: [SHAPIRO, ...sources],
     assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },

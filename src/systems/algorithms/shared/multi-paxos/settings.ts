@@ -13,7 +13,7 @@ export const PARAMETERS = {
     of: ['log', 'lease'],
     default: 'log',
     about:
-      'reads go through the log, or a leader answers them at once while its lease lasts, which is right only where clocks drift no more than `drift`',
+      'whether reads go through the log, or the leader serves them locally under its lease; lease reads are safe only if clocks drift by at most `drift`',
   },
   drift: {
     type: 'integer',

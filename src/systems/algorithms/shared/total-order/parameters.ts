@@ -6,11 +6,12 @@ export const TOTAL_ORDER_PARAMETERS = {
   heartbeat: {
     type: 'duration',
     default: 50 * MILLISECOND,
-    about: 'how often a leader sends heartbeats, and unanswered messages are sent again',
+    about: "interval between a leader's heartbeats, and between retransmissions of unanswered messages",
   },
   'suspect-after': {
     type: 'duration',
     default: 300 * MILLISECOND,
-    about: 'a node that hears of no leader for this long, or up to twice as long, turns to the next one',
+    about:
+      'a node moves to the next leader after one to two times this long without a message from the current leader',
   },
 } as const satisfies Parameters;

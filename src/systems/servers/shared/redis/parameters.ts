@@ -6,7 +6,7 @@ export const PARAMETERS = {
     type: 'integer',
     default: 0,
     min: 0,
-    about: 'replicas that must have a write before it counts (WAIT)',
+    about: 'replicas that must acknowledge a write before the client reports success (WAIT)',
   },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
