@@ -1,10 +1,9 @@
 // @module-tag slow
 // @module-tag serial
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../histories/op.ts';
 import { deadRuns } from '../../../src/worlds/local/dead-runs.ts';
@@ -30,15 +29,8 @@ const hasEtcd = findProgram('etcd') !== null;
 const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The example of docs/add-a-server.md, as users have it. */
-function example(): string {
-  const text = readFileSync(join(ROOT, 'docs/add-a-server.md'), 'utf8');
-  const code = /```ts\n(.*?)```/s.exec(text)![1]!;
-  const file = join(folder, 'my-system.ts');
-  const momus = pathToFileURL(join(ROOT, 'dist/src/index.js')).href;
-  writeFileSync(file, code.replace("'momus'", JSON.stringify(momus)));
-  return file;
-}
+/** The example of docs/add-a-server.md. */
+const EXAMPLE = join(ROOT, 'examples/server/kv.mjs');
 
 /** What a run has on this machine. */
 function traces(lease: Pick<Lease, 'id'>): string[] {
@@ -59,17 +51,37 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(20);
 }
 
+/** Whether a process has executed the example's server, after the programs that launch it. */
+function isServer(pid: number): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('/usr/bin/python3');
+  } catch {
+    return false;
+  }
+}
+
 /** Starts the command line on the example; resolves once its servers run, with the lease that it holds. */
 async function startMomus() {
-  const systemFile = example();
-  const momus = compiled('test', systemFile, '--nemesis', 'none', '--store', join(folder, 'store'));
+  const momus = compiled(
+    'test',
+    EXAMPLE,
+    '--world',
+    'linux',
+    '--time-limit',
+    '60s',
+    '--nemesis',
+    'none',
+    '--store',
+    join(folder, 'store'),
+  );
   const own = () => leases().find(({ controller }) => controller.pid === momus.pid);
   const ended = momus.then(({ exitCode, stdout, stderr }) => {
     throw new Error(`momus ended by itself with code ${exitCode}:\n${stdout}\n${stderr}`);
   });
   const running = until(() => {
     const lease = own();
-    const runs = (node: number) => processesInNetwork(`/run/netns/${namespaceOf(lease!, node)}`).length > 0;
+    const runs = (node: number) =>
+      processesInNetwork(`/run/netns/${namespaceOf(lease!, node)}`).some(isServer);
     return lease !== undefined && [1, 2, 3].every(runs);
   });
   await Promise.race([running, ended]);
@@ -81,7 +93,7 @@ describe.skipIf(support !== true)(`the linux world (${why})`, () => {
     'the example of the documentation is found to be wrong, and nothing of the run is left',
     REAL,
     async () => {
-      const { outcome } = await realRun(example(), 'none');
+      const { outcome } = await realRun(EXAMPLE, 'none');
       expect(outcome.valid).toBe(false);
       expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)).not.toEqual([]);
       expect(outcome.counts).toMatchObject({ exits: 0 });
@@ -93,7 +105,7 @@ describe.skipIf(support !== true)(`the linux world (${why})`, () => {
 
   test('a node that is killed refuses operations until it is started again', REAL, async () => {
     const started = (event: Op) => event.f === 'process/start' && event.value === 'started';
-    const { outcome, events } = await realRun(example(), 'kill:interval=300ms,duration=300ms', {
+    const { outcome, events } = await realRun(EXAMPLE, 'kill:interval=300ms,duration=300ms', {
       nodes: 1,
       // What it forgets when it is killed would be its fault, so nothing is written.
       workloadParameters: { writes: 0, reads: 1 },
@@ -127,7 +139,7 @@ describe.skipIf(support !== true)(`the linux world (${why})`, () => {
     const servers = processesMarked(markOf(lease));
     expect(servers.length).toBeGreaterThan(2);
     const next = await compiled(
-      ...['test', example(), '--nemesis', 'none', '--time-limit', '10ms', '--settle', '0s'],
+      ...['test', EXAMPLE, '--world', 'linux', '--nemesis', 'none', '--time-limit', '10ms', '--settle', '0s'],
       ...['--store', join(folder, 'store')],
     );
     expect(next.stderr).toContain(`cleaned up what killed runs had left on this machine (${lease.id})`);
