@@ -15,7 +15,7 @@ export interface Frame {
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Matches Momus's own code under `ROOT`. The bundled systems under test count as user code. */
-const MOMUS_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
+const OWN_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
 
 const FRAME = /^\s+at (?:async )?(?:(.*?) \()?((?:file:\/\/|\/|[A-Za-z]:[\\/]).*?):(\d+):(\d+)\)?$/;
 
@@ -50,6 +50,6 @@ function nameOf(called: string): string {
 }
 
 function ownerOf(file: string): Frame['of'] {
-  if (file.startsWith(ROOT) && MOMUS_CODE.test(file.slice(ROOT.length))) return 'momus';
+  if (file.startsWith(ROOT) && OWN_CODE.test(file.slice(ROOT.length))) return 'momus';
   return /[\\/]node_modules[\\/]/.test(file) ? 'package' : 'user';
 }
