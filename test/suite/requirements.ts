@@ -49,6 +49,7 @@ export const PID_NAMESPACES = provided('the right to create PID namespaces', () 
   succeeds('unshare', '--pid', '--fork', '--mount-proc', 'true'),
 );
 export const GCC = program('gcc');
+export const GDB = program('gdb');
 export const PYTHON = program('python3');
 export const ETCD = program('etcd', 'etcd-server');
 export const REDIS = program('redis-server');
@@ -70,6 +71,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
     TRACING,
     PID_NAMESPACES,
     GCC,
+    GDB,
     PYTHON,
     ETCD,
     REDIS,

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, readdirSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
 import { temporaryDirectory } from '../../core/runtime/temporary-directory.ts';
@@ -15,6 +15,11 @@ export function newRunFolder(): string {
   const folder = join(root, String(++runs).padStart(6, '0'));
   mkdirSync(folder);
   return folder;
+}
+
+/** Whether a real path is deleted with the runs of this process. */
+export function isInRunFolder(path: string): boolean {
+  return root !== null && path.startsWith(`${realpathSync(root)}/`);
 }
 
 export function removeRunFolder(folder: string): void {

@@ -7,6 +7,7 @@ import { concerns, happeningLine } from '../../../report/happening-line.ts';
 import { choose } from '../../flags/choose.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { debuggerFlagIn } from './debugger-flags.ts';
 
 /** The number of characters to buffer, because printing each line separately is slower than the simulation. */
 const BATCH = 1 << 16;
@@ -20,11 +21,16 @@ export interface EventLog {
 /** Creates the log for `--log`, or undefined without the flag. Throws a `UsageError` for an unknown node or invalid time. */
 export function eventLog(
   resolved: ResolvedSpec,
-  { log, node, from, to, json, inspect }: ReplayFlags,
+  flags: ReplayFlags,
   terminal: Terminal,
 ): EventLog | undefined {
+  const { log, node, from, to, json } = flags;
   if (!log) {
-    for (const [name, value] of Object.entries({ ...(inspect === undefined && { node }), from, to }))
+    for (const [name, value] of Object.entries({
+      ...(debuggerFlagIn(flags) === undefined && { node }),
+      from,
+      to,
+    }))
       if (value !== undefined) throw new UsageError(`--${name}: selects a part of the log; add --log`);
     return undefined;
   }

@@ -17,10 +17,10 @@ import type { Terminal } from '../../terminal/terminal.ts';
 const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9229 };
 
 /** A run that waits for a debugger. */
-interface InspectedReplay {
+export interface InspectedReplay {
   readonly listeners: Partial<PerformListeners>;
   /** After the run, explains why the debugger never stopped, if it did not. */
-  end(): void;
+  end(): void | Promise<void>;
 }
 
 /** Sets up `--inspect`, or returns undefined without the flag. Throws a `UsageError` if the run cannot be debugged. */
@@ -30,14 +30,11 @@ export async function inspector(
   { inspect, at, node }: ReplayFlags,
   terminal: Terminal,
 ): Promise<InspectedReplay | undefined> {
-  if (inspect === undefined) {
-    if (at !== undefined) throw new UsageError('--at: sets where the debugger pauses first; add --inspect');
-    return undefined;
-  }
+  if (inspect === undefined) return undefined;
   const { spec } = resolved;
   if (resolved.kind === 'system' && spec.world !== 'sim')
     throw new UsageError(
-      `--inspect: the programs of ${inQuotes(spec.system)} are real processes, and only simulated ones can be stepped through`,
+      `--inspect: the programs of ${inQuotes(spec.system)} are real processes, and only simulated ones can be stepped through; use --core or --stacks`,
     );
   if (node !== undefined && resolved.kind === 'system') choose(node, nodesOf(resolved), '--node');
   const address = addressIn(inspect === true ? '' : inspect);

@@ -27,6 +27,8 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { runInDetail } from '../test/test.ts';
 import { comparisonText } from './comparison.ts';
 import { confirmFix, extraRunsAsked } from './confirm.ts';
+import { coreDumper } from './cores.ts';
+import { checkDebuggerFlags, debuggerFlagIn } from './debugger-flags.ts';
 import { eventLog } from './event-log.ts';
 import { inspector } from './inspect.ts';
 import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
@@ -36,6 +38,7 @@ import { changesBetween, circumstancesOf } from './what-changed.ts';
 
 /** `momus replay`: replays a run and, if a changed program now passes, also tries other seeds. Returns the exit code. */
 export async function replay(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
+  checkDebuggerFlags(flags);
   const store = new Store(flags.store);
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
   const { resolved, past } = await openSaved(recorded?.specFile ?? run);
@@ -48,7 +51,9 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const log = eventLog(resolved, flags, terminal);
   const page = replayPage(resolved, recorded, run, flags, terminal);
   const messages: Sent[] = [];
-  const inspected = await inspector(resolved, recorded, flags, terminal);
+  const inspected =
+    (await inspector(resolved, recorded, flags, terminal)) ??
+    (await coreDumper(resolved, recorded, run, flags, terminal));
   if (!flags.json) terminal.out(`${testHeader(resolved, `seed ${resolved.spec.seed}`, terminal)}\n`);
   const onHappening = allOf([
     log?.onHappening,
@@ -61,8 +66,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     states,
     ...inspected?.listeners,
   });
-  inspected?.end();
   log?.end();
+  await inspected?.end();
   const judged = judgedOf(outcome.verdicts, history);
   const compared = recorded && (await compareRuns(recorded, history, outcome.fingerprint));
   if (flags.diagram !== undefined) {
@@ -148,9 +153,10 @@ async function runAgain(
   flags: ReplayFlags,
   terminal: Terminal,
 ): Promise<number> {
-  if (flags.inspect !== undefined)
+  const flag = debuggerFlagIn(flags);
+  if (flag !== undefined)
     throw new UsageError(
-      `--inspect: time is real in the ${resolved.spec.world} world, so a debugger cannot stop it`,
+      `${flag}: time is real in the ${resolved.spec.world} world, so a debugger cannot stop it`,
     );
   if (flags.diagram !== undefined || flags.log)
     throw new UsageError(

@@ -107,6 +107,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const { name, network, random, date, folder, root, restart, onKill, onSpin } = options;
     this.sim = sim;
     this.runState = runStateOf(sim);
+    this.runState.kernels.push(this);
     this.cpuid = !sim.semantics.showsHost && emulatesCpu() ? new CpuidWindow() : null;
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});

@@ -85,7 +85,10 @@ const MIN_CORE_BYTES = 4096n;
 const MAX_SIGNALS = 31_000n;
 
 /** Signals that dump core: QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, XCPU, XFSZ, SYS (signal(7)). */
-const CORE_SIGNALS = [3, 4, 5, 6, 7, 8, 11, 24, 25, 31].reduce((mask, signal) => mask | bitOf(signal), 0n);
+export const CORE_SIGNALS = [3, 4, 5, 6, 7, 8, 11, 24, 25, 31].reduce(
+  (mask, signal) => mask | bitOf(signal),
+  0n,
+);
 
 /** The emulated resource limits of a process. Momus needs the real limits to interrupt programs and to prevent core files. */
 export class ResourceLimits {

@@ -9,6 +9,9 @@ interface Named {
   readonly program: string;
 }
 
+/** How a process fails. */
+export type Death = { readonly signal: number } | { readonly exitCode: number };
+
 /** State that the machines of one run share. Anything that can influence a run belongs here and not in a module, where the next run in the same process would see it. */
 export class RunState {
   readonly waits: KnownWaits = new Map();
@@ -21,6 +24,11 @@ export class RunState {
    * They are not events, so they do not affect the fingerprint.
    */
   readonly counts: Record<string, number> = {};
+
+  /** The kernels of all hosts and containers, for debuggers. */
+  readonly kernels: object[] = [];
+  /** Called while a process that is about to fail still has its memory: at a fatal signal, or at an exit with an error code. */
+  beforeDeath: ((thread: object, death: Death) => void) | null = null;
 
   readonly inputs: RunInputs;
 

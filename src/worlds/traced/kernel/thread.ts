@@ -312,6 +312,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       this.handlers++;
       return true;
     }
+    process.machine.runState.beforeDeath?.(this, { signal });
     // The real kernel kills all threads, and reports this thread's exit only after the others have been reaped.
     process.releaseLocks();
     tracee.letGo('call', signal);

@@ -163,6 +163,7 @@ export const PROCESS_CALLS: Answers = {
   },
   exit_group(thread) {
     const code = thread.int(0) & 0xff;
+    if (code !== 0) thread.process.machine.runState.beforeDeath?.(thread, { exitCode: code });
     thread.process.releaseLocks();
     thread.tracee.letGo();
     thread.process.end(code);

@@ -1,0 +1,26 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { inSeconds, type Nanos } from '../../../core/world/nanos.ts';
+import { type ProcessName, processText, type Selection } from '../../../run/native/messages.ts';
+import { choose } from '../../flags/choose.ts';
+
+/** Throws a `UsageError` unless a native debugger can look into the run. */
+export function requireTraced(flag: string, resolved: ResolvedSpec, node: string | undefined): void {
+  const { world, traced } = resolved.spec;
+  if (world === 'sim' && (resolved.kind === 'system' || traced === undefined))
+    throw new UsageError(`${flag}: this run has no traced programs; use --inspect for simulated ones`);
+  if (process.arch !== 'x64') throw new UsageError(`${flag}: is supported only on x86-64`);
+  if (node !== undefined && resolved.kind === 'system') choose(node, nodesOf(resolved), '--node');
+}
+
+/** Explains why no process was selected. `running` is undefined if the run never reached the moment. */
+export function nothingSelected(
+  { node, process }: Selection,
+  at: Nanos,
+  running: readonly ProcessName[] | undefined,
+): string {
+  if (running === undefined) return `the run was over before ${inSeconds(at)}`;
+  const wanted = `no traced process${process === undefined ? '' : ` "${process}"`} runs${node === undefined ? '' : ` on ${node}`}`;
+  const others = running.length === 0 ? '' : `; running: ${running.map(processText).join(', ')}`;
+  return `${wanted} at ${inSeconds(at)}${others}`;
+}

@@ -1,0 +1,42 @@
+import type { Nanos } from '../../core/world/nanos.ts';
+
+/** Selects traced processes. An absent field matches all. */
+export interface Selection {
+  readonly node?: string | undefined;
+  /** A program name, the name of a server, or a virtual PID. */
+  readonly process?: string | undefined;
+}
+
+/** A traced process, as users identify it. */
+export interface ProcessName {
+  readonly node: string;
+  readonly program: string;
+  readonly id: number;
+}
+
+/** The task of `dump-cores.ts`. */
+export interface CoreTask extends Selection {
+  readonly at: Nanos;
+  /** An absolute path. */
+  readonly folder: string;
+}
+
+/** A core file that was written. */
+export interface Core extends ProcessName {
+  readonly file: string;
+  readonly executable: string;
+  readonly at: Nanos;
+  /** How the process was about to fail, such as `killed by SIGSEGV`. */
+  readonly death?: string | undefined;
+}
+
+export type CoreNews =
+  | { readonly core: Core }
+  /** The run has reached the moment, with these live processes. */
+  | { readonly running: readonly ProcessName[] }
+  | { readonly error: string };
+
+/** Such as `n1 redis-server (PID 101)`. */
+export function processText({ node, program, id }: ProcessName): string {
+  return `${node} ${program} (PID ${id})`;
+}

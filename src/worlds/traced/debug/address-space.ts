@@ -1,0 +1,81 @@
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+
+export const PAGE_BYTES = 4096;
+
+/** A line of /proc/PID/maps. */
+export interface Region {
+  readonly start: number;
+  readonly end: number;
+  /** Such as `r-xp`. */
+  readonly permissions: string;
+  /** The offset in the file. */
+  readonly offset: number;
+  /** The real path of the file, a label such as `[stack]`, or empty. */
+  readonly name: string;
+}
+
+/** The memory of a stopped process, as a debugger accesses it: regardless of page permissions. */
+export class AddressSpace {
+  private readonly tid: number;
+  private readonly fd: number;
+
+  /** `tid` is the real ID of any live thread. */
+  constructor(tid: number) {
+    this.tid = tid;
+    this.fd = openSync(`/proc/${tid}/mem`, 'r+');
+  }
+
+  /** Reads up to the first inaccessible byte. */
+  read(address: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    try {
+      return bytes.subarray(0, readSync(this.fd, bytes, 0, length, address));
+    } catch {
+      return bytes.subarray(0, 0);
+    }
+  }
+
+  /** Reads 8 bytes as an address. Returns 0 if they are inaccessible. */
+  word(address: number): number {
+    const bytes = this.read(address, 8);
+    return bytes.length === 8 ? Number(bytes.readBigUInt64LE(0)) : 0;
+  }
+
+  /** Reads a C string of at most one page. */
+  text(address: number): string {
+    return this.read(address, PAGE_BYTES).toString().split('\0', 1)[0]!;
+  }
+
+  regions(): Region[] {
+    const lines = readFileSync(`/proc/${this.tid}/maps`, 'utf8').matchAll(
+      /^(\w+)-(\w+) (\S+) (\w+) \S+ \d+ *(.*)$/gm,
+    );
+    return [...lines].map(([, start, end, permissions, offset, name]) => ({
+      start: Number.parseInt(start!, 16),
+      end: Number.parseInt(end!, 16),
+      permissions: permissions!,
+      offset: Number.parseInt(offset!, 16),
+      name: name!,
+    }));
+  }
+
+  /** The start addresses of the regions that have private pages, resident or swapped. */
+  changedRegions(): Set<number> {
+    const entries = readFileSync(`/proc/${this.tid}/smaps`, 'latin1').split(/^(?=[0-9a-f]+-)/m);
+    const changed = entries.filter((entry) => /^(Anonymous|Swap): +[1-9]/m.test(entry));
+    return new Set(changed.map((entry) => Number.parseInt(entry, 16)));
+  }
+
+  /** The auxiliary vector (getauxval(3)). */
+  auxiliaryVector(): Buffer {
+    return readFileSync(`/proc/${this.tid}/auxv`);
+  }
+
+  close(): void {
+    closeSync(this.fd);
+  }
+}
+
+export function regionAt(regions: readonly Region[], address: number): Region | undefined {
+  return regions.find(({ start, end }) => start <= address && address < end);
+}

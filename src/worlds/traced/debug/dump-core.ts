@@ -1,0 +1,100 @@
+import { copyFileSync, existsSync, mkdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Thread } from '../kernel/kernel.ts';
+import { isInRunFolder } from '../run-folder.ts';
+import { SHARED_AT } from '../trace/shared-place.ts';
+import { AddressSpace, PAGE_BYTES, type Region } from './address-space.ts';
+import { type Segment, writeCoreFile } from './core-file.ts';
+import { encodeNotes, words } from './core-notes.ts';
+import { LINK_MAP, type Library, librariesOf } from './libraries.ts';
+import { shownRegisters } from './shown-registers.ts';
+
+/** Larger regions, such as the shadow memory of a sanitizer, are left out. */
+const MAX_REGION_BYTES = 2 ** 36;
+
+/** The address of a segment that exists only in the core file, and holds the real paths of libraries. */
+const NAMES_AT = SHARED_AT - 2 ** 24;
+
+/**
+ * Writes a core file of a thread's process, without changing the process. Returns the path of the executable to open it with. Programs and libraries
+ * that are deleted with the run are copied to a directory beside the file.
+ */
+export function dumpCore(first: Thread, signal: number, file: string): string {
+  const { process, tracee } = first;
+  const memory = new AddressSpace(tracee.tid);
+  try {
+    const regions = memory.regions().filter(({ name }) => !/^\[(vvar|vsyscall)/.test(name));
+    const libraries = librariesOf(memory, regions);
+    const executable = readlinkSync(`/proc/${tracee.tid}/exe`);
+    const kept = new Map(libraries.map((one) => [one.file, keep(one.file, one.file, file)]));
+    kept.set(executable, keep(executable, `/proc/${tracee.tid}/exe`, file));
+    const notes = encodeNotes({
+      id: process.id,
+      program: process.program,
+      commandLine: commandLineOf(first),
+      signal,
+      threads: [...new Set([first, ...process.threads])].map(({ id, tracee }) => ({
+        id,
+        general: shownRegisters(tracee, memory, regions).bytes,
+        floating: tracee.vectorRegisters,
+      })),
+      auxiliaryVector: memory.auxiliaryVector(),
+      files: regions.flatMap((one) => (kept.has(one.name) ? [{ ...one, name: kept.get(one.name)! }] : [])),
+    });
+    const changed = memory.changedRegions();
+    const segments = regions.map((one) => ({
+      ...one,
+      length: storedBytes(one, kept.has(one.name), changed.has(one.start)),
+    }));
+    const { patches, segment } = renamed(libraries, kept);
+    const all = [...segments, segment].sort((a, b) => a.start - b.start);
+    writeCoreFile(file, { notes, memory, segments: all, patches });
+    return kept.get(executable)!;
+  } finally {
+    memory.close();
+  }
+}
+
+function commandLineOf({ process, tracee }: Thread): string {
+  const args = readFileSync(`/proc/${tracee.tid}/cmdline`, 'utf8').split('\0');
+  return [process.program, ...args.slice(1)].join(' ').trim();
+}
+
+/** How much of a region the core file stores. A debugger reads code and constants from the program's files, and so sees no patches. */
+function storedBytes(
+  { start, end, permissions, offset, name }: Region,
+  isProgram: boolean,
+  isChanged: boolean,
+) {
+  if (end - start > MAX_REGION_BYTES) return 0;
+  // The first page has the build ID.
+  if (isProgram && (permissions[2] === 'x' || !isChanged)) return offset === 0 ? PAGE_BYTES : 0;
+  const hasContent = isChanged || (name !== '' && permissions[0] === 'r');
+  return hasContent ? end - start : 0;
+}
+
+/** Returns a path at which a mapped file can be read after the run. */
+function keep(path: string, source: string, core: string): string {
+  if (existsSync(path) ? !isInRunFolder(path) : !existsSync(source)) return path;
+  const folder = `${core}.files`;
+  const copy = join(folder, basename(path).replace(/ \(deleted\)$/, ''));
+  mkdirSync(folder, { recursive: true });
+  copyFileSync(source, copy);
+  return copy;
+}
+
+/** Points the loader's list at real paths where the program sees other ones, as in an image, so that gdb needs no sysroot. */
+function renamed(libraries: readonly Library[], kept: ReadonlyMap<string, string>) {
+  const patches = new Map<number, Buffer>();
+  let end = NAMES_AT;
+  for (const { entry, name, file } of libraries) {
+    const path = kept.get(file)!;
+    if (name.startsWith('/') && existsSync(name) && realpathSync(name) === path) continue;
+    const text = Buffer.from(`${path}\0`);
+    patches.set(entry + LINK_MAP.name, words(end)).set(end, text);
+    end += text.length;
+  }
+  const length = (Math.floor((end - NAMES_AT) / PAGE_BYTES) + 1) * PAGE_BYTES;
+  const segment: Segment = { start: NAMES_AT, end: NAMES_AT + length, permissions: 'r--p', length };
+  return { patches, segment };
+}
