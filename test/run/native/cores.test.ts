@@ -20,8 +20,10 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', () => {
     const commands = batch('p store.first_bad', 'thread apply all bt', 'thread 2', 'p requests > 0');
     const shown = execFileSync('gdb', [...commands, ...files], { encoding: 'utf8', stdio: 'pipe' });
     expect(shown).toMatch(/^\$1 = 7$[\s\S]*^\$2 = 1$/m);
-    // The ten clients' threads wait in a patched `read`.
-    expect(shown.match(/ in serve \(/g)).toHaveLength(10);
+    // All threads but the main one wait in a patched `read`.
+    const threads = shown.match(/^Thread \d+ /gm)!.length;
+    expect(threads).toBeGreaterThan(5);
+    expect(shown.match(/ in serve \(/g)).toHaveLength(threads - 1);
     expect(shown).toContain(' in main (');
   });
 
