@@ -1,4 +1,6 @@
-import type { Signature } from './rows.ts';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { POWER_LOSS, type Signature } from './rows.ts';
 
 /** An invalid run of a campaign. */
 export interface Failure {
@@ -38,13 +40,19 @@ export interface Find {
 }
 
 export function findIn({ store, failures }: Search, signature: Signature, budget: number): Find | undefined {
-  const { workload, nodes, unless } = signature;
+  const { workload, nodes, unless, log } = signature;
   for (const { run, seconds, anomalies, ...failure } of failures) {
     const matching = anomalies.find((shown) => matches(shown, signature));
     const fits =
       (workload ?? failure.workload) === failure.workload && (nodes ?? failure.nodes) === failure.nodes;
     const isOtherBug = anomalies.some(({ text }) => unless?.test(text));
-    if (matching !== undefined && fits && seconds <= budget && !isOtherBug)
+    if (
+      matching !== undefined &&
+      fits &&
+      seconds <= budget &&
+      !isOtherBug &&
+      (log === undefined || isLogged(log, store, run))
+    )
       return { store, run, seconds, kind: kindOf(matching) };
   }
   return undefined;
@@ -53,6 +61,13 @@ export function findIn({ store, failures }: Search, signature: Signature, budget
 function matches(shown: Shown, { anomaly, faults = [], without }: Signature): boolean {
   const had = (fault: RegExp): boolean => shown.faults.some((name) => fault.test(name));
   return anomaly.test(shown.text) && faults.every(had) && !(without && had(without));
+}
+
+function isLogged(pattern: RegExp, store: string, run: string): boolean {
+  const directory = join(store, 'runs', run);
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.log'))
+    .some((file) => pattern.test(readFileSync(join(directory, file), 'utf8')));
 }
 
 function kindOf({ text }: Shown): string {
@@ -69,9 +84,49 @@ export interface RowOutcome {
 
 /** A bug is found if the median start finds it. A campaign in which no run reached a verdict is no evidence of a miss. */
 export function outcomeOf(searches: readonly Search[], signature: Signature, budget: number): RowOutcome {
-  const finds = searches
-    .flatMap((search) => findIn(search, signature, budget) ?? [])
-    .sort((a, b) => a.seconds - b.seconds);
+  return medianOf(searches, (search) => findIn(search, signature, budget));
+}
+
+/** Whether the unmutated server is known to have this anomaly, which a short campaign may not show. */
+export type IsDocumented = (failure: Failure, shown: Shown) => boolean;
+
+/**
+ * A mutant is noticed by a symptom that no campaign of the unmutated server shows. Only a power loss can expose a
+ * missing sync, and disk errors damage unmutated servers too, so other anomalies count on neither side.
+ */
+export function mutantOutcome(
+  searches: readonly Search[],
+  unmutated: readonly Search[],
+  budget: number,
+  isDocumented: IsDocumented = () => false,
+): RowOutcome {
+  const relevant = (failure: Failure): Shown[] =>
+    failure.anomalies.filter(
+      (shown) =>
+        !isDocumented(failure, shown) &&
+        matches(shown, { anomaly: /^/, faults: [POWER_LOSS], without: /disk\/(e|bit-flip|corrupt)/ }),
+    );
+  const usual = new Set(unmutated.flatMap(({ failures }) => failures.flatMap(relevant)).map(symptomOf));
+  if (unmutated.some(({ decided }) => decided === 0))
+    return { result: 'inconclusive', finds: 0, find: undefined };
+  return medianOf(searches, ({ store, failures }) => {
+    for (const failure of failures.filter(({ seconds }) => seconds <= budget)) {
+      const shown = relevant(failure).find((one) => !usual.has(symptomOf(one)));
+      if (shown !== undefined)
+        return { store, run: failure.run, seconds: failure.seconds, kind: kindOf(shown) };
+    }
+    return undefined;
+  });
+}
+
+/** The kind of an anomaly. Crashes differ by their error, without its numbers. */
+function symptomOf(shown: Shown): string {
+  if (kindOf(shown) !== 'crashed') return kindOf(shown);
+  return shown.text.replace(/^crashed: [^:]*/, '').replace(/\w*\d\w*/g, '');
+}
+
+function medianOf(searches: readonly Search[], firstIn: (search: Search) => Find | undefined): RowOutcome {
+  const finds = searches.flatMap((search) => firstIn(search) ?? []).sort((a, b) => a.seconds - b.seconds);
   const find = finds[Math.floor(searches.length / 2)];
   const missed = searches.every(({ decided }) => decided > 0) ? 'missed' : 'inconclusive';
   return { result: find === undefined ? missed : 'found', finds: finds.length, find };

@@ -18,6 +18,8 @@ export interface Signature {
   readonly without?: RegExp;
   /** Matches no anomaly of the run. It would show another bug, which can have the same effect. */
   readonly unless?: RegExp;
+  /** Matches the log of a server, for bugs whose anomaly does not reveal its cause. */
+  readonly log?: RegExp;
 }
 
 /** A published bug. */
@@ -31,7 +33,7 @@ export interface Row {
   readonly signature: Signature;
 }
 
-const conda = (name: string, number: string, packages = [`${name}=${number}`]): Version => ({
+export const conda = (name: string, number: string, packages = [`${name}=${number}`]): Version => ({
   name,
   number,
   packages,
@@ -42,48 +44,50 @@ const debian = (name: string, number: string, suite: string, packages: readonly 
   suite,
   packages,
 });
-const etcd = (number: string, suite: string): Subject => ({
+export const etcd = (number: string, suite: string): Subject => ({
   version: debian('etcd', number, suite, ['etcd-server']),
 });
-const postgres = (number: string): Subject => ({ version: conda('postgresql', number) });
+export const postgres = (number: string): Subject => ({ version: conda('postgresql', number) });
 const mongodb = (number: string): Subject => ({ version: conda('mongodb', number) });
-const sqlite = (number: string): Subject => ({
+export const sqlite = (number: string): Subject => ({
   version: conda('sqlite', number, [`sqlite=${number}`, 'python']),
 });
-const zookeeper = (number: string, suite: string): Subject => ({
+export const zookeeper = (number: string, suite: string): Subject => ({
   version: debian('zookeeper', number, suite, ['zookeeper', 'libzookeeper-java']),
 });
-const using = ({ version }: Subject, parameters: Readonly<Record<string, string>>): Subject => ({
+export const using = ({ version }: Subject, parameters: Readonly<Record<string, string>>): Subject => ({
   version,
   parameters,
 });
 
-const [ETCD_3_4, ETCD_3_5, ETCD_FIXED] = [
+export const [ETCD_3_4, ETCD_3_5, ETCD_FIXED] = [
   etcd('3.4.23', 'bookworm'),
   etcd('3.5.16', 'trixie'),
   etcd('3.5.30', 'sid'),
 ];
-const NATS_2_9: Subject = { version: debian('nats', '2.9.10', 'bookworm', ['nats-server']) };
-const NATS_2_10: Subject = { version: debian('nats', '2.10.27', 'trixie', ['nats-server']) };
+export const NATS_2_9: Subject = { version: debian('nats', '2.9.10', 'bookworm', ['nats-server']) };
+export const NATS_2_10: Subject = { version: debian('nats', '2.10.27', 'trixie', ['nats-server']) };
 const MYSQL: Subject = { version: conda('mysql', '8.0.33', ['mysql-server=8.0.33', 'mysql-client=8.0.33']) };
 const GALERA: Subject = {
   version: debian('mariadb', '10.11', 'bookworm', ['mariadb-server', 'mariadb-server-core']),
 };
-const redis = (number: string): Subject => ({ version: conda('redis', number, [`redis-server=${number}`]) });
+export const redis = (number: string): Subject => ({
+  version: conda('redis', number, [`redis-server=${number}`]),
+});
 
 /** As in the clusters of Amazon RDS that Jepsen tested, a commit waits for one standby. */
 const SYNCHRONOUS_STANDBY = { replication: 'streaming', settings: 'synchronous_standby_names=*' };
 
-const CRASH = /process\/kill|disk\/lose-unsynced/;
-const POWER_LOSS = /disk\/lose-unsynced/;
-const LOSS =
+export const CRASH = /process\/kill|disk\/lose-unsynced/;
+export const POWER_LOSS = /disk\/lose-unsynced/;
+export const LOSS =
   /^(lost|stale-read|nonlinearizable|incompatible-order|revision-|corrupt-state|G-single-item-|G0|unconverged|missing)/;
 /** Members whose revisions differ also deliver different events. */
 const DIVERGED = /^(revision-|corrupt-state)/;
 const CYCLE =
   /^(G[-012]|lost-update|incompatible-order|internal|fractured-read|duplicate-elements|wrong-total)/;
 
-type Data = readonly [
+export type Data = readonly [
   bug: string,
   system: string,
   affected: Subject,
@@ -289,11 +293,16 @@ const DATA: readonly Data[] = [
   ],
 ];
 
-export const ROWS: readonly Row[] = DATA.map(([bug, system, affected, control, signature], i) => ({
-  number: i + 1,
-  bug,
-  system,
-  affected,
-  control,
-  signature,
-}));
+/** The development set: the bugs against which the campaign was tuned. */
+export const ROWS: readonly Row[] = numbered(DATA);
+
+export function numbered(data: readonly Data[]): Row[] {
+  return data.map(([bug, system, affected, control, signature], i) => ({
+    number: i + 1,
+    bug,
+    system,
+    affected,
+    control,
+    signature,
+  }));
+}

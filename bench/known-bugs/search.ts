@@ -9,15 +9,15 @@ import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import type { RunLine } from '../../src/run/campaign/chunk.ts';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
-import { ofChildren, ROOT, statOf } from '../as-user.ts';
+import { ofChildren, statOf } from '../as-user.ts';
 import type { Failure, Find, Search } from './outcome.ts';
-
-const MOMUS = join(ROOT, 'bin/momus.mjs');
 
 /** Time between two looks at the campaign, ms. */
 const POLL = 2_000;
 
 export interface SearchOptions {
+  /** A built checkout of Momus. */
+  readonly checkout: string;
   /** The arguments of `momus campaign`. */
   readonly args: readonly string[];
   readonly store: string;
@@ -28,12 +28,12 @@ export interface SearchOptions {
 }
 
 /** Runs a general campaign on one thread until it has used its CPU time. Throws if the campaign ends by itself. */
-export async function search({ args, store, budget, isEnough }: SearchOptions): Promise<Search> {
+export async function search({ checkout, args, store, budget, isEnough }: SearchOptions): Promise<Search> {
   rmSync(store, { recursive: true, force: true });
   adoptOrphans();
   const before = usedSeconds();
   const flags = ['--store', store, '--threads', '1', '--budget', '1000h', '--no-report'];
-  const momus = spawn(process.execPath, [MOMUS, 'campaign', ...args, ...flags], {
+  const momus = spawn(process.execPath, [commandIn(checkout), 'campaign', ...args, ...flags], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   const [errors, exited] = [text(momus.stderr), once(momus, 'exit')];
@@ -68,16 +68,24 @@ export async function search({ args, store, budget, isEnough }: SearchOptions): 
 }
 
 /** Whether a find replays with its fingerprint. */
-export function replays({ store, run }: Find): boolean {
-  const { stdout } = spawnSync(process.execPath, [MOMUS, 'replay', run, '--store', store, '--json'], {
-    encoding: 'utf8',
-    maxBuffer: 2 ** 28,
-  });
+export function replays(checkout: string, { store, run }: Find): boolean {
+  const { stdout } = spawnSync(
+    process.execPath,
+    [commandIn(checkout), 'replay', run, '--store', store, '--json'],
+    {
+      encoding: 'utf8',
+      maxBuffer: 2 ** 28,
+    },
+  );
   const stored = JSON.parse(readFileSync(join(store, 'runs', run, 'run.json'), 'utf8')) as {
     readonly fingerprint: string;
   };
   const replayed = JSON.parse(stdout || '{}') as { readonly fingerprint?: string; readonly valid?: unknown };
   return replayed.fingerprint === stored.fingerprint && replayed.valid === false;
+}
+
+function commandIn(checkout: string): string {
+  return join(checkout, 'bin/momus.mjs');
 }
 
 function linesIn(store: string): RunLine[] {

@@ -1,11 +1,12 @@
 // @module-tag slow
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { controlOutcome, outcomeOf, type Search } from '../../bench/known-bugs/outcome.ts';
+import { EVALUATION_ROWS } from '../../bench/known-bugs/evaluation.ts';
+import { controlOutcome, mutantOutcome, outcomeOf, type Search } from '../../bench/known-bugs/outcome.ts';
 import { ROWS } from '../../bench/known-bugs/rows.ts';
 import { ETCD, TRACING } from '../suite/requirements.ts';
 
@@ -48,7 +49,31 @@ test('a control fails with the same bug in any start, and other anomalies are li
 
 test('no control is the affected version with the same settings', () => {
   expect(ROWS).toHaveLength(25);
-  for (const { affected, control } of ROWS) expect(control).not.toEqual(affected);
+  for (const { affected, control } of [...ROWS, ...EVALUATION_ROWS]) expect(control).not.toEqual(affected);
+});
+
+test('a signature can require a line in the log of a server', () => {
+  const store = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
+  onTestFinished(() => rmSync(store, { recursive: true, force: true }));
+  mkdirSync(join(store, 'runs/r/logs/n2'), { recursive: true });
+  writeFileSync(join(store, 'runs/r/logs/n2/server.log'), 'bad checksum\n');
+  const of = (log: RegExp) => outcomeOf([{ ...searchWith(1), store }], { ...SIGNATURE, log }, 60).result;
+  expect([of(/bad checksum/), of(/panic/)]).toEqual(['found', 'missed']);
+});
+
+test('a mutant is noticed only by a new symptom after a power loss', () => {
+  const after = (anomaly: string, ...faults: string[]) =>
+    searchWith(1, anomaly, ['disk/lose-unsynced', ...faults]);
+  const of = (mutant: Search, unmutated = searchWith()) => mutantOutcome([mutant], [unmutated], 60).result;
+  expect(of(after('lost: 7'))).toBe('found');
+  expect(of(searchWith(1))).toBe('missed');
+  expect(of(after('lost: 7', 'disk/eio'))).toBe('missed');
+  expect(of(after('lost: 7'), after('lost: 8'))).toBe('missed');
+  const crash = after('crashed: n1 crashed once: bad page 3');
+  expect(of(crash, after('crashed: n2 crashed 3 times: bad page 41'))).toBe('missed');
+  expect(of(crash, after('crashed: n1 crashed once: no log'))).toBe('found');
+  expect(of(crash, { ...searchWith(), decided: 0 })).toBe('inconclusive');
+  expect(mutantOutcome([crash], [searchWith()], 60, () => true).result).toBe('missed');
 });
 
 const canRun = [TRACING, ETCD].every((needed) => needed.isMet());
