@@ -13,12 +13,14 @@ const COMMAND_TIMEOUT_MS = 180_000;
  * Shell functions that find and signal the run's processes on a host. Each server has its own PID namespace, which its
  * descendants cannot leave. The `unshare` process stays outside it, and its PID is the name of a file in `servers`.
  * Until it has created the namespace, it shows the host's, whose processes must never be signalled. The run's name in
- * its command line proves that the PID has not been reused.
+ * its command line proves that the PID has not been reused. The command line is briefly empty during execve.
  */
 const processesOf = (run: string) => `
 servers() {
   for file in "$here"/servers/*; do
-    if grep -qF ${run} "/proc/${'$'}{file##*/}/cmdline"; then echo "${'$'}{file##*/}"; else rm -f "$file"; fi
+    pid=${'$'}{file##*/}
+    until line=$(tr '\\0' ' ' <"/proc/$pid/cmdline"); [ -n "$line" ] || [ ! -e "/proc/$pid/exe" ]; do sleep 0.02; done
+    case $line in *${run}*) echo "$pid" ;; *) rm -f "$file" ;; esac
   done 2>/dev/null
 }
 members() {
@@ -80,8 +82,8 @@ export function machineProcesses(
   };
   const startScript = ({ command, env, folder = site.home }: ServerProcess) =>
     [
-      // This fails once the keeper has undone the run and removed the directory.
-      `: >${here}/servers/$$ || exit`,
+      // This fails once the keeper has begun to undo the run.
+      `: >${here}/servers/$$ && [ ! -e ${here}/ending ] || exit`,
       `cd ${quoted(folder)} || exit`,
       `exec unshare --pid --fork --kill-child --mount-proc sh -c ${quoted(`${there(command, env)}; exit $?`)}`,
     ].join('\n');
@@ -126,6 +128,6 @@ export function endServersLater(run: string, folder: string): string {
   return [
     'mkdir -p "$here/servers" "$here/commands"',
     `cat >"$here/processes" <<'END'${processesOf(run)}END`,
-    `later servers ${quoted(`. "$here/processes"; abandon; end; rm -rf ${quoted(folder)} && { rmdir ${quoted(dirname(folder))}; :; }`)}`,
+    `later servers ${quoted(`. "$here/processes"; : >"$here/ending"; abandon; end; rm -rf ${quoted(folder)} && { rmdir ${quoted(dirname(folder))}; :; }`)}`,
   ].join('\n');
 }
