@@ -19,13 +19,13 @@ const STALE = [
   '{"process":1,"type":"ok","f":"read","value":null}\n',
 ].join('\n');
 
-/** Whose register reads a value that nobody wrote; the client needs no package. */
+/** A system whose register reads a value that nobody wrote. Some reads return a number, or the client would be blamed. */
 const SYSTEM = `
 let deep = 1;
 for (let i = 0; i < 5000; i++) deep = [deep];
 const program = (context) => ({
   onMessage() {},
-  onRequest: (request, { f }) => context.reply(request, { type: 'ok', value: f === 'read' ? deep : undefined }),
+  onRequest: (request, { f }) => context.reply(request, { type: 'ok', value: f === 'read' ? (context.random.chance(0.1) ? 1 : deep) : undefined }),
 });
 const client = (context) => {
   let node;
