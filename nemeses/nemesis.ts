@@ -4,6 +4,7 @@ import type { Generator } from '../src/core/generator/generator.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import type { Semantics } from '../src/core/world/semantics.ts';
+import type { Sites, TriedSites } from '../src/core/world/sites.ts';
 import type { SystemModel } from '../src/core/world/system-model.ts';
 
 /** The argument of `Nemesis.generator`. */
@@ -24,6 +25,8 @@ export interface NemesisOptions {
   readonly operations?: readonly string[] | undefined;
   /** Whether faults can be aimed at events, as in virtual time. */
   readonly hasEvents?: boolean | undefined;
+  /** The sites that programs reach, and the trials of earlier runs; only in virtual time. */
+  readonly sites?: (Pick<Sites, 'watch'> & { readonly tried: TriedSites }) | undefined;
   /** Returns the current leaders. */
   readonly primaries: () => readonly NodeId[];
   /** Returns the number of changes that the system has acknowledged to the workload's clients. */

@@ -10,6 +10,7 @@ import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { reconnect } from './reconnect.ts';
+import { sites } from './sites.ts';
 import { swarm } from './swarm.ts';
 
 /** The built-in nemeses, by name. */
@@ -22,6 +23,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   pause,
   disk,
   lag,
+  sites,
   membership,
   maintenance,
   byzantine,

@@ -45,8 +45,8 @@ export const append: Workload = {
   shapes: {
     keys: [2, 4, 4, 10],
     skew: [0, 0, 1, 2],
-    'max-writes': [8, 8, 16, 32],
-    'max-length': [2, 4, 4, 8],
+    'max-writes': [8, 16, 32, 128],
+    'max-length': [2, 4, 8, 32],
   },
   generator({ parameters }) {
     const values = parameters as ParameterValues<typeof PARAMETERS>;

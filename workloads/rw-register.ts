@@ -39,7 +39,7 @@ export const rwRegister: Workload = {
   name: 'rw-register',
   about: 'transactions that read registers and write unique values to them',
   parameters: PARAMETERS,
-  shapes: { keys: [3, 8], 'max-writes': [8, 32], 'max-length': [2, 4, 8] },
+  shapes: { keys: [3, 8], 'max-writes': [8, 32], 'max-length': [2, 4, 8, 32] },
   generator({ parameters }) {
     const values = parameters as ParameterValues<typeof PARAMETERS>;
     const keys = new ActiveKeys(values.keys, values['max-writes']);

@@ -82,7 +82,7 @@ export const sql: Workload = {
     keys: [2, 6, 16],
     skew: [0, 0.5, 1],
     'max-writes': [4, 32],
-    'max-length': [2, 2, 4, 8],
+    'max-length': [2, 4, 8, 32],
     reads: [0.2, 0.5, 0.7],
     // Two readers show a long fork only if each sees the rows of both writers.
     audits: [0.1, 0.4],

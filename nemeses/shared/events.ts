@@ -1,10 +1,11 @@
-import { type Aim, FAULT_EVENTS, type FaultEvent } from '../../src/core/faults/aim.ts';
+import { type Aim, FAULT_EVENTS, type FaultEvent, isAimed } from '../../src/core/faults/aim.ts';
 import { REPAIRS } from '../../src/core/faults/repair.ts';
 import type { Generator } from '../../src/core/generator/generator.ts';
 import { type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import { own } from '../../src/core/world/own.ts';
 import type { AnyParameterValues, Parameter } from '../../src/core/world/parameters.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
+import { SITES_NEMESIS } from '../../src/core/world/sites.ts';
 
 /** The value of `on` for a fault that strikes at its drawn time. */
 const TIME = 'time';
@@ -40,11 +41,11 @@ export interface EventOptions {
 }
 
 /** The error for such parameters in real time. */
-export const NO_EVENTS = 'faults can be aimed at events (on) only in virtual time';
+export const NO_EVENTS = 'faults can be aimed at events (on) or sites only in virtual time';
 
-/** Whether the parameters of a nemesis ask for events, which only virtual time has. */
-export function asksForEvents({ aimedAt }: AnyParameterValues): boolean {
-  return Array.isArray(aimedAt) && aimedAt.some((event) => event !== TIME);
+/** Whether a nemesis or its parameters ask for events or sites, which only virtual time has. */
+export function asksForEvents(name: string, { aimedAt }: AnyParameterValues): boolean {
+  return name === SITES_NEMESIS || (Array.isArray(aimedAt) && aimedAt.some((event) => event !== TIME));
 }
 
 /** Aims the first fault of each episode at an event. The other faults of the episode follow at the same moment. */
@@ -64,7 +65,7 @@ export function aimedAtEvents(faults: Generator, options: EventOptions): Generat
       if (!isFirst || Object.hasOwn(REPAIRS, op.f)) return step;
       isFirst = false;
       // The nemesis may have aimed the fault itself.
-      const aim = (op.value as Aim | null)?.on === undefined ? draw() : undefined;
+      const aim = isAimed(op.value) ? undefined : draw();
       return aim === undefined ? step : { op: { ...op, value: { ...(op.value as object), ...aim } } };
     },
     observe: faults.observe?.bind(faults),

@@ -5,6 +5,7 @@ import type { Fault, UnsyncedFate } from '../core/faults/fault.ts';
 import { LATE_LOSS } from '../core/faults/storage/disk-event.ts';
 import { counted } from '../core/text/counts.ts';
 import { MILLISECOND, SECOND } from '../core/world/nanos.ts';
+import { describeSite } from '../core/world/sites.ts';
 import { describeFault } from './fault-table.ts';
 import { cutTable } from './layout.ts';
 import { rowOf } from './proof-row.ts';
@@ -38,8 +39,10 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
     return [history.node(i) ?? '', `${history.fName(i)}: ${history.error(i) ?? ''}`];
   }
   if (isNemesis) {
-    const [where, what] = inWords(history.fName(i), history.value(i));
-    const { on } = (history.value(i) ?? {}) as Aim;
+    const { site, ...fault } = (history.value(i) ?? {}) as Aim;
+    const { on } = fault;
+    const [where, what] = inWords(history.fName(i), site === undefined ? history.value(i) : fault);
+    if (site !== undefined) return [where, `${what} at ${describeSite(site)}`];
     return [where, on === undefined ? what : `${what} (aimed ${FAULT_EVENTS[on]})`];
   }
   const row = rowOf(history, i);

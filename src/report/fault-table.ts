@@ -1,8 +1,10 @@
 import { basename } from 'node:path';
 import { formatTime } from '../../checkers/history/describe.ts';
+import type { Aim } from '../core/faults/aim.ts';
 import type { Grudge, Link, NodeId } from '../core/faults/fault.ts';
 import type { FileRanges } from '../core/faults/storage/disk-event.ts';
 import { withTimes } from '../core/faults/times.ts';
+import { describeSite } from '../core/world/sites.ts';
 import { cutTable } from './layout.ts';
 import type { Proof, ProofFault } from './proof.ts';
 import type { Style } from './style.ts';
@@ -36,6 +38,8 @@ function describeDamage({ file, ranges }: FileRanges): string {
 export function describeFault({ kind, value }: Pick<ProofFault, 'kind' | 'value'>): string {
   // Histories from other tools describe a fault with a word or a list.
   if (typeof value !== 'object' || Array.isArray(value)) return value === undefined ? '' : bare(value);
+  const { site, within: _, ...fault } = (value ?? {}) as Aim;
+  if (typeof site === 'string') return `${describeFault({ kind, value: fault })} at ${describeSite(site)}`;
   const { node, grudge, mode, by, ...rest } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === 'network/reset') return describeLinks((rest.links ?? []) as readonly Link[]);
   if (kind === 'network/cut') return describeGrudge(grudge as Grudge);

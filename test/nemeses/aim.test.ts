@@ -53,7 +53,8 @@ test('those that are aimed at are cut off from all others: alone, several togeth
 });
 
 test('every nemesis can be aimed at one node, or at all', () => {
-  for (const name of Object.keys(nemeses)) {
+  // `sites` needs running programs, and has its own tests.
+  for (const name of Object.keys(nemeses).filter((one) => one !== 'sites')) {
     expect(schedule(name, { aim: ['n1'] }).length, name).toBeGreaterThan(0);
     expect(schedule(name, { aim: ['n1', 'n2'], nodes: 2 }).length, name).toBeGreaterThan(0);
   }

@@ -9,7 +9,7 @@ import { fuzz } from '../effort.ts';
 import { Ailments } from './ailments.ts';
 import { generatorOf, schedule, together, valuesOf } from './schedule.ts';
 
-const EPISODIC = Object.keys(nemeses).filter((name) => name !== 'swarm');
+const EPISODIC = Object.keys(nemeses).filter((name) => name !== 'swarm' && name !== 'sites');
 
 /** An episode of `lag` is a sequence of faults, each with its own duration. */
 const SEQUENCES = ['lag'];

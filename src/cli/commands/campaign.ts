@@ -44,6 +44,7 @@ import {
   needsOf,
 } from '../reports/finding-list.ts';
 import { findingSuite } from '../reports/finding-suite.ts';
+import { siteCoverageReport } from '../reports/site-coverage.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
@@ -86,7 +87,11 @@ export async function campaign(
   if (flags.json) printJson(run, report, terminal);
   else
     terminal.out(
-      `${campaignReport(run, report, terminal, isInterrupted)}\n\n${conclusion(run, ending, terminal)}`,
+      [
+        campaignReport(run, report, terminal, isInterrupted),
+        ...siteCoverageReport(run, terminal),
+        conclusion(run, ending, terminal),
+      ].join('\n\n'),
     );
   printMistakes(run, terminal);
   if (planned.expect === 'valid') {
@@ -301,7 +306,7 @@ function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'ta
 }
 
 function printJson(
-  { campaign: planned, cells, tally }: CampaignRun,
+  { campaign: planned, cells, tally, sites }: CampaignRun,
   report: FindingReport,
   terminal: Terminal,
 ): void {
@@ -317,6 +322,7 @@ function printJson(
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields(spots.all),
         ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
+        sites: sites.coverageOf(cell.resolved.spec),
         spec,
       }),
     );

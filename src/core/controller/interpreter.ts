@@ -79,6 +79,7 @@ export class Interpreter {
     );
     this.threads = [...numbers, 'nemesis'];
     this.free = this.threads;
+    world.sites?.onHold(() => this.wake());
     world.observe?.((observation) => {
       this.observations.push(observation);
       // Guard against re-entry: a node may crash while the nemesis's generator inspects it.

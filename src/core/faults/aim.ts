@@ -14,6 +14,11 @@ export type FaultEvent = keyof typeof FAULT_EVENTS;
 /** Fields that delay a fault of any kind until an event on its node. Worlds without virtual time inject the fault at once. */
 export type Aim = {
   readonly on?: FaultEvent | undefined;
+  /**
+   * Instead of an event: the name of a `Site`. In a traced program the fault strikes before the call; `process/pause` stops only the
+   * calling thread, and `disk/eio` fails the call.
+   */
+  readonly site?: string | undefined;
   /** Which occurrence of the event, counting from 1. Default: the first. */
   readonly nth?: number | undefined;
   /** The fault strikes after this time (ns) if the event has not happened. Default: `USUAL_WAIT`. */
@@ -24,3 +29,9 @@ export type Aim = {
 
 /** Default of `Aim.within`: 200 ms. */
 export const USUAL_WAIT = 200_000_000;
+
+/** Whether a fault waits for an event or a site. */
+export function isAimed(fault: unknown): boolean {
+  const { on, site } = (fault ?? {}) as Aim;
+  return on !== undefined || site !== undefined;
+}

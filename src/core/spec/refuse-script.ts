@@ -33,6 +33,7 @@ const RANGES: Readonly<Record<string, z.ZodType>> = { fsync: duration, ppm: z.nu
 
 const AIM = {
   on: z.enum(Object.keys(FAULT_EVENTS)).optional(),
+  site: z.string().optional(),
   optional: z.boolean().optional(),
   nth: FIELDS.count.optional(),
   within: time.min(0).optional(),

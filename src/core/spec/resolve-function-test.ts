@@ -94,6 +94,7 @@ export function resolveFunctionTest(
     script,
     branch: input.branch,
     steering: input.steering,
+    triedSites: input.script === undefined ? input.triedSites : undefined,
     crash: input.crash,
     world,
     semantics: input.semantics,
@@ -158,6 +159,7 @@ export function functionTestSpec({
   script,
   branch,
   steering,
+  triedSites,
   crash,
   world,
   semantics = NEWEST_SEMANTICS,
@@ -175,6 +177,7 @@ export function functionTestSpec({
   readonly images?: TestSpec['images'] | undefined;
   readonly variables?: TestSpec['variables'] | undefined;
   readonly branch?: Branch | undefined;
+  readonly triedSites?: TestSpec['triedSites'] | undefined;
   readonly steering?: TestSpec['steering'] | undefined;
   readonly crash?: TestSpec['crash'] | undefined;
   readonly failFast?: boolean | undefined;
@@ -196,6 +199,7 @@ export function functionTestSpec({
     ...(script === undefined ? {} : { script }),
     ...(branch === undefined ? {} : { branch }),
     ...(steering && { steering }),
+    ...(triedSites && { triedSites }),
     ...(crash && { crash }),
     ...choicesInFunctions(choices),
     ...accepting(accept),

@@ -146,7 +146,7 @@ export function resolveSpec(
     mistakes,
   );
   for (const [i, { nemesis, parameters }] of nemeses.entries())
-    if (!isSimulated(world) && asksForEvents(parameters))
+    if (!isSimulated(world) && asksForEvents(nemesis.name, parameters))
       mistakes.add(['nemeses', i, 'parameters'], `nemesis ${nemesis.name}: ${NO_EVENTS}`);
   const checkers = (input.checkers ?? []).flatMap((name, i) => {
     const known = registry.checkers ?? {};
@@ -178,6 +178,8 @@ export function resolveSpec(
     ...(input.script === undefined ? {} : { script: input.script as Script }),
     ...(input.branch === undefined ? {} : { branch: input.branch }),
     ...(input.steering && { steering: input.steering }),
+    // A script has no nemesis that would read them.
+    ...(input.triedSites && input.script === undefined && { triedSites: input.triedSites }),
     ...(input.crash && { crash: input.crash }),
     world,
     semantics: input.semantics ?? NEWEST_SEMANTICS,

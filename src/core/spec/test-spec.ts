@@ -1,6 +1,7 @@
 import type * as z from 'zod';
 import type { Crash } from '../world/crash-points.ts';
 import type { Branch, Seed } from '../world/random.ts';
+import type { TriedSites } from '../world/sites.ts';
 import type { Steering } from '../world/steering.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
@@ -37,6 +38,8 @@ export interface TestSpec extends RunSettings, Choices {
   readonly branch?: Branch;
   /** The decisions of a guided search for this run. Only in virtual time. */
   readonly steering?: Steering;
+  /** The trials of a campaign's earlier runs, which the `sites` nemesis avoids. */
+  readonly triedSites?: TriedSites;
   /** The run's role in a crash-point search. Only in virtual time. */
   readonly crash?: Crash;
   /**
@@ -73,8 +76,9 @@ export function isChanged({
   script,
   steering,
   crash,
-}: Pick<TestSpec, 'script' | 'steering' | 'crash'>): boolean {
-  return script !== undefined || steering !== undefined || crash !== undefined;
+  triedSites,
+}: Pick<TestSpec, 'script' | 'steering' | 'crash' | 'triedSites'>): boolean {
+  return [script, steering, crash, triedSites].some((setting) => setting !== undefined);
 }
 
 /** Whether a guided search may steer a test: its runs must be deterministic and depend only on their seeds. */

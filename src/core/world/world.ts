@@ -5,6 +5,7 @@ import type { TraceEvent } from '../runtime/earlier-listeners.ts';
 import type { Client } from './client.ts';
 import type { CrashSites, Step } from './crash-points.ts';
 import type { Nanos } from './nanos.ts';
+import type { Sites, SiteVisits } from './sites.ts';
 
 /**
  * The kinds of world, by their names in specs: the simulator (`sim`), real programs in virtual time (`virtual`), in real time on
@@ -54,6 +55,7 @@ export interface WorldFindings {
   /** Likely causes, in case the run fails. */
   readonly hints: readonly string[];
   readonly blindSpots: readonly string[];
+  readonly sites?: SiteVisits | undefined;
 }
 
 /** The observation that a maintenance operation has found corrupt data. Its value has `operation` and `description`. */
@@ -74,6 +76,8 @@ export interface World {
   readonly nodes: readonly NodeId[];
   /** The simulated disks, for mutation tests; absent in real time. */
   readonly disks?: Disks;
+  /** Absent in real time. */
+  readonly sites?: Sites;
   /** Returns true if this world supports the kind of fault, or a message that says why not. */
   can(fault: FaultKind): true | string;
   /**

@@ -3,6 +3,7 @@ import type { Evidence } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
+import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { Seen } from '../explore/seen.ts';
 import type { Cause } from './findings/causes.ts';
@@ -60,6 +61,8 @@ export interface RunReport {
   readonly line: RunLine;
   /** The whole run, where it is not valid. */
   readonly whole?: WholeRun | undefined;
+  /** The fault sites that it reached, if a nemesis watched them. */
+  readonly sites?: SiteVisits | undefined;
   /** Real time that it took, ms. */
   readonly took: number;
 }

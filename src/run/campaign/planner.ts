@@ -1,5 +1,6 @@
 import type { Cell } from '../../core/spec/campaign/campaign.ts';
 import { positionOf, type SeedPlan, seedAt, seedCount } from '../../core/spec/campaign/seed-plan.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { Trials } from '../explore/trials.ts';
 import type { Chunk, RunLine } from './chunk.ts';
@@ -52,7 +53,11 @@ export class Planner {
   private readonly cells: CellState[];
   private readonly byId = new Map<string, CellState>();
 
-  constructor(cells: ReadonlyMap<string, Cell>) {
+  private readonly inform: (spec: TestSpec) => TestSpec;
+
+  /** `inform` adds what earlier runs have learned to the spec of a chunk. */
+  constructor(cells: ReadonlyMap<string, Cell>, inform = (spec: TestSpec) => spec) {
+    this.inform = inform;
     this.cells = [...cells].map(([id, cell]) => ({
       ...{ cell, id, count: seedCount(cell.seeds), done: new Positions(), underWay: new Positions() },
       ...{ trials: trialsOf(cell) },
@@ -130,7 +135,7 @@ export class Planner {
       }
       return {
         cell: state.id,
-        spec: state.cell.draw(seeds[0]!).spec,
+        spec: this.inform(state.cell.draw(seeds[0]!).spec),
         seeds,
         untilInvalid: false,
         // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
@@ -140,7 +145,7 @@ export class Planner {
     const share = Math.ceil(this.left / (2 * threads));
     const seeds = this.take(state, Math.max(1, Math.min(most, share, runsAtOnce(state))));
     const { cell, id } = state;
-    return { cell: id, spec: cell.resolved.spec, seeds, untilInvalid: endsAtNextFailure(state) };
+    return { cell: id, spec: this.inform(cell.resolved.spec), seeds, untilInvalid: endsAtNextFailure(state) };
   }
 
   /** Takes back a chunk that is no longer under way; its runs that were not counted will be handed out again. */

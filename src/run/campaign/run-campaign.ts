@@ -17,6 +17,7 @@ import type { KnownFinding } from './findings/known-findings.ts';
 import { ReductionQueue } from './findings/reduction-queue.ts';
 import { Planner } from './planner.ts';
 import { withAllKinds } from './run-report.ts';
+import { SiteTables } from './site-tables.ts';
 import { Tally } from './tally.ts';
 
 /** A line of the index: a run with the time of its end, ms since the campaign began. */
@@ -48,6 +49,7 @@ export class CampaignRun {
   readonly otherBuild: string | undefined;
   /** The entries of the known-findings file; undefined if there is none. */
   readonly known: readonly KnownFinding[] | undefined;
+  readonly sites: SiteTables;
   private readonly reducer: ReductionQueue;
   private readonly announcer: Announcer;
   private isStopped = false;
@@ -76,7 +78,9 @@ export class CampaignRun {
       known,
     );
     this.reducer = new ReductionQueue(this.tally.findings, store);
-    this.planner = new Planner(this.cells);
+    this.sites = new SiteTables(store.folder);
+    // With a fixed set of runs, each run must depend on its seed alone.
+    this.planner = new Planner(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
     this.build = buildWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
     this.folder = new CampaignFolder(store.folder, campaign.name);
     this.folder.open();
@@ -126,6 +130,10 @@ export class CampaignRun {
     return this.planner.isEndless;
   }
 
+  private get isOpenEnded(): boolean {
+    return this.isEndless || this.campaign.stop.time !== undefined;
+  }
+
   get testsDone(): number {
     return this.planner.testsDone;
   }
@@ -172,6 +180,7 @@ export class CampaignRun {
       });
       if (this.failure !== undefined) throw this.stoppedBy(this.failure.error);
       const ending = this.ending ?? 'seeds';
+      this.sites.save();
       if (ending !== 'interrupted') this.end();
       return ending;
     } finally {
@@ -228,8 +237,7 @@ export class CampaignRun {
     }
     const { runs } = this.tally.total;
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
-    const isOpenEnded = this.isEndless || this.campaign.stop.time !== undefined;
-    if (isOpenEnded && this.reducer.isDue(runs, false)) return this.reduce(executor, listener);
+    if (this.isOpenEnded && this.reducer.isDue(runs, false)) return this.reduce(executor, listener);
     const chunk = this.nextChunk(executor);
     if (chunk !== undefined) return this.performChunk(chunk, executor, listener);
     return this.underWay.size === 0 && this.reducer.isDue(runs, true)
@@ -284,6 +292,7 @@ export class CampaignRun {
     for (const report of reports) {
       const line = this.note(this.withCauses(report), report.took);
       if (line === undefined) continue;
+      if (report.sites !== undefined) this.sites.add(chunk.spec, report.sites, at);
       const run = this.keep(report, chunk);
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       this.offer(lines.at(-1)!, report.whole);

@@ -29,7 +29,10 @@ export function crashLine({ cell, trial }: Origin, seed: RunLine['seed'], error:
   return { cell, seed, trial, valid: 'crashed', operations: 0, faults: 0, events: 0, nanos: 0, kinds };
 }
 
-function judged({ cell, trial }: Origin, { seed, outcome, history, logs, took, seen }: JudgedRun): RunReport {
+function judged(
+  { cell, trial }: Origin,
+  { seed, outcome, history, logs, took, seen, sites }: JudgedRun,
+): RunReport {
   const { valid, fingerprint, counts } = outcome;
   const line: RunLine = {
     cell,
@@ -45,7 +48,12 @@ function judged({ cell, trial }: Origin, { seed, outcome, history, logs, took, s
     ...evidenceOf(outcome.verdicts),
     ...(seen === undefined ? {} : { seen }),
   };
-  return { line, took, ...(history === undefined ? {} : { whole: { outcome, history, logs } }) };
+  return {
+    line,
+    took,
+    ...(sites && { sites }),
+    ...(history === undefined ? {} : { whole: { outcome, history, logs } }),
+  };
 }
 
 /** The line of a run with every kind of anomaly that it shows, so that a frequent bug does not hide a rare one. */

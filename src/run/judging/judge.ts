@@ -25,6 +25,7 @@ import type { CrashReport } from '../../core/world/crash-points.ts';
 import { deploy } from '../../core/world/deploy.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
+import type { SiteVisits } from '../../core/world/sites.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { evidence, finalOperations } from './evidence.ts';
@@ -69,6 +70,7 @@ export interface Performed {
   readonly crash?: CrashReport | undefined;
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
+  readonly sites?: SiteVisits | undefined;
   /** Images that services of compose files used. */
   readonly images?: TestSpec['images'] | undefined;
   /** Machine-specific notes, which are kept out of a function test's history. */

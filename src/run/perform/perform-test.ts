@@ -140,6 +140,7 @@ async function performHere(
     ledger: [...ledger.verdicts(history), ...integrity.verdicts()],
     sabotaged: saboteur?.log,
     hints: findings?.hints,
+    sites: findings?.sites,
     crash: report(),
     readyAt,
   };
@@ -181,9 +182,10 @@ function resultOf({
   ledger,
   sabotaged,
   hints,
+  sites,
   crash,
   readyAt,
   files,
 }: Performed): SpecResult {
-  return { counts, endedBy, moments, ledger, sabotaged, hints, crash, readyAt, files };
+  return { counts, endedBy, moments, ledger, sabotaged, hints, sites, crash, readyAt, files };
 }

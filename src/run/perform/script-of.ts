@@ -1,8 +1,10 @@
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { HEAL } from '../../core/controller/interpreter.ts';
+import { type Aim, USUAL_WAIT } from '../../core/faults/aim.ts';
 import type { ScriptedFault, ScriptedOperation, WholeScript } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 
 /** A script that repeats the operations and faults of a run, without its final reads. */
 export function scriptOf(
@@ -21,10 +23,21 @@ export function scriptOf(
       if (f === HEAL) end = history.time[done]! + recovery;
       // Omit rejected faults: they had no effect, and a script that contained them would be rejected before it ran.
       else if (done < 0 || history.error(done) === undefined)
-        faults.push({ at, kind: f, ...(value as object) } as ScriptedFault);
+        faults.push({
+          at: armedAt(at, value as Aim | null, faults.at(-1)?.at),
+          kind: f,
+          ...(value as object),
+        } as ScriptedFault);
     } else {
       operations.push({ at, thread: Number(process) % concurrency, f, value, key, node });
     }
   }
   return { operations, faults };
+}
+
+/** A fault at a site is armed early, so that it still finds its site after small changes to the run. Its `within` includes twice that lead. */
+function armedAt(struck: Nanos, aim: Aim | null, previous: Nanos = 0): Nanos {
+  if (aim?.site === undefined) return struck;
+  const lead = Math.max(0, Math.floor(((aim.within ?? USUAL_WAIT) - USUAL_WAIT) / 2));
+  return Math.min(struck, Math.max(previous, struck - lead));
 }

@@ -14,6 +14,7 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import { nemesisMoves, type Script } from '../../core/spec/script.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
+import { sitesOf } from '../../core/world/sites.ts';
 import { wilder } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
 
@@ -79,6 +80,7 @@ function drawnFaults(
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       acknowledged,
+      sites: sitesOf(world, spec.triedSites),
       hasEvents: isSimulated(spec.world),
       random: nemesisRandom.fork(`${i}/${nemesis.name}`),
       model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,

@@ -73,6 +73,7 @@ export async function recordRun(
       outcome,
       took,
       seen,
+      sites: performed.sites,
       printed,
       crash,
       isFromSnapshot,

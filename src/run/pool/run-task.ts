@@ -3,6 +3,7 @@ import type { Outcome, Printed } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import type { Seed } from '../../core/world/random.ts';
+import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { Seen } from '../explore/seen.ts';
@@ -83,6 +84,8 @@ export interface JudgedRun {
   readonly logs?: Logs | undefined;
   /** Coverage, where the run was steered and no violation was found. */
   readonly seen?: Seen | undefined;
+  /** The fault sites that it reached, if a nemesis watched them. */
+  readonly sites?: SiteVisits | undefined;
   /** Output of its programs; only of a function test with the seed of its spec, since that of all runs would be too much. */
   readonly printed?: Printed | undefined;
   /** In a mutation test: what the unchanged run offers to sabotage, or the result of a mutant. */

@@ -4,6 +4,7 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
+import { SITES_NEMESIS } from '../../core/world/sites.ts';
 import type { World } from '../../core/world/world.ts';
 import { faultKindsOf } from '../perform/fault-kinds.ts';
 import { bootSeedOf } from './boot.ts';
@@ -37,7 +38,7 @@ export function branchPointOf({ steering, ...spec }: TestSpec): string {
 /** Identifies everything in a test that affects its world directly. The settings left out here affect it only through the plan, or by ending the run. */
 export function worldKeyOf(resolved: SystemTest): string {
   const { seed, script, branch, steering, timeLimit, recovery, settle, failFast, ...others } = resolved.spec;
-  const { rate, burst, workloadParameters, nemeses, beyondModel, ...rest } = others;
+  const { rate, burst, workloadParameters, nemeses, beyondModel, triedSites, ...rest } = others;
   const faults = faultKindsOf(resolved);
   const pollsLeaders = nemeses.length > 0;
   // The versions of an upgrade are checked when the world is made.
@@ -68,6 +69,8 @@ export function agreedCalls(resolved: SystemTest, { key, seed, nodes, calls }: P
   const { spec } = resolved;
   if (key !== worldKeyOf(resolved) || (seed !== null && seed !== String(spec.seed))) return -1;
   if (calls.length === 0) return 0;
+  // This nemesis reacts to sites, which the log of a plan does not hold.
+  if (spec.script === undefined && spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return -1;
   // During a replay, a plan reads nothing else of its world.
   return replayPlan(resolved, randomOf(spec.seed), calls, { nodes } as World).agreed;
 }

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
+import { type Clock as SiteClock, SiteHub } from './faults/site-hub.ts';
 import type { Machine } from './machine.ts';
 
 /** Begins to observe a machine, and returns the function that stops it. */
@@ -12,6 +13,7 @@ interface Clock {
 
 /** The machines of a simulation by name. Machines join during a run, and a host is replaced when it starts its first traced program. */
 export class Machines extends Map<NodeId, Machine> {
+  readonly sites: SiteHub;
   private readonly clock: Clock;
   private readonly watchers = new Map<Watcher, Map<NodeId, () => void>>();
   private readonly kills = new Map<NodeId, number>();
@@ -19,9 +21,10 @@ export class Machines extends Map<NodeId, Machine> {
   /** Callbacks that wait for the end of the current fault; null outside `atomically`. */
   private held: (() => void)[] | null = null;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock & SiteClock) {
     super();
     this.clock = clock;
+    this.sites = new SiteHub(this, clock);
   }
 
   override set(id: NodeId, machine: Machine): this {

@@ -10,7 +10,7 @@ import { allOf } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 import type { Artifacts, Observation, TracedArtifacts, World } from '../../core/world/world.ts';
-import { missedEvents, performAimed } from './faults/aimed-faults.ts';
+import { missedEvents, performAimed, performAtSite } from './faults/aimed-faults.ts';
 import { crashSitesOf } from './faults/crash-sites.ts';
 import { durabilityHints, watchResponses } from './faults/early-responses.ts';
 import { healAll, perform } from './faults/inject.ts';
@@ -90,6 +90,7 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
   return {
     kind: 'sim',
     disks: sim.machines,
+    sites: sim.machines.sites,
     nodes,
     client,
     can,
@@ -109,15 +110,20 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
     async inject(fault: Fault & Aim, onStrike) {
       const able = can(fault.kind);
       if (able !== true) throw new Error(able);
-      if (fault.on === undefined) return perform(sim, fault);
-      return performAimed(sim, fault, fault.on, () => {
+      const strike = () => {
         onStrike?.();
         return perform(sim, fault);
-      });
+      };
+      if (fault.site !== undefined) return performAtSite(sim, fault, fault.site, strike);
+      return fault.on === undefined ? perform(sim, fault) : performAimed(sim, fault, fault.on, strike);
     },
     crashSites: (onStep) => crashSitesOf(sim, onStep),
     watchResponses: () => watchResponses(sim),
-    findings: () => ({ hints: durabilityHints(sim), blindSpots: missedEvents(sim) }),
+    findings: () => ({
+      hints: durabilityHints(sim),
+      blindSpots: missedEvents(sim),
+      sites: sim.machines.sites.visits,
+    }),
     healAll: async () => healAll(sim),
     async start() {
       for (const machine of machines()) machine.start();

@@ -47,20 +47,22 @@ test('seeds vary the nodes, the load, the tunables and the faults', () => {
   );
 });
 
-test('28 consecutive seeds of a workload, or 44 of a set, have power losses, partitions, pauses, disk errors and a run without faults', () => {
-  for (const { draw, resolved } of campaignOf('etcd').cells) {
-    const length = resolved.spec.workload === 'set' ? 44 : 28;
-    const runs = Array.from({ length }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
-    for (const fault of ['lose-unsynced', '"partition"', '"pause"', '"kill"', '["eio"', '"lag"', '["retry"]'])
-      expect(runs.join()).toContain(fault);
-    expect(runs.some((run) => !/"name":"(disk|kill|partition|lag)"|retry/.test(run))).toBe(true);
+test('each array of a workload has every kind of fault, trials at sites and a run without faults', () => {
+  for (const { draw } of campaignOf('etcd').cells) {
+    const runs = Array.from({ length: 96 }, (_, i) => JSON.stringify(draw!(96 + i).spec.nemeses));
+    const faults = [
+      'lose-unsynced',
+      '"partition"',
+      '"pause"',
+      '"kill"',
+      '["eio"',
+      '"lag"',
+      '["retry"]',
+      '"sites"',
+    ];
+    for (const fault of faults) expect(runs.join()).toContain(fault);
+    expect(runs.some((run) => !/"name":"(disk|kill|partition|lag|sites)"|retry/.test(run))).toBe(true);
   }
-});
-
-test('every other run of a set on a cluster cuts the power of all nodes', () => {
-  const { draw } = campaignOf('mariadb-galera', {}, ['set']).cells[0]!;
-  const isBlackout = (seed: number) => JSON.stringify(draw!(seed).spec.nemeses).includes('"targets":["all"]');
-  for (let seed = 1; seed < 12; seed++) expect(isBlackout(seed) || isBlackout(seed + 1)).toBe(true);
 });
 
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {

@@ -7,7 +7,7 @@ import { refuseFaults } from '../../controller/refuse-faults.ts';
 import { errorMessage } from '../../controller/settle.ts';
 import type { Steerer } from '../../controller/steering/steerer.ts';
 import { UsageError } from '../../errors/usage-error.ts';
-import type { Aim } from '../../faults/aim.ts';
+import { isAimed } from '../../faults/aim.ts';
 import { any } from '../../generator/choice.ts';
 import type { Generator, Planned } from '../../generator/generator.ts';
 import { timeLimit } from '../../generator/limits.ts';
@@ -26,6 +26,7 @@ import type { Nanos } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
 import type { RandomStream } from '../../world/random.ts';
 import type { Semantics } from '../../world/semantics.ts';
+import { sitesOf, type TriedSites } from '../../world/sites.ts';
 import type { SystemModel } from '../../world/system-model.ts';
 import { isSimulated, type World } from '../../world/world.ts';
 import type { AimedNemesis } from '../tools/backend.ts';
@@ -46,6 +47,7 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly script?: Script | undefined;
   /** Adjusts the timing of the nemeses' faults in a guided search. */
   readonly steerer?: Steerer | undefined;
+  readonly triedSites?: TriedSites | undefined;
   /** The progress of the test, by which a script may time its faults. */
   readonly staged: Staged;
   /** Ends the faults early. */
@@ -104,7 +106,7 @@ function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
 /** Delays half of all kills and power losses by a few system calls, so that they can also strike between calls at the same virtual time. */
 function amidCalls(op: Planned, streams: Readonly<Record<string, RandomStream>>): Planned {
   const random = own(streams, op.f);
-  if (random === undefined || random.chance(0.5) || (op.value as Aim).on !== undefined) return op;
+  if (random === undefined || random.chance(0.5) || isAimed(op.value)) return op;
   return { ...op, value: { ...(op.value as object), afterCalls: 1 + random.int(MAX_CALLS) } };
 }
 
@@ -143,13 +145,14 @@ function generatorOf(
     options.onPowerLoss(places?.flatMap((host) => hostsCalled(host, nodes, 'faults')) ?? aim);
   }
   const isVirtual = isSimulated(world.kind);
-  if (!isVirtual && asksForEvents(given)) throw new UsageError(`faults: ${name}: ${NO_EVENTS}`);
+  if (!isVirtual && asksForEvents(name, given)) throw new UsageError(`faults: ${name}: ${NO_EVENTS}`);
   const faults = nemesis.generator({
     nodes,
     mayFail: nodes,
     aim: links.length > 0 || (aim.length === nodes.length && 'but' in hosts) ? undefined : aim,
     mayLie: [],
     primaries: () => [],
+    sites: sitesOf(world, options.triedSites),
     random,
     model: MODEL,
     parameters: given,

@@ -1,5 +1,5 @@
 import type { Op } from '../../../../histories/op.ts';
-import type { Aim } from '../../faults/aim.ts';
+import { isAimed } from '../../faults/aim.ts';
 import { isSimulated, type World } from '../../world/world.ts';
 
 type Event = Omit<Op, 'index' | 'time'>;
@@ -22,7 +22,7 @@ export function recordedAtStrike(
     world: { ...world, inject: (fault) => world.inject(fault, flush) },
     record(event) {
       flush();
-      if (event.type === 'invoke' && (event.value as Aim | null)?.on !== undefined) waiting = event;
+      if (event.type === 'invoke' && isAimed(event.value)) waiting = event;
       else append(event);
     },
   };

@@ -14,6 +14,7 @@ import type { Halt } from '../../world/halt.ts';
 import type { HappeningListener } from '../../world/happening.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Seed } from '../../world/random.ts';
+import type { SiteVisits } from '../../world/sites.ts';
 import type { FileHashes, UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
 
@@ -25,6 +26,7 @@ type Setting =
   | 'branch'
   | 'steering'
   | 'crash'
+  | 'triedSites'
   | 'traced'
   | 'switches'
   | 'schedule'
@@ -99,6 +101,7 @@ export interface TestResult {
   readonly crash?: CrashReport | undefined;
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
+  readonly sites?: SiteVisits | undefined;
   /** The last lines of output of each host. */
   readonly output: LastOutput;
   /** The output of all hosts, if it was kept. */

@@ -225,6 +225,8 @@ export const SETTINGS = {
   branch: { type: ({ branch }) => branch, inFunctions: true },
   /** How a guided search timed the run's faults, and the moments at which it reseeded the run. */
   steering: { type: ({ steering }) => steering, inFunctions: true },
+  /** The trials of a campaign's earlier runs, for the `sites` nemesis. */
+  triedSites: { type: ({ z }) => z.record(z.string(), z.string().regex(/^\d+$/)), inFunctions: true },
   /** The crash state of a run from a crash-point search. */
   crash: { type: ({ crash }) => crash, inFunctions: true },
   /** Kinds of anomalies that the run showed when it was saved. */

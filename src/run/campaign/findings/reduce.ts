@@ -140,9 +140,9 @@ function without(spec: Scripted, names: readonly string[]): Scripted {
 function replaced(spec: Scripted, kinds: Readonly<Record<string, string>>): Scripted {
   const faults = spec.script.faults.map((fault) => {
     if (!Object.hasOwn(kinds, fault.kind) || !('node' in fault)) return fault;
-    const { at, node, on, nth, within, optional, after } = fault;
+    const { at, node, on, site, nth, within, optional, after } = fault;
     return JSON.parse(
-      JSON.stringify({ at, kind: kinds[fault.kind], node, on, nth, within, optional, after }),
+      JSON.stringify({ at, kind: kinds[fault.kind], node, on, site, nth, within, optional, after }),
     ) as ScriptedFault;
   });
   return { ...spec, script: { ...spec.script, faults } };

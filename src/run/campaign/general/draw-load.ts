@@ -4,7 +4,7 @@ import { SPEC_DEFAULTS, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { FaultSetting } from './draw-faults.ts';
-import type { Trouble } from './themes.ts';
+import type { Trouble } from './factors.ts';
 
 /** Faults wait for the next burst, so bursts should be at most this far apart, s. */
 const MAX_PERIOD = 0.5;
@@ -30,36 +30,36 @@ const SHARED_CLIENTS = [6, 9, 12];
 const DENSITY = 3;
 
 /** An episode of these troubles takes seconds, so their runs last this many times as long. */
-const LONGER: Readonly<Partial<Record<Trouble, number>>> = { retry: 3 };
+const LONGER: Readonly<Partial<Record<Trouble, number>>> = { retry: 3, sites: 2 };
 
 /** The time between the bursts of a run with retries, s. A later write to a lost page would repair it, so a whole episode must fit in between. */
 const RETRY_PERIOD = 4;
 
-type Shape = Pick<FaultSetting, 'theme' | 'nodes' | 'slowness'>;
+type Shape = Pick<FaultSetting, 'troubles' | 'nodes' | 'slowness'>;
 type Load = Pick<TestSpec, 'concurrency' | 'rate' | 'burst' | 'timeLimit' | 'timeout'>;
 
 /** Draws the clients and their pace. The runs of a system with `slowStart` share a snapshot, so their clients come from `boot`. */
 export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, boot: RandomStream): Load {
   const { spec: usual, system } = cell;
-  const { theme, slowness } = shape;
+  const { troubles, slowness } = shape;
   const seconds = Math.round(
-    theme.length === 0
+    troubles.length === 0
       ? logScale(random, 4, 8)
-      : slowness * logScale(random, 7, 14) * (LONGER[theme[0]!] ?? 1),
+      : slowness * logScale(random, 7, 14) * (LONGER[troubles.at(-1)!] ?? 1),
   );
   const rate = Math.ceil(drawOperations(cell, shape, random) / seconds);
   const perBurst = MAX_PERIOD * slowness * rate;
   // Only the clients of a lagging node can observe it, and that nemesis does not wait for bursts.
   const [counts, bursts] = usual.concurrency < FEW ? [FEW_CLIENTS, SHORT_BURSTS] : [CLIENTS, BURSTS];
-  const suitable = theme.includes('lag')
+  const suitable = troubles.includes('lag')
     ? [CLIENTS_PER_NODE * shape.nodes]
     : counts.filter((count, i) => i === 0 || count <= perBurst);
   const concurrency = system.slowStart ? boot.pick(SHARED_CLIENTS) : random.pick(suitable);
-  const burst = theme.includes('retry')
+  const burst = troubles.includes('retry')
     ? Math.ceil((RETRY_PERIOD * slowness * rate) / concurrency)
     : Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick(bursts));
   // A lagging node falls behind only once the clients of the other nodes have given up on it.
-  const timeouts = theme.includes('lag') && !system.slowStart ? [1] : [1, 2, 5];
+  const timeouts = troubles.includes('lag') && !system.slowStart ? [1] : [1, 2, 5];
   const patience = (system.slowStart ? boot : random).pick(timeouts) * slowness * SECOND;
   return {
     concurrency,
@@ -71,15 +71,15 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
 }
 
 /** CPU time grows with the operations and the nodes, and hardly with the time. */
-function drawOperations(cell: SystemTest, { theme, nodes }: Shape, random: RandomStream): number {
+function drawOperations(cell: SystemTest, { troubles, nodes }: Shape, random: RandomStream): number {
   const { spec, system } = cell;
   const operations = logScale(random, 800, 1_600) / Math.min(nodes, 2.5);
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, spec.rate / SPEC_DEFAULTS.rate);
-  if (theme.includes('retry')) return (operations * economy) / DENSITY;
-  return operations * economy * (theme.length === 0 && isTransactional(cell) ? DENSITY : 1);
+  if (troubles.includes('retry')) return (operations * economy) / DENSITY;
+  return operations * economy * (troubles.length === 0 && isTransactional(cell) ? DENSITY : 1);
 }
 
-export function isTransactional({ spec, system }: SystemTest): boolean {
+function isTransactional({ spec, system }: SystemTest): boolean {
   return system.serves[spec.workload]!.includes('txn');
 }

@@ -72,7 +72,16 @@ const lineSchema = z.object({
 const answerSchema = z.union([
   z.object({ refused: text }),
   z.object({
-    reports: z.array(z.object({ line: lineSchema, took: amount, hasWhole: z.boolean() })).min(1),
+    reports: z
+      .array(
+        z.object({
+          line: lineSchema,
+          took: amount,
+          sites: z.record(text, z.array(z.int().min(0)).readonly()).optional(),
+          hasWhole: z.boolean(),
+        }),
+      )
+      .min(1),
   }),
 ]);
 

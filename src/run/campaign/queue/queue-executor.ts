@@ -141,10 +141,10 @@ class QueueExecutor implements Executor {
   /** The reports of a chunk, with their whole runs; undefined when one of these is missing. */
   private async fetch(lines: readonly ReportLine[], chunk: Chunk): Promise<RunReport[] | undefined> {
     const reports: RunReport[] = [];
-    for (const { line, took, hasWhole } of lines) {
+    for (const { line, took, sites, hasWhole } of lines) {
       const whole = hasWhole ? await fetchWhole(this.server.redis, line, chunk) : undefined;
       if (hasWhole && whole === undefined) return undefined;
-      reports.push({ line, took, whole });
+      reports.push({ line, took, sites, whole });
     }
     for (const { line, hasWhole } of lines) if (hasWhole) await deleteWhole(this.server.redis, line);
     return reports;

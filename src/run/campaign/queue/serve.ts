@@ -85,7 +85,7 @@ export async function serveQueue(
       if (whole !== undefined) await storeWhole(server.redis, line, whole);
     chunks++;
     return {
-      reports: reports.map(({ line, took, whole }) => ({ line, took, hasWhole: whole !== undefined })),
+      reports: reports.map(({ whole, ...report }) => ({ ...report, hasWhole: whole !== undefined })),
       ...versionOf('message'),
     };
   }, pool.threads);

@@ -16,6 +16,7 @@ import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { Happening } from '../../../core/world/happening.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
+import type { SiteVisits } from '../../../core/world/sites.ts';
 import type { FileHashes } from '../../../core/world/used-program.ts';
 
 /** A worker's descriptor of a pipe that closes when the parent is gone. The worker reports a hang or a failed assertion through it. */
@@ -82,6 +83,7 @@ export interface SpecResult {
   readonly ledger?: readonly Verdict[] | undefined;
   readonly crash?: CrashReport | undefined;
   readonly hints?: readonly string[] | undefined;
+  readonly sites?: SiteVisits | undefined;
   readonly files?: FileHashes | undefined;
   /** When the servers of the virtual world were ready. The time limit counts from then. */
   readonly readyAt?: Nanos | undefined;

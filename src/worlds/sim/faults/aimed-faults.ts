@@ -51,6 +51,39 @@ export function performAimed(
   });
 }
 
+/** Waits until a thread is at the site of a fault, and calls `inject`. If none gets there in time, the fault strikes anyway. */
+export function performAtSite(
+  sim: Simulation,
+  fault: Fault & Aim,
+  site: string,
+  inject: () => unknown,
+): Promise<unknown> {
+  const named = namedBy(fault);
+  return new Promise((resolve, reject) => {
+    const strike = () => {
+      try {
+        resolve(inject());
+      } catch (error) {
+        reject(error);
+      }
+      sim.unsettled = true;
+    };
+    const deadline = sim.at(sim.now + (fault.within ?? USUAL_WAIT), () => {
+      stop();
+      strike();
+    });
+    const stop = sim.machines.sites.await(
+      site,
+      (node) => named.has(node),
+      () => {
+        deadline.wake = null;
+        sim.machines.sites.noteTrial(fault.kind);
+        strike();
+      },
+    );
+  });
+}
+
 /** Describes the events that faults waited for in vain throughout a run, as blind spots. */
 export function missedEvents(sim: Simulation): string[] {
   return [...(asked.get(sim) ?? [])]

@@ -1,3 +1,4 @@
+import type { Aim } from '../../../core/faults/aim.ts';
 import { resetClock, stepClock, strobeClock } from '../../../core/faults/clock.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import type { Fault, FaultOf, NodeId, RepairKind } from '../../../core/faults/fault.ts';
@@ -109,9 +110,12 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
     case 'process/start':
       return machine.start() ? 'started' : 'was alive';
     case 'process/pause':
+      if ((fault as Aim).site !== undefined && sim.machines.sites.stall(machine.id)) return 'stalled';
       return machine.pause() ? 'paused' : 'was dead';
-    case 'process/resume':
-      return machine.resume() ? 'resumed' : 'was not paused';
+    case 'process/resume': {
+      const wasStalled = sim.machines.sites.resume(machine.id);
+      return machine.resume() || wasStalled ? 'resumed' : 'was not paused';
+    }
     case 'process/lie':
       return methodFor(fault.kind, machine)({ lies: fault.lies, share: fault.share });
     case 'process/honest':

@@ -80,6 +80,8 @@ export function answerCall(thread: Thread): Outcome {
   thread.process.unsupported.onCall(thread);
   thread.process.machine.disk.noteCloses();
   try {
+    // A sync fails only when it completes, and then drops its data.
+    if (thread.mustFail && thread.call !== CALL.fsync && thread.call !== CALL.fdatasync) return ERRNO.EIO;
     checkPermissions(thread);
     const handler = HANDLERS.get(thread.call) ?? missed;
     const outcome = withWatchers(thread, handler);

@@ -2,6 +2,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
+import type { SiteHub } from '../../sim/faults/site-hub.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Description } from '../descriptors/description.ts';
 import type { Mailboxes } from '../descriptors/mailboxes.ts';
@@ -62,6 +63,8 @@ export interface Thread {
   restUnit: 1 | 1_000;
   /** Whether the call waits for the disk. Signals do not interrupt such a wait. */
   isSyncing: boolean;
+  /** Whether a fault makes the current call fail with EIO. */
+  mustFail: boolean;
   /** Cleans up when a signal interrupts the waiting call. Returns the call's partial result, or null if it has none. */
   onInterrupt: (() => number | null) | null;
   /** Mask of the signals that the thread waits for in sigtimedwait(2). */
@@ -341,6 +344,7 @@ export interface Kernel {
   trueTimeUntil(deadline: Deadline): Nanos;
   readonly futexes: FutexCalls;
   readonly runState: RunState;
+  readonly sites: SiteHub | undefined;
   /** Null if programs see the real CPU. */
   readonly cpuid: { onLibrary(process: Process): void } | null;
   /** Unix datagram sockets, by address. */

@@ -5,6 +5,7 @@ import type { Semantics } from '../../../core/world/semantics.ts';
 import type { FileSystem } from '../../node/files/file-system.ts';
 import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
+import type { SiteHub } from '../../sim/faults/site-hub.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Tracer } from '../../sim/trace/tracer.ts';
 import type { Scheduling } from '../schedule/scheduling.ts';
@@ -35,6 +36,7 @@ export interface Surroundings {
   readonly coverage?: SimCoverage | null;
   /** Null or absent unless the run's trace is recorded. */
   readonly tracer?: Pick<Tracer, 'record'> | null;
+  readonly machines?: { readonly sites: SiteHub };
   at(time: Nanos, act: () => void): Alarm;
 }
 

@@ -157,6 +157,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return this.sim.semantics;
   }
 
+  get sites(): ProcessKernel['sites'] {
+    return this.sim.machines?.sites;
+  }
+
   get now(): Nanos {
     return this.sim.now;
   }

@@ -204,7 +204,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         this.isInCall = true;
         const { page, semantics } = process.machine;
         const busy = this.busy.atCall(page.isInClockLoop && !semantics.unbrokenClockLoops);
-        this.after(this.ranFor(began, busy) + this.drawStall(), this.performStep);
+        this.after(this.ranFor(began, busy) + this.drawStall(), this.callStep);
         return;
       }
       if (stop === 'ended') {

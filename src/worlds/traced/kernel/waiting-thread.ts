@@ -3,6 +3,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { Description } from '../descriptors/description.ts';
 import { pauseInShutdown } from '../schedule/shutdown.ts';
+import { holdAtSite } from '../sites/hold.ts';
 import { numbersOf } from '../trace/calls.ts';
 import { blockedBy } from '../trace/signal-mask.ts';
 import type { Tracee } from '../trace/tracee.ts';
@@ -47,6 +48,7 @@ export abstract class WaitingThread extends TracedThread {
   restAt = 0;
   restUnit: 1 | 1_000 = 1;
   isSyncing = false;
+  mustFail = false;
   onInterrupt: (() => number | null) | null = null;
   wanted = 0n;
   isLate = false;
@@ -67,6 +69,14 @@ export abstract class WaitingThread extends TracedThread {
   private stall: Nanos = 0;
   protected readonly goStep = this.stepOf(() => this.go());
   protected readonly performStep = this.stepOf(() => this.perform());
+
+  /** The first attempt at a call, which may be a fault site. */
+  protected readonly callStep = this.stepOf(() => {
+    if (!this.isInCall || !holdAtSite(this, this.askedCall, this.endHold)) this.perform();
+  });
+  private readonly endHold = (): void => {
+    if (!this.hasEnded) this.after(0, this.performStep);
+  };
 
   constructor(process: Process, id: number, tracee: Tracee) {
     super(tracee);
@@ -238,6 +248,7 @@ export abstract class WaitingThread extends TracedThread {
     this.restUnit = 1;
     this.isInCall = false;
     this.isSyncing = false;
+    this.mustFail = false;
     this.onInterrupt = null;
     this.wanted = 0n;
     this.target = undefined;

@@ -19,6 +19,7 @@ function pathOf({ tracee }: Thread, fd: number): string {
 export function drawIoError(thread: Thread, file: number | string): boolean {
   const { disk, schedule } = thread.process.machine;
   const { policy } = disk;
+  if (thread.mustFail) return true;
   if (policy.eio === 0) return false;
   if (policy.eioShare !== undefined) {
     const path = typeof file === 'string' ? file : pathOf(thread, file);

@@ -1,0 +1,79 @@
+import type { FaultKind, NodeId } from '../faults/fault.ts';
+import type { Nanos } from './nanos.ts';
+
+/** The name of the nemesis that injects faults at sites. */
+export const SITES_NEMESIS = 'sites';
+
+/** The faults that are tried at each site, in the order of the digits in `TriedSites`. Append only, since stored specs depend on it. */
+export const SITE_FAULTS = [
+  'process/kill',
+  'disk/lose-unsynced',
+  'process/pause',
+  'network/cut',
+  'disk/eio',
+  'disk/enospc',
+] as const satisfies readonly FaultKind[];
+
+export type SiteFault = (typeof SITE_FAULTS)[number];
+
+/** A place in a program at which a fault can strike: a file operation, a send or a receive, with its calling context. */
+export interface Site {
+  /** The call, its file or peer, the function if it is known, and the ID: `fsync wal/#.wal in syncLog [1k3x9z]`. */
+  readonly name: string;
+  readonly id: string;
+  readonly isFile: boolean;
+  /** Whether the thread can be held before the call. In simulated programs, a fault strikes just after the call. */
+  readonly isTraced: boolean;
+}
+
+/** Returns true to hold the thread that has reached a site, so that a fault can strike there at once. */
+export type SiteWatcher = (site: Site, node: NodeId, now: Nanos) => boolean;
+
+/** The sites of a run in virtual time. */
+export interface Sites {
+  /** Calls the watcher at each site from now on. Returns a function that stops watching. */
+  watch(watcher: SiteWatcher): () => void;
+  /** Sets the function that is called while a thread is held. The thread continues unless that function injects a fault at its site. */
+  onHold(wake: () => void): void;
+}
+
+/** How often earlier runs have tried each fault at each site. The key is the site's ID; the value has one digit for each of `SITE_FAULTS`. */
+export type TriedSites = Readonly<Record<string, string>>;
+
+/** The sites that a run has reached, by name, each with the number of trials of each of `SITE_FAULTS`. */
+export type SiteVisits = Readonly<Record<string, readonly number[]>>;
+
+export function newSite(description: string, hash: number, kind: Pick<Site, 'isFile' | 'isTraced'>): Site {
+  const id = (hash >>> 0).toString(36);
+  return { name: `${description} [${id}]`, id, ...kind };
+}
+
+/** The value of `NemesisOptions.sites`. */
+export function sitesOf({ sites }: { readonly sites?: Sites }, tried: TriedSites = {}) {
+  return sites && { watch: (watcher: SiteWatcher) => sites.watch(watcher), tried };
+}
+
+/** A site's name without its ID. */
+export function describeSite(name: string): string {
+  return name.replace(/ \[\w+\]$/, '');
+}
+
+export function siteIdOf(name: string): string {
+  return name.slice(name.lastIndexOf('[') + 1, -1);
+}
+
+/** The last two components of a path, with `#` for each number, hash and random suffix. */
+export function filePattern(path: string): string {
+  const isRandom = (word: string) => /^[a-zA-Z]{6}$/.test(word) && /.[A-Z]/.test(word) && /[a-z]/.test(word);
+  return path
+    .split('/')
+    .filter((part) => part !== '' && part !== '.')
+    .slice(-2)
+    .join('/')
+    .replace(/[a-zA-Z\d]+/g, (word) => {
+      if (!/\d/.test(word)) return isRandom(word) ? '#' : word;
+      const [, stem = ''] = /^([a-z]*[g-z][a-z]*)\d+$/.exec(word) ?? [];
+      return `${stem}#`;
+    })
+    .replace(/#(?:[-_.]#)+/g, '#');
+}

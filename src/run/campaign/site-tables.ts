@@ -1,0 +1,151 @@
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import {
+  SITE_FAULTS,
+  SITES_NEMESIS,
+  type SiteVisits,
+  siteIdOf,
+  type TriedSites,
+} from '../../core/world/sites.ts';
+import { SiteFile } from '../../store/site-file.ts';
+
+/** A site is forgotten after this many campaigns that have not reached it, as after a new build of the server. */
+const MAX_IDLE = 10;
+
+/** A program that invents file names could have sites without end. Further ones are not tracked. */
+const MAX_SITES = 5_000;
+
+/** How often tables are written while a campaign runs, ms. */
+const SAVE_EVERY = 10_000;
+
+/** The coverage of the sites that a campaign has reached. Trials include those of earlier campaigns. */
+export interface SiteCoverage {
+  readonly reached: number;
+  /** The number of sites at which a kill or a power loss has struck. */
+  readonly crashed: number;
+  readonly trials: number;
+  /** The names of the sites without such a crash. */
+  readonly untried: readonly string[];
+  /** The time of the campaign at which it last reached a site that was in no table, ms; 0 if it never did. */
+  readonly lastNew: number;
+  /** The file that holds the table. */
+  readonly file: string;
+}
+
+interface Table {
+  readonly file: SiteFile;
+  readonly sites: Map<string, { readonly trials: number[]; idle: number }>;
+  lastNew: number;
+  isChanged: boolean;
+}
+
+/** The trials at each fault site, for each program of a campaign. They persist in the store, so that the next campaign continues. */
+export class SiteTables {
+  private readonly store: string;
+  private readonly tables = new Map<string, Table>();
+  private savedAt = 0;
+
+  constructor(store: string) {
+    this.store = store;
+  }
+
+  /** Adds the trials so far to the spec of a run, if it may inject faults at sites. */
+  inform(spec: TestSpec): TestSpec {
+    if (!isFunctionTest(spec) && !spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return spec;
+    const tried = [...this.tableOf(spec).sites].map(
+      ([name, { trials }]) => [siteIdOf(name), trials] as const,
+    );
+    // Only the differences matter, and each count must fit into one digit.
+    const scale = Math.max(1, median(tried.map(([, trials]) => Math.max(...trials))) / 4);
+    const digitOf = (count: number) => Math.min(9, Math.ceil(count / scale));
+    const triedSites: TriedSites = Object.fromEntries(
+      tried.map(([id, trials]) => [id, trials.map(digitOf).join('')]),
+    );
+    return tried.length === 0 ? spec : { ...spec, triedSites };
+  }
+
+  /** Adds the sites of a run that has ended at this time of the campaign, ms. */
+  add(spec: TestSpec, visits: SiteVisits, at: number): void {
+    const table = this.tableOf(spec);
+    for (const [name, trials] of Object.entries(visits)) {
+      if (!table.sites.has(name) && table.sites.size < MAX_SITES) {
+        table.sites.set(name, { trials: SITE_FAULTS.map(() => 0), idle: 0 });
+        table.lastNew = at;
+      }
+      const site = table.sites.get(name);
+      if (site === undefined) continue;
+      site.idle = 0;
+      for (const i of site.trials.keys()) site.trials[i]! += trials[i] ?? 0;
+    }
+    table.isChanged = true;
+    if (at - this.savedAt < SAVE_EVERY) return;
+    this.savedAt = at;
+    this.save();
+  }
+
+  save(): void {
+    for (const table of this.tables.values()) {
+      if (!table.isChanged) continue;
+      const stored = [...table.sites].map(([name, { trials, idle }]) => {
+        const byKind = SITE_FAULTS.flatMap((kind, i) =>
+          trials[i] === 0 ? [] : [[kind, trials[i]!] as const],
+        );
+        return [name, { trials: Object.fromEntries(byKind), idle }] as const;
+      });
+      table.file.write(Object.fromEntries(stored.sort(([a], [b]) => (a < b ? -1 : 1))));
+      table.isChanged = false;
+    }
+  }
+
+  /** Undefined if no run of this program has watched its sites. */
+  coverageOf(spec: TestSpec): SiteCoverage | undefined {
+    const table = this.tables.get(nameOf(spec));
+    const reached = [...(table?.sites ?? [])].filter(([, { idle }]) => idle === 0);
+    if (table === undefined || reached.length === 0) return undefined;
+    const untried = reached.filter(
+      ([
+        ,
+        {
+          trials: [kills, losses],
+        },
+      ]) => kills === 0 && losses === 0,
+    );
+    return {
+      reached: reached.length,
+      crashed: reached.length - untried.length,
+      trials: reached.flatMap(([, { trials }]) => trials).reduce((sum, count) => sum + count, 0),
+      untried: untried.map(([name]) => name).sort(),
+      lastNew: table.lastNew,
+      file: table.file.path,
+    };
+  }
+
+  private tableOf(spec: TestSpec): Table {
+    const name = nameOf(spec);
+    let table = this.tables.get(name);
+    if (table === undefined) {
+      const file = new SiteFile(this.store, name);
+      table = { file, sites: new Map(), lastNew: 0, isChanged: false };
+      for (const [site, { trials, idle }] of Object.entries(file.read()))
+        if (idle < MAX_IDLE)
+          table.sites.set(site, { trials: SITE_FAULTS.map((kind) => trials[kind] ?? 0), idle: idle + 1 });
+      this.tables.set(name, table);
+    }
+    return table;
+  }
+}
+
+/** All workloads and variants of a server share a table. Each version, seeded bug and function test has its own. */
+function nameOf(spec: TestSpec): string {
+  const { system, systemParameters, bugs, workload } = spec;
+  const own = [systemParameters.version || [], bugs, isFunctionTest(spec) ? workload : []].flat();
+  const name = basename(system).replace(/[^\w.-]+/g, '-');
+  return own.length === 0
+    ? name
+    : `${name}-${createHash('sha256').update(JSON.stringify(own)).digest('hex').slice(0, 6)}`;
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
+}

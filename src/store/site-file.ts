@@ -1,0 +1,60 @@
+import { join } from 'node:path';
+import * as z from 'zod';
+import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
+import { UsageError } from '../core/errors/usage-error.ts';
+import { writeAtomically } from './atomic-write.ts';
+import { makeFolders } from './make-folders.ts';
+import { textIn } from './plain-file.ts';
+import { storing } from './store-error.ts';
+
+/** One fault site, as campaigns remember it. */
+export interface StoredSite {
+  /** The number of trials, by kind of fault. */
+  readonly trials: Readonly<Record<string, number>>;
+  /** The number of campaigns since the last one that reached it. */
+  readonly idle: number;
+}
+
+const count = z.int().min(0);
+const schema = z.object({
+  sites: z.record(z.string(), z.object({ trials: z.record(z.string(), count), idle: count })),
+});
+
+/** The table of one system's fault sites on disk: `sites/NAME.json` in the store. */
+export class SiteFile {
+  readonly path: string;
+  private readonly store: string;
+
+  constructor(store: string, name: string) {
+    this.store = store;
+    this.path = join(store, 'sites', `${name}.json`);
+  }
+
+  /** The sites by name. Throws a `UsageError` if the file is damaged or from a newer release. */
+  read(): Readonly<Record<string, StoredSite>> {
+    const text = textIn(this.path);
+    if (text === undefined) return {};
+    const data = parsed(text);
+    const sites = schema.safeParse(data).data?.sites;
+    const problem =
+      whyTooNew('campaign', data) ?? (sites === undefined ? 'it is not a table of fault sites' : undefined);
+    if (problem !== undefined)
+      throw new UsageError(`${this.path}: ${problem}; delete it to start a new table`);
+    return sites!;
+  }
+
+  write(sites: Readonly<Record<string, StoredSite>>): void {
+    storing(this.store, () => {
+      makeFolders(join(this.store, 'sites'));
+      writeAtomically(this.path, `${JSON.stringify({ ...versionOf('campaign'), sites }, null, 1)}\n`);
+    });
+  }
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/^\uFEFF/, ''));
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,171 @@
+import { messageHash, mix, nameHash } from '../../../core/coverage/feature-hash.ts';
+import type { FaultKind, NodeId } from '../../../core/faults/fault.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import {
+  filePattern,
+  newSite,
+  SITE_FAULTS,
+  type Site,
+  type SiteFault,
+  type Sites,
+  type SiteVisits,
+  type SiteWatcher,
+} from '../../../core/world/sites.ts';
+import type { Machine } from '../machine.ts';
+import { type MachineEvent, observeMachine } from './machine-events.ts';
+
+/** A traced thread that is stopped before its call. */
+export interface HeldCall {
+  /** Lets the thread make the call. */
+  resume(): void;
+  /** Makes the call fail with EIO when the thread resumes. */
+  fail(): void;
+}
+
+/** The part of `Machines` that the hub uses. */
+interface Machines {
+  watch(watcher: (machine: Machine) => () => void): () => void;
+  afterCall(act: () => void): void;
+}
+
+export interface Clock {
+  readonly now: Nanos;
+  /** Set after an event that may have settled promises. */
+  unsettled: boolean;
+}
+
+interface Hold {
+  readonly site: Site;
+  readonly node: NodeId;
+  readonly call: HeldCall | undefined;
+  isStalled: boolean;
+}
+
+/** The sites of one simulation. Traced kernels report their calls here; the sites of simulated programs come from their machines' events. */
+export class SiteHub implements Sites {
+  private readonly machines: Machines;
+  private readonly clock: Clock;
+  private readonly watchers = new Set<SiteWatcher>();
+  private readonly trials = new Map<string, number[]>();
+  private readonly traced = new Set<NodeId>();
+  private readonly stalled = new Map<NodeId, HeldCall[]>();
+  private stopObserving: (() => void) | undefined;
+  private wake = (): void => {};
+  private hold: Hold | null = null;
+  /** Called instead of `wake` for the current hold. */
+  private strike: (() => void) | null = null;
+
+  constructor(machines: Machines, clock: Clock) {
+    this.clock = clock;
+    this.machines = machines;
+  }
+
+  get isWatched(): boolean {
+    return this.watchers.size > 0;
+  }
+
+  /** Undefined if no site was watched. */
+  get visits(): SiteVisits | undefined {
+    return this.trials.size === 0 ? undefined : Object.fromEntries(this.trials);
+  }
+
+  watch(watcher: SiteWatcher): () => void {
+    this.watchers.add(watcher);
+    this.stopObserving ??= this.machines.watch((machine) => this.observe(machine));
+    return () => {
+      if (!this.watchers.delete(watcher) || this.isWatched) return;
+      this.stopObserving?.();
+      this.stopObserving = undefined;
+    };
+  }
+
+  onHold(wake: () => void): void {
+    this.wake = wake;
+  }
+
+  /** Calls `strike` when a node is at the named site, which may be now. Returns a function that stops waiting. */
+  await(name: string, isTarget: (node: NodeId) => boolean, strike: () => void): () => void {
+    const matches = (site: Site, node: NodeId) => site.name === name && isTarget(node);
+    if (this.hold !== null && matches(this.hold.site, this.hold.node)) {
+      strike();
+      return () => {};
+    }
+    const stop = this.watch((site, node) => {
+      if (!matches(site, node)) return false;
+      stop();
+      this.strike = strike;
+      return true;
+    });
+    return stop;
+  }
+
+  /** Reports that a node has reached a site. Returns whether the call is held; `call.resume` is then called later. */
+  arrive(site: Site, node: NodeId, call?: HeldCall): boolean {
+    if (call !== undefined) this.traced.add(node);
+    if (!this.trials.has(site.name)) this.trials.set(site.name, Array(SITE_FAULTS.length).fill(0));
+    if (this.hold !== null) return false;
+    let isWanted = false;
+    for (const watcher of this.watchers) isWanted = watcher(site, node, this.clock.now) || isWanted;
+    if (!isWanted) return false;
+    const hold: Hold = { site, node, call, isStalled: false };
+    this.hold = hold;
+    this.machines.afterCall(() => {
+      const act = this.strike ?? this.wake;
+      this.strike = null;
+      act();
+      this.clock.unsettled = true;
+      this.hold = null;
+      if (!hold.isStalled) call?.resume();
+    });
+    return true;
+  }
+
+  /** Counts a fault at the site of the current hold. An I/O error also fails the held call. */
+  noteTrial(kind: FaultKind): void {
+    const { site, call } = this.hold!;
+    const index = SITE_FAULTS.indexOf(kind as SiteFault);
+    if (index >= 0) this.trials.get(site.name)![index]!++;
+    if (kind === 'disk/eio') call?.fail();
+  }
+
+  /** Keeps the held thread of this node stopped until `resume`. Returns false if the node has none. */
+  stall(node: NodeId): boolean {
+    const { hold } = this;
+    if (hold?.call === undefined || hold.node !== node) return false;
+    hold.isStalled = true;
+    this.stalled.set(node, [...(this.stalled.get(node) ?? []), hold.call]);
+    return true;
+  }
+
+  /** Resumes the stalled threads of a node. Returns whether it had any. */
+  resume(node: NodeId): boolean {
+    for (const call of this.stalled.get(node) ?? []) call.resume();
+    return this.stalled.delete(node);
+  }
+
+  private observe(machine: Machine): () => void {
+    let previous = '';
+    return observeMachine(machine, (event) => {
+      if (event.call === 'lost' || this.traced.has(machine.id)) return;
+      const description = describe(event);
+      const isFile = 'file' in event;
+      // Simulated programs have no native stack, so the previous file operation is the context.
+      const context = isFile
+        ? nameHash(previous)
+        : messageHash(isBinary(event.content) ? null : event.content);
+      if (isFile) previous = description;
+      this.arrive(
+        newSite(description, mix(nameHash(description), context), { isFile, isTraced: false }),
+        machine.id,
+      );
+    });
+  }
+}
+
+function describe(event: MachineEvent): string {
+  return 'file' in event ? `${event.call} ${filePattern(event.file)}` : event.call;
+}
+
+function isBinary(content: unknown): boolean {
+  return ArrayBuffer.isView(content);
+}

@@ -1,0 +1,130 @@
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { nameHash } from '../../../core/coverage/feature-hash.ts';
+import type { Process, Thread } from '../kernel/kernel.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { CodeFile } from '../symbols/code-file.ts';
+import type { FrameRule } from '../symbols/frame-table.ts';
+import { lastAtMost } from '../symbols/sorted.ts';
+
+/** Enough to get past the standard library of Go, and few enough that callers far away do not split a site. */
+const MAX_FRAMES = 12;
+const PAGE_SIZE = 4_096;
+
+const IS_X86 = process.arch === 'x64';
+/** The index of rbp or x29 in `Registers`. */
+const FRAME_POINTER = IS_X86 ? 4 : 29;
+
+/** A thread that is stopped at a system call. */
+export type Caller = Pick<Thread, 'process' | 'tracee' | 'argument' | 'int' | 'read' | 'text' | 'mustFail'>;
+
+/** One frame of a native stack. */
+export interface Frame {
+  /** The name of the executable or library, and a hash of that name without its version. */
+  readonly module: string;
+  readonly moduleHash: number;
+  /** The offset of the instruction in that file. */
+  readonly offset: number;
+  readonly function: string | null;
+}
+
+interface Mapping {
+  readonly start: number;
+  readonly end: number;
+  readonly offset: number;
+  /** Empty for anonymous memory, such as the code of a JIT compiler. */
+  readonly path: string;
+  readonly module: string;
+  file?: CodeFile;
+}
+
+/** The executable mappings of each process. `image` changes with each execve(2). */
+const known = new WeakMap<Process, { readonly image: unknown; readonly mappings: readonly Mapping[] }>();
+
+/**
+ * The innermost frames of a thread that is stopped at a system call. Uses `.eh_frame` on x86-64, and otherwise frame pointers. Stops at
+ * generated code.
+ */
+export function callStack(thread: Caller): Frame[] {
+  const { registers } = thread.tracee;
+  const word = stackReader(thread);
+  const frames: Frame[] = [];
+  let pc: number | null = originalCounter(thread);
+  let sp = registers.get(PROCESSOR.registers.stack);
+  let fp: number | null = registers.get(FRAME_POINTER);
+  while (pc !== null && frames.length < MAX_FRAMES) {
+    // A return address follows its call, which may be the last instruction of a function.
+    const mapping = mappingAt(thread, pc - 1, frames.length);
+    if (mapping === undefined || mapping.path === '') break;
+    const offset = pc - 1 - mapping.start + mapping.offset;
+    mapping.file ??= CodeFile.open(mapping.path);
+    const place = mapping.file.at(offset);
+    const { module } = mapping;
+    frames.push({ module, moduleHash: nameHash(module), offset, function: place.function });
+    const rule: FrameRule | 'unknown' = (IS_X86 ? place.rule : null) ?? BY_FRAME_POINTER;
+    if (rule === 'unknown') break;
+    const base: number | null = rule.base === 'rsp' ? sp : fp;
+    if (base === null || base + rule.offset <= sp) break;
+    sp = base + rule.offset;
+    if (rule.savedRbp !== null) fp = word(sp + rule.savedRbp);
+    pc = word(sp - 8);
+  }
+  return frames;
+}
+
+const BY_FRAME_POINTER: FrameRule = { base: 'rbp', offset: 16, savedRbp: -16 };
+
+/** The address after the system call in the program. A stub of the fast path ends with an optional `cmp rax, imm32` and a jump back. */
+function originalCounter(thread: Caller): number {
+  const pc = thread.tracee.registers.get(PROCESSOR.registers.counter);
+  if (!IS_X86 || mappingAt(thread, pc - 1, 0)?.path !== '') return pc;
+  const code = thread.read(pc, 11);
+  const jump = code.length === 11 && code.readUInt16LE(0) === 0x3d48 ? 6 : 0;
+  return code.length === 11 && code[jump] === 0xe9 ? pc + jump + 5 + code.readInt32LE(jump + 1) : pc;
+}
+
+/** Reads words of the stack, one page at a time. */
+function stackReader(thread: Caller): (address: number) => number | null {
+  let start = -1;
+  let page: Buffer = Buffer.alloc(0);
+  return (address) => {
+    const within = address % PAGE_SIZE;
+    if (address % 8 !== 0 || !Number.isSafeInteger(address) || address < PAGE_SIZE) return null;
+    if (address - within !== start) {
+      start = address - within;
+      page = thread.read(start, PAGE_SIZE);
+    }
+    return page.length < PAGE_SIZE
+      ? null
+      : page.readUInt32LE(within) + page.readUInt32LE(within + 4) * 2 ** 32;
+  };
+}
+
+/** Reads the mappings again for an unknown address, since a library may have been loaded. Outer frames often end in garbage, so they do not. */
+function mappingAt({ process, tracee }: Caller, address: number, depth: number): Mapping | undefined {
+  const cached = known.get(process);
+  const isCurrent = cached?.image === process.instructions;
+  const found = isCurrent ? find(cached.mappings, address) : undefined;
+  if (found !== undefined || (isCurrent && (address < PAGE_SIZE || depth > 2))) return found;
+  const mappings = executableMappings(tracee.tid);
+  known.set(process, { image: process.instructions, mappings });
+  return find(mappings, address);
+}
+
+function find(mappings: readonly Mapping[], address: number): Mapping | undefined {
+  const mapping = mappings[lastAtMost(mappings.length, (i) => mappings[i]!.start, address)];
+  return mapping !== undefined && address < mapping.end ? mapping : undefined;
+}
+
+function executableMappings(tid: number): Mapping[] {
+  const lines = readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(
+    /^(\w+)-(\w+) ..x. (\w+) \S+ \d+ *(\/.*)?/gm,
+  );
+  return [...lines].map(([, start, end, offset, path = '']) => ({
+    start: Number.parseInt(start!, 16),
+    end: Number.parseInt(end!, 16),
+    offset: Number.parseInt(offset!, 16),
+    path,
+    module: basename(path),
+  }));
+}

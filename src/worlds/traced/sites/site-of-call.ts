@@ -1,0 +1,103 @@
+import { readlinkSync } from 'node:fs';
+import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
+import { filePattern, newSite, type Site } from '../../../core/world/sites.ts';
+import { POLLIN } from '../descriptors/description.ts';
+import { AF_UNIX } from '../descriptors/socket-address.ts';
+import { StreamDescription } from '../descriptors/stream.ts';
+import { CallError } from '../kernel/call-error.ts';
+import type { Process } from '../kernel/kernel.ts';
+import { CALL, CALL_NAMES, type CallName, numbersOf } from '../trace/calls.ts';
+import { type Caller, callStack, type Frame } from './call-stack.ts';
+
+const SENDS = numbersOf('write', 'writev', 'sendto', 'sendmsg');
+const RECEIVES = numbersOf('read', 'readv', 'recvfrom', 'recvmsg');
+const CHANGES_BY_DESCRIPTOR = numbersOf(
+  ...(['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2'] as const),
+  ...(['fsync', 'fdatasync', 'ftruncate', 'fallocate'] as const),
+);
+
+/** The calls that change names, each with the index of the argument that has the path. */
+const PATH_ARGUMENTS: Partial<Record<CallName, number>> = {
+  ...{ open: 0, openat: 1, creat: 0, mkdir: 0, mkdirat: 1, truncate: 0 },
+  ...{ rename: 1, renameat: 3, renameat2: 3, link: 1, linkat: 3, unlink: 0, unlinkat: 1, rmdir: 0 },
+};
+const CHANGES_BY_PATH = new Map(
+  Object.entries(PATH_ARGUMENTS).map(([name, i]) => [CALL[name as CallName], i]),
+);
+
+const O_CREAT = 0o100;
+const O_TRUNC = 0o1000;
+
+/** Libraries and functions that only pass a call on. The first frame outside them names the site. */
+const WRAPPER_MODULE = /^(?:libc[.-]|libpthread|ld-|libstdc\+\+)/;
+const WRAPPER_FUNCTION =
+  /^(?:(?:syscall|os|io|net|bufio|runtime)\.|(?:internal|runtime|io|net|crypto)\/|.*golang\.org\/x\/|_ZN(?:3std|4core))/;
+
+/** A stack with fewer frames has ended at generated code, and says little about the caller. */
+const MIN_FRAMES = 5;
+/** Every stack in an interpreter looks alike. */
+const INTERPRETER = /^(?:lib)?(?:python|ruby|perl|php|node|lua|beam)/;
+
+/** The previous file operation of each process, which is the context where the stack is not. */
+const previous = new WeakMap<Process, number>();
+
+/** The site of the call at which a thread is stopped; null unless it changes a file on the disk, or sends or receives over TCP. */
+export function siteOfCall(thread: Caller, call: number): Site | null {
+  const file = fileOf(thread, call);
+  const transfer = file === null ? transferOf(thread, call) : null;
+  if (file === null && transfer === null) return null;
+  const action = transfer ?? `${CALL_NAMES.get(call)} ${filePattern(file!)}`;
+  const frames = callStack(thread);
+  let hash = nameHash(action);
+  for (const { moduleHash, offset } of frames) hash = mix(mix(hash, moduleHash), offset);
+  if (file !== null) {
+    if (frames.length < MIN_FRAMES || INTERPRETER.test(thread.process.program))
+      hash = mix(hash, previous.get(thread.process) ?? 0);
+    previous.set(thread.process, nameHash(action));
+  }
+  const caller = callerIn(frames);
+  return newSite(caller === null ? action : `${action} in ${caller}`, hash, {
+    isFile: file !== null,
+    isTraced: true,
+  });
+}
+
+function transferOf(thread: Caller, call: number): string | null {
+  if (!SENDS.has(call) && !RECEIVES.has(call)) return null;
+  const socket = thread.process.table.get(thread.int(0));
+  if (!(socket instanceof StreamDescription) || socket.family === AF_UNIX) return null;
+  if (SENDS.has(call)) return 'send';
+  return (socket.ready & POLLIN) === 0 ? null : 'receive';
+}
+
+function fileOf(thread: Caller, call: number): string | null {
+  const { process, tracee } = thread;
+  try {
+    if (CHANGES_BY_DESCRIPTOR.has(call)) {
+      if (process.table.get(thread.int(0)) !== undefined) return null;
+      const real = readlinkSync(`/proc/${tracee.tid}/fd/${thread.int(0)}`);
+      return process.machine.disk.holds(real) ? process.machine.files.seen(real) : null;
+    }
+    const index = CHANGES_BY_PATH.get(call);
+    if (index === undefined || process.isNew) return null;
+    const isOpen = call === CALL.open || call === CALL.openat;
+    if (isOpen && (thread.int(index + 1) & (O_CREAT | O_TRUNC)) === 0) return null;
+    const path = thread.text(thread.argument(index));
+    return /^\/(?:dev|proc|sys)\//.test(path) ? null : path;
+  } catch (error) {
+    // The call has a bad descriptor or address, and its handler will fail it.
+    if (error instanceof CallError || (error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}
+
+/** Names up to two functions, since the innermost is often a helper such as `Fsync`. Go's names lose their import paths. */
+function callerIn(frames: readonly Frame[]): string | null {
+  const names = frames
+    .filter((frame) => !WRAPPER_MODULE.test(frame.module))
+    .flatMap((frame) =>
+      frame.function === null || WRAPPER_FUNCTION.test(frame.function) ? [] : frame.function,
+    )
+    .map((name) => name.slice(name.lastIndexOf('/') + 1));
+  return names.length === 0 ? null : names.slice(0, 2).join(' < ');
+}

@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { SiteChooser } from '../../nemeses/shared/site-chooser.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { newSite } from '../../src/core/world/sites.ts';
+import { runSpec } from '../../src/run/perform/run-spec.ts';
+import { registry } from '../../src/run/registry.ts';
+
+const nemeses = [{ name: 'sites', parameters: {} }];
+const SEQUENCE = Array.from({ length: 12 }, (_, i) =>
+  newSite(`step ${i}`, i, { isFile: true, isTraced: true }),
+);
+
+/** The sites at which trials strike when a sequence starts over after each. */
+function struck(tried, trials) {
+  const chooser = new SiteChooser(tried, () => ['process/kill'], randomOf(1));
+  const names = [];
+  for (let now = 0; names.length < trials; now++) {
+    chooser.arm({ round: 0, frequentFrom: 0 });
+    const site = SEQUENCE.find((one) => chooser.visit(one, 'n1', now, true) !== undefined);
+    if (site !== undefined) names.push(site.id);
+  }
+  return names;
+}
+
+test('the first sites of a sequence do not starve the last', () => {
+  expect(new Set(struck({}, 80)).size).toBe(SEQUENCE.length);
+});
+
+test('a site that earlier runs have not tried comes first', () => {
+  const tried = Object.fromEntries(SEQUENCE.map(({ id }, i) => [id, i < 8 ? '9' : '0']));
+  const untried = struck(tried, 6).filter((id) => tried[id] === '0');
+  expect(untried.length).toBeGreaterThanOrEqual(4);
+});
+
+test('simulated nodes have sites, and a correct system passes', async () => {
+  const run = () => runSpec(resolveSpec({ system: 'raft', nemeses, seed: 1 }, registry));
+  const [first, second] = [await run(), await run()];
+  expect(first.outcome.valid).toBe(true);
+  expect(first.outcome.counts.faults).toBeGreaterThan(4);
+  expect(second.outcome.fingerprint).toBe(first.outcome.fingerprint);
+});
+
+test('sites need virtual time', () => {
+  expect(() => resolveSpec({ system: 'etcd', world: 'linux', nemeses, seed: 1 }, registry)).toThrow(
+    'only in virtual time',
+  );
+});

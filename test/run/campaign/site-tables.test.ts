@@ -1,0 +1,58 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { filePattern } from '../../../src/core/world/sites.ts';
+import { SiteTables } from '../../../src/run/campaign/site-tables.ts';
+import { registry } from '../../../src/run/registry.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+
+const temporary = temporaryFolder();
+const specWith = (name) =>
+  resolveSpec({ system: 'raft', nemeses: [{ name, parameters: {} }], seed: 1 }, registry).spec;
+const spec = specWith('sites');
+const VISITS = {
+  'fsync log [a]': [0, 2, 0, 0, 1, 0],
+  'rename log [b]': [0, 0, 1, 0, 0, 0],
+  'send [c]': [0, 0, 0, 0, 0, 0],
+};
+
+test('the next campaign continues with the trials of this one', () => {
+  const store = temporary('continues');
+  const first = new SiteTables(store);
+  expect(first.inform(spec).triedSites).toBeUndefined();
+  first.add(spec, VISITS, 500);
+  first.save();
+  expect(first.coverageOf(spec)).toMatchObject({
+    reached: 3,
+    crashed: 1,
+    trials: 4,
+    untried: ['rename log [b]', 'send [c]'],
+    lastNew: 500,
+  });
+
+  const second = new SiteTables(store);
+  expect(second.inform(spec).triedSites).toEqual({ a: '020010', b: '001000', c: '000000' });
+  expect(second.inform(specWith('kill')).triedSites).toBeUndefined();
+  second.add(spec, { 'rename log [b]': [1, 0, 0, 0, 0, 0] }, 100);
+  expect(second.coverageOf(spec)).toMatchObject({ reached: 1, crashed: 1, trials: 2, lastNew: 0 });
+});
+
+test('a damaged table is an error that names the file', () => {
+  const store = temporary('damaged');
+  mkdirSync(join(store, 'sites'), { recursive: true });
+  writeFileSync(join(store, 'sites/raft.json'), '{"sites": {"a"');
+  expect(() => new SiteTables(store).inform(spec)).toThrow(
+    /raft\.json: it is not a table of fault sites; delete it/,
+  );
+});
+
+test.each([
+  ['/node/data/member/wal/0000000000000001-00000000000000a3.wal', 'wal/#.wal'],
+  ['base/16384/2619_fsm', '#/#_fsm'],
+  ['./temp-rewriteaof-bg-412.aof', 'temp-rewriteaof-bg-#.aof'],
+  ['snap/tmp4071239', 'snap/tmp#'],
+  ['dir/state.XkqPzw', 'dir/state.#'],
+])('the pattern of %s is %s', (path, pattern) => {
+  expect(filePattern(path)).toBe(pattern);
+});
