@@ -112,3 +112,22 @@ test('mistakes are reported before any run', async () => {
     err: expect.stringContaining('"redis-sentinel"'),
   });
 });
+
+test('a known loss in one file does not hide the loss of another file', async () => {
+  const losing = (name: string) =>
+    source()
+      .replace("[...'abcdefgh']", `['${name}']`)
+      .replace('fs.fsyncSync(', "fs.writeFileSync('debug.txt', 'never read');\n    fs.fsyncSync(");
+  const directory = project({ 'store.test.mjs': losing('0017.wal') });
+  const found = await campaign(directory, '1..2', '--update-known', 'known.yaml');
+  expect(found.out).toMatch(/needs +power loss, unsynced #\.wal\n/);
+
+  writeFileSync(join(directory, 'store.test.mjs'), losing('0018.wal'));
+  expect((await campaign(directory, '3..4', '--known', 'known.yaml')).code).toBe(0);
+
+  writeFileSync(join(directory, 'store.test.mjs'), losing('index'));
+  expect(await campaign(directory, '3..4', '--known', 'known.yaml')).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/new findings\n.*\n.*\n +needs +power loss, unsynced index\n/),
+  });
+});

@@ -1,14 +1,17 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Campaign } from '../../core/spec/campaign/campaign.ts';
+import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
 import { endless, seedRange } from '../../core/spec/campaign/seed-plan.ts';
 import { parametersIn } from '../../core/spec/settings/typed-text.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { MINUTE, parseDuration } from '../../core/world/nanos.ts';
 import { worldsOf } from '../../core/world/system.ts';
 import { generalCampaign } from '../../run/campaign/general/general-campaign.ts';
+import { programsOf } from '../../run/judging/judge.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWith } from '../../run/user-files/registry-with.ts';
 import { isFile } from '../../store/plain-file.ts';
+import { isOlder } from '../../worlds/local/npm-packages.ts';
+import { versionOf } from '../../worlds/traced/platform.ts';
 import type { CampaignFlags } from './flags.ts';
 import { readCount } from './read-count.ts';
 
@@ -36,13 +39,27 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
   const first = readCount(flags.seed ?? '1', '--seed', MAX_FIRST_SEED);
   const count = flags.seeds === undefined ? undefined : readCount(flags.seeds, '--seeds');
   const usual = count === undefined ? USUAL_BUDGET : undefined;
-  return generalCampaign(await registryWith({ system }), {
+  const campaign = generalCampaign(await registryWith({ system }), {
     system,
     parameters: parametersIn(flags.param ?? []),
     workloads: flags.workload,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
     time: flags.budget === undefined ? usual : parseDuration(flags.budget, '--budget'),
   });
+  const cells = campaign.cells.filter((cell) => whyTooOld(cell) === undefined);
+  if (cells.length === 0) throw new UsageError(`${system}: ${whyTooOld(campaign.cells[0]!)}`);
+  return { ...campaign, cells };
+}
+
+/** The reason why the installed server cannot run this variant; undefined if it can, or if its version is unknown. */
+function whyTooOld({ resolved }: Cell): string | undefined {
+  for (const program of resolved.kind === 'system' ? programsOf(resolved) : []) {
+    if (program.since === undefined) continue;
+    const version = versionOf(program);
+    if (version !== '' && isOlder(version, program.since))
+      return `these parameters need ${program.binary} ${program.since} or newer, but its version is ${version}`;
+  }
+  return undefined;
 }
 
 /** Throws a `UsageError` for a flag that only the general campaign reads. */

@@ -203,6 +203,8 @@ export interface ServerBinary {
   readonly neededBy?: string;
   /** The directory of the installation to take it from. Momus sets it from the parameter `version`. */
   readonly installedIn?: string;
+  /** The oldest version that supports the system's parameters. The general campaign leaves out variants that need a newer one than is installed. */
+  readonly since?: string;
   /** The package that provides it: Debian's, unless `source` is set. */
   readonly package: string;
   /** The source of a package that Debian lacks. `momus doctor` says how to install it, but does not install it. */

@@ -148,7 +148,7 @@ export function outcomeOf(
 }
 
 /** Real programs that the system needs. */
-function programsOf({ spec, system, systemParameters }: SystemTest): readonly ServerBinary[] {
+export function programsOf({ spec, system, systemParameters }: SystemTest): readonly ServerBinary[] {
   const options = { workload: spec.workload, bugs: new Set(spec.bugs), parameters: systemParameters };
   const { kind, deployment } = deploy(system, options);
   return kind === 'programs' ? [] : (deployment.requires ?? []);

@@ -6,7 +6,7 @@ import type { Outcome } from '../../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { RunLine } from '../../../src/run/campaign/chunk.ts';
 import { type Cause, causesOf } from '../../../src/run/campaign/findings/causes.ts';
-import { Findings } from '../../../src/run/campaign/findings/findings.ts';
+import { Findings, plainCauses } from '../../../src/run/campaign/findings/findings.ts';
 import {
   type KnownFinding,
   readKnownFindings,
@@ -33,11 +33,19 @@ function causes(
   faults: readonly string[],
   anomalies: readonly (string | Partial<Anomaly>)[],
   resolved = ETCD,
+  lostFiles: readonly string[] = [],
 ): Cause[] {
   const builder = new HistoryBuilder();
+  const loss = { lost: lostFiles.map((file) => ({ file, ranges: [[0, 8]] })) };
   for (const [time, f] of faults.entries())
     for (const type of ['invoke', 'info'] as const)
-      builder.append({ time, process: 'nemesis', type, f, value: { node: 'n1' } });
+      builder.append({
+        time,
+        process: 'nemesis',
+        type,
+        f,
+        value: type === 'info' && f === POWER_LOSS ? loss : { node: 'n1' },
+      });
   const all = anomalies.map((one) => ({
     message: 'a message',
     ops: [],
@@ -89,6 +97,14 @@ describe('IDs', () => {
       idOf([], ['lost'], testOf('etcd', { settings: 'unsafe-no-fsync=true' })),
     ];
     expect(new Set(ids).size).toBe(ids.length);
+  });
+
+  test('differ by the file that lost bytes, but not by its directory or number', () => {
+    const losing = (file: string) => idOf([POWER_LOSS], ['lost'], ETCD, [file]);
+    expect(losing('/a/wal/0000000000000001-00000000000000af.wal')).toBe(losing('b/7.wal'));
+    expect(
+      new Set([losing('7.wal'), losing('7.snap'), losing('db'), idOf([POWER_LOSS], ['lost'])]).size,
+    ).toBe(4);
   });
 
   test('of crashes ignore directories, addresses, times and counts', () => {
@@ -149,6 +165,28 @@ describe('a known finding hides', () => {
     ]);
     const listed = [{ ...known[0]!, also: [run[2]!.id] }];
     expect(statuses(findingsOf([run], listed))).toEqual(['known lost 1', 'new mutual-exclusion 1']);
+  });
+
+  test.each([
+    ['fault', causes([POWER_LOSS, EIO], ['lost'], ETCD, ['1.wal'])],
+    ['lost file', causes([POWER_LOSS], ['lost'], ETCD, ['1.wal', 'db'])],
+  ])('no run with a further %s, until a reduction shows that it is not needed', (_, wide) => {
+    const narrow = causes([POWER_LOSS], ['lost'], ETCD, ['1.wal']);
+    const other = causes([POWER_LOSS, 'clock/step'], ['lost'], ETCD, ['1.wal']);
+    const findings = findingsOf([other, wide], [{ id: narrow[0]!.id, reason: 'tracked' }]);
+    findings.addReduction(other[0]!.id, { cause: narrow[0], events: 1 });
+    expect(statuses(findings)).toEqual(['known lost 1', 'new lost 1']);
+    findings.addReduction(wide[0]!.id, { cause: narrow[0], events: 1 });
+    expect(statuses(findings)).toEqual(['known lost 2']);
+  });
+
+  test('no other reason for an unknown verdict', () => {
+    const kinds = ['unknown: no read', 'unknown: key 1 is too hard', 'unknown: key 2 is too hard'];
+    const line = { cell: 'c', seed: 1, valid: 'unknown', events: 1, kinds } as unknown as RunLine;
+    const run = plainCauses(line, ETCD.spec, false);
+    const findings = new Findings([{ id: run[0]!.id, reason: 'tracked' }]);
+    findings.add(line, ETCD.spec, run);
+    expect(statuses(findings)).toEqual([`known ${kinds[0]} 1`, `new ${kinds[1]} 1`]);
   });
 
   test('no run with the same anomaly that needs another fault, even if an earlier run with that fault did not', () => {

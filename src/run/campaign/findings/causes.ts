@@ -7,6 +7,7 @@ import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import type { Weakness } from '../../../core/world/system.ts';
 import { faultsBefore, identifyingFaults, isDamage } from './fault-names.ts';
+import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
 import { keyAfter, type Symptom, symptomsOf } from './symptoms.ts';
 
 /** One symptom of a run, with the faults that preceded it. Plain JSON data. */
@@ -20,14 +21,24 @@ export interface Cause {
   readonly kind: string;
   readonly summary: string;
   readonly faults: readonly string[];
+  /** The patterns of the files that lost unsynced changes, if they are part of the ID. */
+  readonly files?: readonly string[] | undefined;
   /** The ID of the cause in the same run that explains this one. */
   readonly follows?: string | undefined;
   /** Set if the system's documentation allows this failure. */
   readonly documented?: Pick<Weakness, 'about' | 'source'> | undefined;
 }
 
-/** The causes of an invalid run. `test`: the campaign's test, without the settings that were drawn for this run. */
-export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History): Cause[] {
+/**
+ * The causes of an invalid run. `test`: the campaign's test, without the settings that were drawn for this run. `neededFiles` replaces the
+ * files that the run lost.
+ */
+export function causesOf(
+  test: ResolvedSpec,
+  outcome: Outcome,
+  history: History,
+  neededFiles?: readonly string[],
+): Cause[] {
   const subject = subjectOf(test);
   const weaknesses = weaknessesOf(test, outcome.spec);
   const symptoms = symptomsOf(outcome, history);
@@ -45,29 +56,35 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
         follows: causeOf(leader).id,
         documented,
       };
+    const files =
+      symptom.isSpecific || documented ? [] : (neededFiles ?? lostFilesBefore(anomaly.ops, history));
     // Each set of faults is reduced separately, because it may show that the weakness is not the cause.
     const parts = [
       ...(symptom.isSpecific ? [] : identifyingFaults(faults)),
+      ...identifyingFiles(files),
       ...(documented ? ['documented'] : []),
     ];
     return {
       id: findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts),
       ...cause,
+      ...(files.length > 0 && { files }),
       documented,
     };
   };
   return symptoms.map(causeOf);
 }
 
-/** The IDs that a cause would have with only some of its destructive faults, those with the most faults first. */
-export function narrowerIds({ subject, symptom, faults }: Cause): string[] {
-  const damage = identifyingFaults(faults).filter(isDamage);
-  const subsets: string[][] = [[]];
-  for (const name of damage) subsets.push(...subsets.map((some) => [...some, name]));
-  return subsets
-    .filter(({ length }) => length > 0 && length < damage.length)
-    .sort((a, b) => b.length - a.length)
-    .map((some) => findingId(subject, keyAfter({ key: symptom }, true), ...some));
+/** Whether a cause has the symptom of a reduced cause, and the destructive faults and lost files that the reduced cause needs. */
+export function mayExplain(reduced: Cause, cause: Cause): boolean {
+  const [needed, present] = [identifyingFaults(reduced.faults), identifyingFaults(cause.faults)];
+  return (
+    reduced.subject === cause.subject &&
+    reduced.documented === undefined &&
+    keyAfter({ key: reduced.symptom }, true) === keyAfter({ key: cause.symptom }, true) &&
+    needed.some(isDamage) &&
+    needed.every((name) => present.includes(name)) &&
+    (reduced.files ?? []).every((file) => cause.files?.includes(file))
+  );
 }
 
 /** Eight hexadecimal digits. Users commit these IDs, so the same parts must give the same ID in every release. */

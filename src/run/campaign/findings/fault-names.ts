@@ -45,10 +45,14 @@ export function faultName(kind: string, value: unknown): string | undefined {
 
 /** The names of the faults that began before the last of these events, or of all faults if there is no event. */
 export function faultsBefore(events: readonly number[], history: History): string[] {
-  // An operation may take effect at any time until it completes.
-  const last = events.reduce((latest, i) => Math.max(latest, i, history.pair[i] ?? i), -1);
+  const last = lastEventOf(events, history);
   const spans = faultsOf(history).spans.filter(({ from }) => last < 0 || from <= last);
   return [...new Set(spans.flatMap(({ kind, from }) => faultName(kind, history.value(from)) ?? []))].sort();
+}
+
+/** The last of these events and their completions, or -1. An operation may take effect at any time until it completes. */
+export function lastEventOf(events: readonly number[], history: History): number {
+  return events.reduce((latest, i) => Math.max(latest, i, history.pair[i] ?? i), -1);
 }
 
 export function isDamage(name: string): boolean {

@@ -1,7 +1,9 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { isSmaller, type RunLine } from '../chunk.ts';
-import { type Cause, findingId, narrowerIds, systemOf } from './causes.ts';
+import { type Cause, findingId, mayExplain, systemOf } from './causes.ts';
+import { identifyingFaults } from './fault-names.ts';
 import type { KnownFinding } from './known-findings.ts';
+import { unsynced } from './lost-files.ts';
 import { normalized } from './symptoms.ts';
 
 /** The result of reducing a cause's run. It has no cause if no script reproduced the symptom. Plain JSON data. */
@@ -33,7 +35,7 @@ export interface Finding {
   /** See `Symptom.key`. */
   readonly symptom: string;
   readonly summary: string;
-  /** The faults and settings that it needs if `isReduced`; otherwise the faults that preceded it in the fastest run. */
+  /** The faults, lost files and settings that it needs if `isReduced`; otherwise those that preceded it in the fastest run. */
   readonly needs: readonly string[];
   readonly isReduced: boolean;
   /** The number of runs that show it. */
@@ -111,9 +113,13 @@ export class Findings {
     return follows === undefined && !this.reductions.has(id) && this.knownById.get(id)?.id !== id;
   }
 
-  /** Whether a known finding lists this cause, or a run with the same symptom has been reduced. */
-  hasExplanation({ id, subject, symptom }: Cause): boolean {
-    if (this.knownById.has(id)) return true;
+  /** Whether the known-findings file lists this cause. */
+  isListed({ id }: Cause): boolean {
+    return this.knownById.has(id);
+  }
+
+  /** Whether a run with the same symptom has been reduced. */
+  hasExplanation({ subject, symptom }: Cause): boolean {
     return [...this.reductions.values()].some(
       ({ cause }) => cause?.subject === subject && cause.symptom === symptom,
     );
@@ -165,11 +171,20 @@ export class Findings {
     const { id, subject, documented } = reduced ?? cause;
     if (documented !== undefined) return findingId(subject, 'documented', documented.source);
     if (reduced !== undefined) return id;
-    // Until a cause is reduced, it belongs to the entry that lists it, or to a finding that needs only some of its faults.
-    const isTested = (other: string) =>
-      this.knownById.get(other)?.id === other ||
-      [...this.reductions.values()].some(({ cause }) => cause?.id === other);
-    return this.knownById.get(id)?.id ?? [id, ...narrowerIds(cause)].find(isTested) ?? id;
+    return this.knownById.get(id)?.id ?? this.likelyFindingOf(cause) ?? id;
+  }
+
+  /**
+   * The reduced finding that probably explains an unreduced cause. It is never a known finding: a further fault or file may have exposed
+   * another bug, and only a reduction can rule that out.
+   */
+  private likelyFindingOf(cause: Cause): string | undefined {
+    const reduced = [...this.reductions.values()].flatMap((reduction) => reduction.cause ?? []);
+    if (reduced.some(({ id }) => id === cause.id)) return cause.id;
+    const size = ({ faults, files = [] }: Cause) => identifyingFaults(faults).length + files.length;
+    return reduced
+      .filter((other) => !this.isListed(other) && mayExplain(other, cause))
+      .sort((a, b) => size(b) - size(a) || (a.id < b.id ? -1 : 1))[0]?.id;
   }
 
   private isDocumented(id: string): boolean {
@@ -185,7 +200,7 @@ export class Findings {
       .flatMap(({ cause }) => this.reductions.get(cause.id) ?? [])
       .filter(({ cause }) => cause !== undefined)
       .sort((a, b) => a.cause!.faults.length - b.cause!.faults.length || a.events! - b.events!);
-    const { subject, symptom, kind, summary, faults, documented } = reduction?.cause ?? seen;
+    const { subject, symptom, kind, summary, faults, files = [], documented } = reduction?.cause ?? seen;
     const entry = fastest.valid === 'crashed' ? undefined : this.known.find((one) => one.id === id);
     return {
       id,
@@ -197,7 +212,7 @@ export class Findings {
       kinds: [...new Set([kind, ...groups.flatMap(({ kinds }) => [...kinds]).sort()])],
       symptom,
       summary: documented?.about ?? summary,
-      needs: [...faults, ...(reduction?.settings ?? [])],
+      needs: [...faults, ...files.map(unsynced), ...(reduction?.settings ?? [])],
       isReduced: reduction !== undefined,
       count: counted.reduce((sum, { count }) => sum + count, 0),
       fastest,
@@ -213,12 +228,13 @@ function keyOf({ id, follows }: Cause): string {
   return follows === undefined ? id : `${id} ${follows}`;
 }
 
-/** The causes of a run without anomalies, or of a line that release 0.3.0 or earlier stored. `splitsKinds`: each kind is a cause of its own. */
+/** The causes of a run without anomalies, or of a line that release 0.3.0 or earlier stored. Each reason for an unknown verdict is a cause, and with `splitsKinds` so is each kind of anomaly. */
 export function plainCauses({ valid, kinds = [] }: RunLine, spec: TestSpec, splitsKinds: boolean): Cause[] {
   const subject = systemOf(spec);
-  const some = splitsKinds && valid === false ? kinds : kinds.slice(0, 1);
-  return (some.length > 0 ? some : ['failure']).map((kind) => {
+  const some = valid === 'unknown' || (splitsKinds && valid === false) ? kinds : kinds.slice(0, 1);
+  const causes = (some.length > 0 ? some : ['failure']).map((kind) => {
     const symptom = `${valid} ${valid === false ? kind : normalized(kind)}`;
     return { id: findingId(subject, symptom), subject, symptom, kind, summary: '', faults: [] };
   });
+  return causes.filter(({ id }, i) => causes.findIndex((other) => other.id === id) === i);
 }

@@ -19,6 +19,9 @@ import { symptomsOf } from './symptoms.ts';
 /** Seeds with which a smaller test is tried before the part that it lacks counts as needed. A run of traced programs takes seconds. */
 const SEEDS = { simulated: 8, traced: 2 };
 
+/** Trials that lose other subsets of the unsynced data, to find the file that a symptom needs. */
+const FILE_TRIALS = { simulated: 16, traced: 3 };
+
 /** How long a trial continues after the time of the original violation. */
 const MARGIN = 2 * SECOND;
 
@@ -41,7 +44,7 @@ export interface Reduced {
 }
 
 /**
- * Finds the kinds of faults that a symptom needs, by replaying the run as a script without them. Resolves to undefined if no script reproduces the
+ * Finds the kinds of faults that a symptom needs, by replaying the run as a script without them, and the files whose loss it needs. Resolves to undefined if no script reproduces the
  * symptom. `perform` resolves to the run if it is invalid.
  */
 export async function reduce(
@@ -52,6 +55,21 @@ export async function reduce(
   const seeds = isTraced ? SEEDS.traced : SEEDS.simulated;
   let spec = scripted(whole, cause);
   let best: Omit<Reduced, 'settings'> | undefined;
+  /** The files that every run with the symptom has lost. */
+  let files = cause.files ?? [];
+  const sameIn = (run: WholeRun, neededFiles?: readonly string[]) =>
+    causesOf(test, run.outcome, historyOf(run), neededFiles).find(
+      ({ symptom, follows }) => symptom === cause.symptom && follows === undefined,
+    );
+  const reproduce = async (candidate: Scripted) => {
+    const run = await perform(candidate);
+    // A replaced fault may be one that the system does not claim to tolerate.
+    if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
+    const same = sameIn(run);
+    if (same === undefined) return undefined;
+    files = files.filter((file) => same.files?.includes(file));
+    return { cause: same, whole: run };
+  };
   const tried = new Set<string>();
   const attempt = async (candidate: Scripted, tries = seeds): Promise<boolean> => {
     const key = JSON.stringify([candidate.script.faults, candidate.systemParameters]);
@@ -59,15 +77,10 @@ export async function reduce(
     tried.add(key);
     // The seed that failed last is the most likely to fail again.
     for (const seed of [...new Set([spec.seed, ...seedsLike(whole.outcome.spec.seed)])].slice(0, tries)) {
-      const run = await perform({ ...candidate, seed });
-      // A replaced fault may be one that the system does not claim to tolerate.
-      if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) continue;
-      const same = causesOf(test, run.outcome, historyOf(run)).find(
-        ({ symptom, follows }) => symptom === cause.symptom && follows === undefined,
-      );
-      if (same === undefined) continue;
+      const found = await reproduce({ ...candidate, seed });
+      if (found === undefined) continue;
       spec = { ...candidate, seed };
-      best = { cause: same, whole: run };
+      best = found;
       return true;
     }
     return false;
@@ -94,12 +107,15 @@ export async function reduce(
   if (drawnSettings(spec, test).length > 0) await attempt({ ...spec, systemParameters: plain });
   // No smaller test showed the symptom. That proves its faults necessary only if the complete script shows it.
   if (best === undefined && !(await attempt(spec))) return undefined;
-  return { ...best!, settings: drawnSettings(spec, test) };
+  const fileTrials = isTraced ? FILE_TRIALS.traced : FILE_TRIALS.simulated;
+  for (let i = 0; i < fileTrials && files.length > 0; i++)
+    await reproduce({ ...withPartialLosses(spec), seed: i === 0 ? spec.seed : `${spec.seed}/${i}` });
+  return { cause: sameIn(best!.whole, files)!, whole: best!.whole, settings: drawnSettings(spec, test) };
 }
 
 /** Whether the run traced programs, so that each trial takes seconds. */
-export function isSlow({ outcome: { spec, programs = [] } }: WholeRun): boolean {
-  return spec.world === 'virtual' || programs.length > 0;
+export function isSlow({ outcome: { spec, platform } }: WholeRun): boolean {
+  return spec.world === 'virtual' || platform !== undefined;
 }
 
 /** The run as a script that ends soon after the violation. In steady mode, removing a fault leaves unrelated messages unchanged. */
@@ -144,6 +160,16 @@ function replaced(spec: Scripted, kinds: Readonly<Record<string, string>>): Scri
     return JSON.parse(
       JSON.stringify({ at, kind: kinds[fault.kind], node, on, site, nth, within, optional, after }),
     ) as ScriptedFault;
+  });
+  return { ...spec, script: { ...spec.script, faults } };
+}
+
+/** The test with power losses that each lose a random subset of the unsynced data. */
+function withPartialLosses(spec: Scripted): Scripted {
+  const faults = spec.script.faults.map((fault): ScriptedFault => {
+    if (fault.kind !== 'disk/lose-unsynced') return fault;
+    const { state: _, ...rest } = fault;
+    return { ...rest, fate: 'subset' };
   });
   return { ...spec, script: { ...spec.script, faults } };
 }

@@ -13,6 +13,9 @@ import { type Failing, isSlow, reduce } from './reduce.ts';
 /** A reduction may start while the campaign has made more than this many runs per trial, so trials take about a quarter of the time. */
 const RUNS_PER_TRIAL = 3;
 
+/** The ratio for a cause that the known-findings file does not list: it fails the campaign unless its reduction leads to a known finding. */
+const RUNS_PER_DECISIVE_TRIAL = 1;
+
 /** Further trials that a campaign without a time limit may make after its last run. */
 const FINAL_TRIALS = { simulated: 400, traced: 30 };
 
@@ -63,7 +66,9 @@ export class ReductionQueue {
     const isTraced = next.whole === undefined ? next.test.spec.world === 'virtual' : isSlow(next.whole);
     const trials = [...this.findings.reductions.values()].reduce((sum, one) => sum + (one.trials ?? 0), 0);
     const extra = isTraced ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
-    return trials <= runs / RUNS_PER_TRIAL + (isFinal ? extra : 0);
+    const isDecisive =
+      this.findings.known.length > 0 && !next.cause.documented && !this.findings.isListed(next.cause);
+    return trials <= runs / (isDecisive ? RUNS_PER_DECISIVE_TRIAL : RUNS_PER_TRIAL) + (isFinal ? extra : 0);
   }
 
   /** Reduces the next run, one trial at a time. Resolves to its cause's ID and the result, or to undefined if `isStopped` ended it. */
@@ -106,10 +111,11 @@ export class ReductionQueue {
     return isFile(file) ? (await resolveStoredSpec(file)).spec : undefined;
   }
 
-  /** Causes without a likely explanation come first, then cheap runs. Documented weaknesses come last. */
+  /** Causes without a likely explanation come first, then cheap runs. Known causes and documented weaknesses come last. */
   private next(): Waiting | undefined {
     const rank = ({ cause }: Waiting) =>
-      (cause.documented ? 2 : 0) + Number(this.findings.hasExplanation(cause));
+      (cause.documented ? 4 : this.findings.isListed(cause) ? 2 : 0) +
+      Number(this.findings.hasExplanation(cause));
     return [...this.waiting.values()].sort(
       (a, b) => rank(a) - rank(b) || a.line.events - b.line.events || (a.cause.id < b.cause.id ? -1 : 1),
     )[0];

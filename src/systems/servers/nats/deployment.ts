@@ -24,11 +24,20 @@ const STARTS_WITHIN = 60 * SECOND;
 const MAX_REPLICAS = 5;
 
 export function natsDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
+  const isSynced = parameters.sync === 'always';
   const own = ownSettings(parameters);
+  if (isSynced) own.unshift(['jetstream.sync_interval', 'always']);
   const queue = workload === 'queue';
   const stream = queue ? QUEUE : STREAM;
   return {
-    requires: [{ binary: 'nats-server', package: 'nats-server', version: ['nats-server', '--version'] }],
+    requires: [
+      {
+        binary: 'nats-server',
+        package: 'nats-server',
+        version: ['nats-server', '--version'],
+        ...(isSynced && { since: '2.10' }),
+      },
+    ],
     npm: [NATS],
     nodes: { default: 3, min: 3, max: MAX_REPLICAS },
     // A leader that lost its majority steps down after ten seconds, and then others must still agree on the stream.

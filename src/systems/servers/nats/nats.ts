@@ -37,9 +37,11 @@ export const nats: System = {
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'], queue: ['enqueue', 'dequeue'] },
   parameters: PARAMETERS,
-  variants: [{ reads: 'confirmed' }],
+  variants: [{ reads: 'confirmed' }, { reads: 'confirmed', sync: 'always' }],
   weaknesses: (parameters) =>
-    new Map(ownSettings(parameters)).get('jetstream.sync_interval') === 'always' ? [] : [LAZY_SYNC],
+    (new Map(ownSettings(parameters)).get('jetstream.sync_interval') ?? parameters.sync) === 'always'
+      ? []
+      : [LAZY_SYNC],
   // Blocks of messages, of a stream and of its Raft log.
   checksummedFiles: '*.blk',
   module: import.meta.url,

@@ -17,6 +17,13 @@ export const PARAMETERS = {
     omitsDefault: true,
     about: 'whether a read trusts the leader, or is confirmed by a write that a majority must accept',
   },
+  sync: {
+    type: 'choice',
+    of: ['interval', 'always'],
+    default: 'interval',
+    omitsDefault: true,
+    about: 'when JetStream syncs its files; always sets sync_interval: always, and needs version 2.10',
+  },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
