@@ -26,7 +26,7 @@ import {
   type Search,
 } from './outcome.ts';
 import { ROWS, type Row, type Subject } from './rows.ts';
-import { replays, search } from './search.ts';
+import { replayedOutput, replays, search } from './search.ts';
 import { install } from './versions.ts';
 
 /** Distance between the first seeds of two starts. */
@@ -120,7 +120,7 @@ async function measureMutant({ server, target }: Mutant): Promise<string[]> {
 
 async function measure(row: Row, rows: readonly Row[]): Promise<string[]> {
   if (!Object.hasOwn(registry.systems, row.system)) throw new Error(`there is no system ${row.system}`);
-  const outcome = outcomeOf(await searchesOf(row, row.affected, rows), row.signature, budget);
+  const outcome = outcomeOf(await searchesOf(row, row.affected, rows), row.signature, budget, outputOf);
   return [...cellsOf(outcome), outcome.finds === 0 ? '' : await controlOf(row, rows)];
 }
 
@@ -133,7 +133,7 @@ async function controlOf(row: Row, rows: readonly Row[]): Promise<string> {
   if (row.control === null) return 'none exists';
   if (flags['no-control']) return 'not run';
   return searchesOf(row, row.control, rows).then(
-    (searches) => controlOutcome(searches, row.signature, budget),
+    (searches) => controlOutcome(searches, row.signature, budget, outputOf),
     (error: Error) => `not run: ${error.message.split('\n')[0]}`,
   );
 }
@@ -181,6 +181,12 @@ function replayOf(find: Find): string {
   const isSame = read<boolean>(file) ?? replays(checkout, find);
   writeAtomically(file, JSON.stringify(isSame));
   return isSame ? 'same' : 'differs';
+}
+
+function outputOf(store: string, run: string): string {
+  const file = join(store, `output-${run}.txt`);
+  if (!existsSync(file)) writeAtomically(file, replayedOutput(checkout, store, run));
+  return readFileSync(file, 'utf8');
 }
 
 function keyOf({ system, signature }: Row, { version, parameters = {} }: Subject): string {

@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { POWER_LOSS, type Signature } from './rows.ts';
 
 /** An invalid run of a campaign. */
@@ -39,7 +37,16 @@ export interface Find {
   readonly kind: string;
 }
 
-export function findIn({ store, failures }: Search, signature: Signature, budget: number): Find | undefined {
+/** The output of the servers in a stored run. */
+export type OutputOf = (store: string, run: string) => string;
+
+/** Without `outputOf`, a signature that needs a log matches nothing. */
+export function findIn(
+  { store, failures }: Search,
+  signature: Signature,
+  budget: number,
+  outputOf: OutputOf = () => '',
+): Find | undefined {
   const { workload, nodes, unless, log } = signature;
   for (const { run, seconds, anomalies, ...failure } of failures) {
     const matching = anomalies.find((shown) => matches(shown, signature));
@@ -51,7 +58,7 @@ export function findIn({ store, failures }: Search, signature: Signature, budget
       fits &&
       seconds <= budget &&
       !isOtherBug &&
-      (log === undefined || isLogged(log, store, run))
+      (log === undefined || log.test(outputOf(store, run)))
     )
       return { store, run, seconds, kind: kindOf(matching) };
   }
@@ -61,13 +68,6 @@ export function findIn({ store, failures }: Search, signature: Signature, budget
 function matches(shown: Shown, { anomaly, faults = [], without }: Signature): boolean {
   const had = (fault: RegExp): boolean => shown.faults.some((name) => fault.test(name));
   return anomaly.test(shown.text) && faults.every(had) && !(without && had(without));
-}
-
-function isLogged(pattern: RegExp, store: string, run: string): boolean {
-  const directory = join(store, 'runs', run);
-  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.log'))
-    .some((file) => pattern.test(readFileSync(join(directory, file), 'utf8')));
 }
 
 function kindOf({ text }: Shown): string {
@@ -83,8 +83,13 @@ export interface RowOutcome {
 }
 
 /** A bug is found if the median start finds it. A campaign in which no run reached a verdict is no evidence of a miss. */
-export function outcomeOf(searches: readonly Search[], signature: Signature, budget: number): RowOutcome {
-  return medianOf(searches, (search) => findIn(search, signature, budget));
+export function outcomeOf(
+  searches: readonly Search[],
+  signature: Signature,
+  budget: number,
+  outputOf?: OutputOf,
+): RowOutcome {
+  return medianOf(searches, (search) => findIn(search, signature, budget, outputOf));
 }
 
 /** Whether the unmutated server is known to have this anomaly, which a short campaign may not show. */
@@ -133,8 +138,13 @@ function medianOf(searches: readonly Search[], firstIn: (search: Search) => Find
 }
 
 /** Judges the campaigns of a row's control. Anomalies of other kinds are listed, since they need an explanation too. */
-export function controlOutcome(searches: readonly Search[], signature: Signature, budget: number): string {
-  if (searches.some((search) => findIn(search, signature, budget) !== undefined)) return 'fails';
+export function controlOutcome(
+  searches: readonly Search[],
+  signature: Signature,
+  budget: number,
+  outputOf?: OutputOf,
+): string {
+  if (searches.some((search) => findIn(search, signature, budget, outputOf) !== undefined)) return 'fails';
   if (searches.some(({ decided }) => decided === 0)) return 'inconclusive';
   const anomalies = searches.flatMap(({ failures }) => failures.flatMap((failure) => failure.anomalies));
   const kinds = [...new Set(anomalies.map(kindOf))];

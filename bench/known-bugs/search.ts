@@ -84,6 +84,21 @@ export function replays(checkout: string, { store, run }: Find): boolean {
   return replayed.fingerprint === stored.fingerprint && replayed.valid === false;
 }
 
+/** The output of the servers in a run. A campaign does not store it, so this replays the run. */
+export function replayedOutput(checkout: string, store: string, run: string): string {
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [commandIn(checkout), 'replay', run, '--store', store, '--log'],
+    {
+      encoding: 'utf8',
+      maxBuffer: 2 ** 28,
+    },
+  );
+  const writes = [...stdout.matchAll(/^ *[\d.]+ +\S+ +console\.\w+: (.*)$/gm)];
+  if (writes.length === 0) throw new Error(`the replay of ${run} shows no output of a server: ${stderr}`);
+  return writes.map(([, written]) => written!.replaceAll('\\n', '\n')).join('');
+}
+
 function commandIn(checkout: string): string {
   return join(checkout, 'bin/momus.mjs');
 }

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -53,11 +53,8 @@ test('no control is the affected version with the same settings', () => {
 });
 
 test('a signature can require a line in the log of a server', () => {
-  const store = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
-  onTestFinished(() => rmSync(store, { recursive: true, force: true }));
-  mkdirSync(join(store, 'runs/r/logs/n2'), { recursive: true });
-  writeFileSync(join(store, 'runs/r/logs/n2/server.log'), 'bad checksum\n');
-  const of = (log: RegExp) => outcomeOf([{ ...searchWith(1), store }], { ...SIGNATURE, log }, 60).result;
+  const of = (log: RegExp) =>
+    outcomeOf([searchWith(1)], { ...SIGNATURE, log }, 60, () => 'bad checksum').result;
   expect([of(/bad checksum/), of(/panic/)]).toEqual(['found', 'missed']);
 });
 
