@@ -144,7 +144,11 @@ async function runInContainer(
 
 /** Opens a tunnel for the port of `serve` or the debugger, and returns the flag for the same port in the container. */
 async function portOf(command: Command): Promise<{ tunnel: Tunnel; flag: string } | undefined> {
-  const { port, inspect } = command.opts<ServeFlags & ReplayFlags>();
+  const { port, inspect, gdb } = command.opts<ServeFlags & ReplayFlags>();
+  if (gdb !== undefined)
+    throw new UsageError(
+      '--gdb: gdb cannot reach a run in a container, or its files; use --stacks, or a Linux host',
+    );
   if (command.name() === 'serve') {
     const tunnel = await Tunnel.open(
       port === undefined ? [USUAL_PORT, 0] : [readCount(port, '--port', 65_535)],

@@ -40,3 +40,18 @@ export type CoreNews =
 export function processText({ node, program, id }: ProcessName): string {
   return `${node} ${program} (PID ${id})`;
 }
+
+/** The task of `serve-gdb.ts`. */
+export interface GdbTask extends Selection {
+  readonly port: number;
+  /** The time of the violation, at which gdb stops as well. */
+  readonly violation: Nanos | undefined;
+}
+
+export type GdbNews =
+  /** The run waits for gdb, once this message has a reply. */
+  | { readonly port: number; readonly at: Nanos; readonly process: ProcessName; readonly executable: string }
+  /** The run has reached the moment, with these live processes. */
+  | { readonly running: readonly ProcessName[] }
+  | { readonly ambiguous: readonly ProcessName[] }
+  | { readonly error: string };

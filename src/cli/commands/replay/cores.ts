@@ -1,9 +1,8 @@
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { temporaryDirectory } from '../../../core/runtime/temporary-directory.ts';
-import { quoted } from '../../../core/spec/quoted.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
-import { inSeconds, type Nanos } from '../../../core/world/nanos.ts';
+import { inSeconds } from '../../../core/world/nanos.ts';
 import {
   type Core,
   type CoreNews,
@@ -12,13 +11,12 @@ import {
   processText,
 } from '../../../run/native/messages.ts';
 import { requireGdb, stacksOf } from '../../../run/native/stacks.ts';
-import { judgedRun, readMoment } from '../../../run/past/moment.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { debuggerFlagIn } from './debugger-flags.ts';
 import type { InspectedReplay } from './inspect.ts';
-import { nothingSelected, requireTraced } from './traced-run.ts';
+import { momentOf, nothingSelected, pathArgument, requireTraced } from './traced-run.ts';
 
 const MODULE = new URL('../../../run/native/dump-cores.js', import.meta.url).href;
 
@@ -66,7 +64,7 @@ export async function coreDumper(
           const death = one.death === undefined ? '' : `, ${one.death}`;
           print(terminal.paint.bold(`${processText(one)} at ${inSeconds(one.at)}${death}`));
           if (stacks) print(stacksOf(one).replace(/^(?=.)/gm, '  '));
-          if (core !== undefined) print(`  gdb ${shown(one.executable)} ${shown(one.file)}`);
+          if (core !== undefined) print(`  gdb ${pathArgument(one.executable)} ${pathArgument(one.file)}`);
         }
         print('');
       } finally {
@@ -74,21 +72,4 @@ export async function coreDumper(
       }
     },
   };
-}
-
-async function momentOf(
-  flag: string,
-  at: string | undefined,
-  resolved: ResolvedSpec,
-  recorded: RecordedRun | undefined,
-): Promise<Nanos> {
-  if (at === undefined && recorded?.valid === true)
-    throw new UsageError(`${flag}: this run has no violation; choose a moment, as in --at 2.5s`);
-  return readMoment(at ?? 'violation', '--at', () => judgedRun(resolved, recorded));
-}
-
-/** A path as an argument of a shell command. */
-function shown(path: string): string {
-  const short = relative('.', path);
-  return quoted(short.startsWith('..') ? path : short);
 }

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 
-const DEBUGGERS = ['inspect', 'core', 'stacks'] as const;
+const DEBUGGERS = ['inspect', 'gdb', 'core', 'stacks'] as const;
 
 const given = (flags: ReplayFlags) => DEBUGGERS.filter((name) => flags[name] !== undefined);
 
@@ -16,7 +16,7 @@ export function checkDebuggerFlags(flags: ReplayFlags): void {
   if (second !== undefined && first !== 'core')
     throw new UsageError(`--${first}: cannot be combined with --${second}`);
   if (flags.at !== undefined && first === undefined)
-    throw new UsageError('--at: sets the moment for a debugger; add --inspect, --core or --stacks');
+    throw new UsageError('--at: sets the moment for a debugger; add --inspect, --gdb, --core or --stacks');
   if (flags.process !== undefined && (first === undefined || first === 'inspect'))
-    throw new UsageError('--process: selects a traced process; add --core or --stacks');
+    throw new UsageError('--process: selects a traced process; add --gdb, --core or --stacks');
 }

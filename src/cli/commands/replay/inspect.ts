@@ -19,6 +19,8 @@ const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9229 };
 /** A run that waits for a debugger. */
 export interface InspectedReplay {
   readonly listeners: Partial<PerformListeners>;
+  /** Replaces the error of a run that the debugger has ended. */
+  explain?(error: unknown): unknown;
   /** After the run, explains why the debugger never stopped, if it did not. */
   end(): void | Promise<void>;
 }
@@ -34,7 +36,7 @@ export async function inspector(
   const { spec } = resolved;
   if (resolved.kind === 'system' && spec.world !== 'sim')
     throw new UsageError(
-      `--inspect: the programs of ${inQuotes(spec.system)} are real processes, and only simulated ones can be stepped through; use --core or --stacks`,
+      `--inspect: the programs of ${inQuotes(spec.system)} are real processes, and only simulated ones can be stepped through; use --gdb, --core or --stacks`,
     );
   if (node !== undefined && resolved.kind === 'system') choose(node, nodesOf(resolved), '--node');
   const address = addressIn(inspect === true ? '' : inspect);

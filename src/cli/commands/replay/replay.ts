@@ -30,6 +30,7 @@ import { confirmFix, extraRunsAsked } from './confirm.ts';
 import { coreDumper } from './cores.ts';
 import { checkDebuggerFlags, debuggerFlagIn } from './debugger-flags.ts';
 import { eventLog } from './event-log.ts';
+import { gdbServer } from './gdb.ts';
 import { inspector } from './inspect.ts';
 import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
 import { openSaved } from './open-spec.ts';
@@ -53,6 +54,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const messages: Sent[] = [];
   const inspected =
     (await inspector(resolved, recorded, flags, terminal)) ??
+    (await gdbServer(resolved, recorded, flags, terminal)) ??
     (await coreDumper(resolved, recorded, run, flags, terminal));
   if (!flags.json) terminal.out(`${testHeader(resolved, `seed ${resolved.spec.seed}`, terminal)}\n`);
   const onHappening = allOf([
@@ -65,6 +67,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     onHappening,
     states,
     ...inspected?.listeners,
+  }).catch((error) => {
+    throw inspected?.explain?.(error) ?? error;
   });
   log?.end();
   await inspected?.end();

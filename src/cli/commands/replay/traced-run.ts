@@ -1,7 +1,11 @@
+import { relative } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { quoted } from '../../../core/spec/quoted.ts';
 import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { inSeconds, type Nanos } from '../../../core/world/nanos.ts';
 import { type ProcessName, processText, type Selection } from '../../../run/native/messages.ts';
+import { judgedRun, readMoment } from '../../../run/past/moment.ts';
+import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { choose } from '../../flags/choose.ts';
 
 /** Throws a `UsageError` unless a native debugger can look into the run. */
@@ -23,4 +27,23 @@ export function nothingSelected(
   const wanted = `no traced process${process === undefined ? '' : ` "${process}"`} runs${node === undefined ? '' : ` on ${node}`}`;
   const others = running.length === 0 ? '' : `; running: ${running.map(processText).join(', ')}`;
   return `${wanted} at ${inSeconds(at)}${others}`;
+}
+
+/** Reads `--at`, whose default is the violation. See `readMoment`. */
+export async function momentOf(
+  flag: string,
+  at: string | undefined,
+  resolved: ResolvedSpec,
+  recorded: RecordedRun | undefined,
+  violation?: 'begun',
+): Promise<Nanos> {
+  if (at === undefined && recorded?.valid === true)
+    throw new UsageError(`${flag}: this run has no violation; choose a moment, as in --at 2.5s`);
+  return readMoment(at ?? 'violation', '--at', () => judgedRun(resolved, recorded), violation);
+}
+
+/** A path as an argument of a shell command. */
+export function pathArgument(path: string): string {
+  const short = relative('.', path);
+  return quoted(short.startsWith('..') ? path : short);
 }

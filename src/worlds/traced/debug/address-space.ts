@@ -1,4 +1,4 @@
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 
 export const PAGE_BYTES = 4096;
 
@@ -33,6 +33,10 @@ export class AddressSpace {
     } catch {
       return bytes.subarray(0, 0);
     }
+  }
+
+  write(address: number, bytes: Uint8Array): void {
+    writeSync(this.fd, bytes, 0, bytes.length, address);
   }
 
   /** Reads 8 bytes as an address. Returns 0 if they are inaccessible. */

@@ -42,7 +42,7 @@ export function librariesOf(memory: AddressSpace, regions: readonly Region[]): L
 }
 
 /** Follows the program headers to DT_DEBUG, which points to the loader's `struct r_debug`. */
-function firstEntry(memory: AddressSpace): number {
+export function firstEntry(memory: AddressSpace): number {
   const vector = memory.auxiliaryVector();
   const at = lookUp(vector, AT_PHDR);
   const table = memory.read(at, HEADER_BYTES * lookUp(vector, AT_PHNUM));

@@ -1,3 +1,4 @@
+import { OWN_CODE_ROOM } from '../processors/processor.ts';
 import { Registers } from '../processors/registers.ts';
 import { RIP, RSP } from '../processors/x86-64/layout.ts';
 import { SHARED_AT } from '../trace/shared-place.ts';
@@ -26,7 +27,7 @@ export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: re
   for (let i = 0; i < MAX_INSTRUCTIONS; i++) {
     const region = regionAt(regions, counter);
     if (region === undefined) break;
-    if (region.name !== '' && region.start !== SHARED_AT) {
+    if (!isStub(region)) {
       registers.set(RIP, counter);
       registers.set(RSP, stack);
       break;
@@ -42,4 +43,11 @@ export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: re
     else break;
   }
   return registers;
+}
+
+/** Whether a region holds stubs of the fast path. Adjacent regions of stubs are merged. */
+export function isStub({ start, end, permissions, name }: Region): boolean {
+  return (
+    start === SHARED_AT || (name === '' && permissions === 'r-xp' && (end - start) % OWN_CODE_ROOM === 0)
+  );
 }

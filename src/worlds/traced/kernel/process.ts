@@ -290,6 +290,7 @@ export class LinuxProcess implements Process {
     this.hasExecuted = true;
     this.program = startedAs(this.realId);
     this.isNew = false;
+    this.machine.runState.afterExec?.();
     this.detachAll();
     this.instructions = instructions;
     this.answersCalls = answersCalls;
@@ -341,6 +342,7 @@ export class LinuxProcess implements Process {
       thread.hasEnded = true;
     }
     leader.tracee.waitForEnd();
+    machine.runState.afterEnd?.(this, leader.tracee.status);
     this.threads.clear();
     this.watchCpu(false);
     for (const timer of this.intervalTimers) timer.stop();

@@ -29,6 +29,10 @@ export class RunState {
   readonly kernels: object[] = [];
   /** Called while a process that is about to fail still has its memory: at a fatal signal, or at an exit with an error code. */
   beforeDeath: ((thread: object, death: Death) => void) | null = null;
+  /** Called when a process has executed a program. */
+  afterExec: (() => void) | null = null;
+  /** Called when a process has ended, with its wait status. */
+  afterEnd: ((process: object, status: number) => void) | null = null;
 
   readonly inputs: RunInputs;
 

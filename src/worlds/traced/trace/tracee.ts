@@ -73,6 +73,12 @@ const message = Buffer.allocUnsafeSlow(128);
 /** The registers of the thread into which a call is being injected. */
 const injected = new Registers();
 
+/** A debugger's replacements for `Tracee.run` and `Tracee.step`. They return the same stops, and handle the debugger's own stops in between. */
+export interface TraceeControl {
+  run(tracee: Tracee, signal: number): Stop;
+  step(tracee: Tracee): Stop | null;
+}
+
 /** The ptrace handle of one real thread. The thread is stopped except while a method resumes it. */
 export class Tracee {
   /** Changes when a snapshot replaces the thread by a copy. */
@@ -93,6 +99,7 @@ export class Tracee {
   status = 0;
   /** CPU ticks since the last system call. */
   ticks = 0;
+  control: TraceeControl | null = null;
   private changed = false;
   /** Whether `registers` were read since the thread stopped. */
   private isRead = false;
@@ -127,6 +134,10 @@ export class Tracee {
 
   /** Runs the program's own code, like `resume`. Returns `stop` if that takes long. */
   run(signal = 0): Stop {
+    return this.control === null ? this.runDirectly(signal) : this.control.run(this, signal);
+  }
+
+  runDirectly(signal: number): Stop {
     for (let stop = this.advance(PTRACE_CONT, signal); ; stop = this.waitForTick()) {
       if (stop !== null) return stop;
       if (CHECKED_AT.includes(++this.ticks)) ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
@@ -158,6 +169,10 @@ export class Tracee {
 
   /** Executes one instruction. Returns null when done, or the stop that came first. */
   step(): Stop | null {
+    return this.control === null ? this.stepDirectly() : this.control.step(this);
+  }
+
+  stepDirectly(): Stop | null {
     this.putChanges();
     for (;;) {
       ptrace(PTRACE_SINGLESTEP, this.tid, 0, 0);

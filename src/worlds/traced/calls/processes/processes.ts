@@ -65,6 +65,7 @@ const clone: Handler = (thread) => {
   child.alsoBlocked = tracee.alsoBlocked;
   child.wait();
   const isThread = (flags & CLONE_THREAD) !== 0;
+  if (isThread) child.control = tracee.control;
   const childThread = isThread ? process.newThread(child) : process.fork(child, (flags & CLONE_PARENT) !== 0);
   childThread.credentials = thread.credentials;
   const id = Buffer.alloc(4);
