@@ -7,6 +7,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
 import type { AtHalt } from '../../worlds/sim/moments/halt.ts';
 import { dumpCore } from '../../worlds/traced/debug/dump-core.ts';
+import { goroutinesOf } from '../../worlds/traced/debug/go/goroutines.ts';
 import type { Process, Thread } from '../../worlds/traced/kernel/kernel.ts';
 import { CORE_SIGNALS } from '../../worlds/traced/kernel/resource-limits.ts';
 import { type Death, runStateOf } from '../../worlds/traced/kernel/run-state.ts';
@@ -31,7 +32,10 @@ export const atHalt: AtHalt = ({ sim }, given) => {
     try {
       mkdirSync(task.folder, { recursive: true });
       const executable = dumpCore(thread, death && 'signal' in death ? death.signal : 0, file);
-      send({ core: { ...name, file, executable, at: sim.now, death: death && deathText(death) } });
+      const goroutines = task.stacks ? goroutinesOf(thread) : null;
+      send({
+        core: { ...name, goroutines, file, executable, at: sim.now, death: death && deathText(death) },
+      });
     } catch (error) {
       send({ error: `can't write ${file}: ${(error as Error).message}` });
     }

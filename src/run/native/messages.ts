@@ -1,4 +1,5 @@
 import type { Nanos } from '../../core/world/nanos.ts';
+import type { Goroutine } from '../../worlds/traced/debug/go/goroutines.ts';
 
 /** Selects traced processes. An absent field matches all. */
 export interface Selection {
@@ -19,6 +20,8 @@ export interface CoreTask extends Selection {
   readonly at: Nanos;
   /** An absolute path. */
   readonly folder: string;
+  /** Whether to unwind goroutines, which gdb cannot do in a core file. */
+  readonly stacks: boolean;
 }
 
 /** A core file that was written. */
@@ -28,6 +31,7 @@ export interface Core extends ProcessName {
   readonly at: Nanos;
   /** How the process was about to fail, such as `killed by SIGSEGV`. */
   readonly death?: string | undefined;
+  readonly goroutines: readonly Goroutine[] | null;
 }
 
 export type CoreNews =

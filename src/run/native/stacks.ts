@@ -1,9 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { groupBy } from '../../../checkers/history/operations.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Goroutine } from '../../worlds/traced/debug/go/goroutines.ts';
 import type { Core } from './messages.ts';
 
 const MAX_FRAMES = 64;
+const MAX_IDS = 10;
 
 /** Throws a `UsageError` if gdb is not installed. */
 export function requireGdb(): void {
@@ -13,8 +15,35 @@ export function requireGdb(): void {
     );
 }
 
-/** The stacks of all threads in a core file, from gdb. Threads whose stacks differ only in arguments are listed together. */
-export function stacksOf({ executable, file }: Core): string {
+/** The stacks of a process: those of its goroutines if it is a Go program, and otherwise those of its threads. */
+export function stacksOf(core: Core): string {
+  return core.goroutines === null ? threadStacks(core) : goroutineStacks(core.goroutines);
+}
+
+/** Leaves out the runtime's own goroutines, as Go does. Running ones come first, and equal stacks are listed together. */
+function goroutineStacks(goroutines: readonly Goroutine[]): string {
+  const shown = goroutines
+    .filter(
+      ({ state, frames }) => state === 'running' || frames.some(({ name }) => !name.startsWith('runtime.')),
+    )
+    .sort((a, b) => Number(b.state === 'running') - Number(a.state === 'running'));
+  const groups = groupBy(shown, ({ state, frames }) => {
+    const lines = frames.map(
+      ({ name, file, line }, i) => `\n  ${`#${i}`.padEnd(3)} ${name} at ${file}:${line}`,
+    );
+    return `[${state}]${lines.join('')}`;
+  });
+  return [...groups].map(([stack, group]) => `${titleOf('goroutine', group)} ${stack}`).join('\n');
+}
+
+function titleOf(noun: string, group: readonly { readonly id: number | string }[]): string {
+  const ids = group.slice(0, MAX_IDS).map(({ id }) => id);
+  const more = group.length > MAX_IDS ? ` and ${group.length - MAX_IDS} more` : '';
+  return `${noun}${group.length > 1 ? 's' : ''} ${ids.join(', ')}${more}`;
+}
+
+/** Asks gdb. Threads whose stacks differ only in arguments are listed together. */
+function threadStacks({ executable, file }: Core): string {
   const settings = [
     'auto-load off',
     'debuginfod enabled off',
@@ -35,8 +64,8 @@ export function stacksOf({ executable, file }: Core): string {
     throw new UsageError(`--stacks: gdb could not read the core file: ${stderr.trim()}`);
   const groups = groupBy(threads, ({ frames }) => frames.replace(/ \(\w+=.*\)(?= at | from |$)/gm, ' (...)'));
   const texts = [...groups].map(([common, group]) => {
-    const [title, frames] = group.length === 1 ? ['thread', group[0]!.frames] : ['threads', common];
-    return `${title} ${group.map(({ id }) => id).join(', ')}\n${frames.replace(/^(?=.)/gm, '  ')}`;
+    const frames = group.length === 1 ? group[0]!.frames : common;
+    return `${titleOf('thread', group)}\n${frames.replace(/^(?=.)/gm, '  ')}`;
   });
   return texts.join('').trimEnd();
 }

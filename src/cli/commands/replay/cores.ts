@@ -39,7 +39,7 @@ export async function coreDumper(
     : `${basename(run).replace(/\.ya?ml$/, '')}.cores`;
   const temporary = core === undefined ? temporaryDirectory('momus-cores-') : undefined;
   const folder = temporary?.path ?? resolve(core === true ? beside : core!);
-  const task: CoreTask = { at, folder, node, process: name };
+  const task: CoreTask = { at, folder, stacks: stacks ?? false, node, process: name };
   const cores = new Map<string, Core>();
   let running: readonly ProcessName[] | undefined;
   let error: string | undefined;
