@@ -1,15 +1,30 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
+import { ROOT } from '../../source-files.ts';
+import { program } from '../../suite/requirements.ts';
 import { batch, CAN_DEBUG, storeRuns } from './kv-project.ts';
+
+const GO = `package main
+import "time"
+func wait(c chan int) { <-c }
+func main() {
+  c := make(chan int)
+  for i := 0; i < 2; i++ { go wait(c) }
+  time.Sleep(2 * time.Second)
+  panic("stuck")
+}`;
 
 const temporary = temporaryFolder();
 
 describe.runIf(CAN_DEBUG)('replay --core and --stacks', () => {
   let store: string;
   beforeAll(async () => {
+    mkdirSync(temporary('node_modules'));
+    symlinkSync(ROOT, temporary('node_modules/momus'));
     store = await storeRuns(temporary('.'));
   });
 
@@ -35,6 +50,37 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', () => {
     expect(out).toMatch(/^ {2}threads \d+, \d+/m);
     expect(out).toContain('✓ the same run');
   });
+
+  test.runIf(program('go').isMet())(
+    'all goroutines of a stripped Go program are shown at its panic',
+    async () => {
+      writeFileSync(temporary('stuck.go'), GO);
+      execFileSync('go', ['build', '-ldflags=-s -w', 'stuck.go'], { cwd: temporary('.') });
+      const { out } = await stacksOf('stuck');
+      expect(out).toMatch(
+        /exits with code 2\n {2}goroutine 1 \[running\](\n {4}#.*)* main\.main at .*stuck\.go:8$/m,
+      );
+      expect(out).toMatch(/goroutines \d+, \d+ \[waiting\](\n {4}#.*)* main\.wait at .*stuck\.go:3$/m);
+    },
+  );
+
+  test('a library of the project is found, although the program sees it at another path', async () => {
+    writeFileSync(temporary('lib.c'), 'void fail(int code) { __builtin_abort(); }');
+    writeFileSync(temporary('user.c'), 'void fail(int); int sleep(int); int main() { sleep(2); fail(3); }');
+    const gcc = (...args: string[]) => execFileSync('gcc', ['-g', ...args], { cwd: temporary('.') });
+    gcc('-shared', '-fPIC', '-o', 'libfail.so', 'lib.c');
+    gcc('-o', 'user', 'user.c', '-L.', '-lfail', '-Wl,-rpath,$ORIGIN');
+    expect((await stacksOf('user')).out).toMatch(/killed by SIGABRT\n.*fail \(code=3\) at lib\.c:1/s);
+  });
+
+  /** Runs a program in a function test until it crashes, and replays that. */
+  async function stacksOf(name: string) {
+    const file = temporary(`${name}.test.mjs`);
+    const body = `async ({ host, sleep }) => { await host('a').start('./${name}'); await sleep('5 s'); }`;
+    writeFileSync(file, `import { test } from 'momus/test';\ntest('it', ${body});`);
+    await momus('test', file, '--seed=1', store);
+    return momus('replay', `${name}.test-it-1`, '--stacks', store);
+  }
 
   test.each([
     [['--core', '--process=db'], /--core: no traced process "db" runs at .*; running: n1 kv \(PID 101\)/],

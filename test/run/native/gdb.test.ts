@@ -12,7 +12,8 @@ const temporary = temporaryFolder();
 describe.runIf(CAN_DEBUG)('replay --gdb', () => {
   let store: string;
   beforeAll(async () => {
-    store = await storeRuns(temporary('.'));
+    // Momus then single-steps threads too.
+    store = await storeRuns(temporary('.'), '--switches=instructions');
   });
 
   /** Replays a run while `client` talks to the server, and checks that the run is unchanged. Returns the client's result. */

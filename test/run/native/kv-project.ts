@@ -7,7 +7,7 @@ import { GCC, GDB, TRACING } from '../../suite/requirements.ts';
 export const CAN_DEBUG = process.arch === 'x64' && [TRACING, GCC, GDB].every((one) => one.isMet());
 
 /** Builds the C server in a directory, and stores the failing runs `kv-1` (corrupted writes) and `kv-2` (a crash). Returns the flag for that store. */
-export async function storeRuns(folder: string): Promise<string> {
+export async function storeRuns(folder: string, ...flags: readonly string[]): Promise<string> {
   for (const file of ['kv.c', 'kv.mjs']) copyFileSync(join(import.meta.dirname, file), join(folder, file));
   execFileSync('gcc', ['-g', '-pthread', '-o', 'kv', 'kv.c'], { cwd: folder });
   const store = `--store=${join(folder, '.momus')}`;
@@ -19,7 +19,7 @@ export async function storeRuns(folder: string): Promise<string> {
     '--nemesis=none',
     store,
   ];
-  await momus(...test, '--seed=1');
+  await momus(...test, '--seed=1', ...flags);
   await momus(...test, '--seed=2', '--param=bug=crash');
   return store;
 }
