@@ -12,9 +12,9 @@ const SEQUENCE = Array.from({ length: 12 }, (_, i) =>
 );
 
 /** The sites at which trials strike when a sequence starts over after each. */
-function struck(tried, trials) {
+function struck(tried: Record<string, string>, trials: number) {
   const chooser = new SiteChooser(tried, () => ['process/kill'], randomOf(1));
-  const names = [];
+  const names: string[] = [];
   for (let now = 0; names.length < trials; now++) {
     chooser.arm({ round: 0, frequentFrom: 0 });
     const site = SEQUENCE.find((one) => chooser.visit(one, 'n1', now, true) !== undefined);

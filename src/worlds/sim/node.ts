@@ -81,6 +81,7 @@ export interface SyncEnd {
 
 /** The part of a simulation that processes use. */
 export interface ProcessSurroundings {
+  readonly machines: { readonly sites: { noteSend(node: NodeId, message: unknown): void } };
   readonly now: Nanos;
   readonly queue: EventQueue;
   readonly network: Network;
@@ -156,6 +157,7 @@ export class NodeProcess implements NodeContext<unknown> {
     const { network, now } = this.sim;
     const sender = this.node.index;
     this.carry(receiver, message, network.arrival(sender, receiver, now, message));
+    this.sim.machines.sites.noteSend(this.id, message);
     const again = network.secondArrival(sender, receiver, now);
     if (again !== LOST) this.carry(receiver, message, again);
   }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { coveringRow } from '../../../src/run/campaign/general/covering-array.ts';
 
-const values = (count) => Array.from({ length: count }, (_, i) => i);
-const FACTORS = {
+const values = (count: number) => Array.from({ length: count }, (_, i) => i);
+const FACTORS: Record<string, number[]> = {
   a: values(5),
   b: values(7),
   c: values(4),
@@ -18,7 +18,7 @@ test.each(['one', 'two', 'three'])('48 rows of array %s pair every two values', 
   for (const [i, a] of names.entries())
     for (const b of names.slice(i + 1))
       expect(new Set(rows.map((row) => `${row[a]} ${row[b]}`)).size, `${a} ${b}`).toBe(
-        FACTORS[a].length * FACTORS[b].length,
+        FACTORS[a]!.length * FACTORS[b]!.length,
       );
 });
 

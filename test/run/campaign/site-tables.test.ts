@@ -8,7 +8,7 @@ import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
 const temporary = temporaryFolder();
-const specWith = (name) =>
+const specWith = (name: string) =>
   resolveSpec({ system: 'raft', nemeses: [{ name, parameters: {} }], seed: 1 }, registry).spec;
 const spec = specWith('sites');
 const VISITS = {

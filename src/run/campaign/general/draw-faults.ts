@@ -130,7 +130,16 @@ function drawSites({ model, slowness }: FaultSetting): NemesisSpec[] {
   const kinds = SITE_KINDS.filter((kind) => beyond(model, sites.permits({ kinds: [kind] })).length === 0);
   return kinds.length === 0
     ? []
-    : [{ name: sites.name, parameters: { kinds, longest: milliseconds(slowness * LONGEST) } }];
+    : [
+        {
+          name: sites.name,
+          parameters: {
+            kinds,
+            interval: milliseconds(slowness * 500),
+            longest: milliseconds(slowness * LONGEST),
+          },
+        },
+      ];
 }
 
 function drawExtra(setting: FaultSetting): NemesisSpec[] {

@@ -120,6 +120,14 @@ export class SiteHub implements Sites {
     return true;
   }
 
+  /** Reports a message that an actor has sent to another node. Each kind of message is a site. */
+  noteSend(node: NodeId, message: unknown): void {
+    if (!this.isWatched) return;
+    const type = (message as { readonly type?: unknown } | null)?.type;
+    const description = typeof type === 'string' ? `send ${type.replace(/\d+/g, '#')}` : 'send';
+    this.arrive(newSite(description, messageHash(message), { isFile: false, isTraced: false }), node);
+  }
+
   /** Counts a fault at the site of the current hold. An I/O error also fails the held call. */
   noteTrial(kind: FaultKind): void {
     const { site, call } = this.hold!;

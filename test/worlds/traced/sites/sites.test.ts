@@ -11,7 +11,7 @@ const temporary = temporaryFolder();
 const canRun = TRACING.isMet() && GCC.isMet();
 
 /** Runs store.c under the nemesis. */
-async function tested(name, mode, nemesis) {
+async function tested(name: string, mode: string, nemesis: string) {
   const project = temporary(name);
   mkdirSync(project);
   execFileSync('gcc', [
@@ -60,7 +60,7 @@ test.runIf(canRun)('a stall stops one thread only', async () => {
   // The other thread ticks every 50 ms, for the whole run.
   const ticks = [...`${out}${err}`.matchAll(/([\d.]+) +db +tick/g)].map(([, time]) => Number(time));
   expect(ticks.length).toBeGreaterThan(100);
-  expect(Math.max(...ticks.slice(1).map((time, i) => time - ticks[i]))).toBeLessThan(0.06);
+  expect(Math.max(...ticks.slice(1).map((time, i) => time - ticks[i]!))).toBeLessThan(0.06);
 });
 
 test.runIf(canRun)('an I/O error fails one call only', async () => {
