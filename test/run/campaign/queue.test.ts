@@ -174,3 +174,29 @@ test.runIf(NO_REDIS === undefined)(
   },
   SLOW,
 );
+
+test('the trials of workers at fault sites reach the table, and the next campaign continues', {
+  timeout: SLOW,
+}, async ({ skip }) => {
+  if (redis === undefined) return skip(NO_REDIS);
+  writeFileSync(
+    file,
+    'systems: [abd]\nnemeses: [sites]\ntimeLimit: 5s\nrate: 20\nseeds: 1..4\nstop: { time: 1h }\n',
+  );
+  await readyWorker(redis.url);
+  const trials = async () => {
+    const { stdout } = await compiled(
+      'campaign',
+      file,
+      '--queue',
+      redis!.url,
+      '--store',
+      temporary('sites'),
+      '--json',
+    );
+    return JSON.parse(stdout.split('\n')[0]!).sites.trials;
+  };
+  const first = await trials();
+  expect(first).toBeGreaterThan(4);
+  expect(await trials()).toBeGreaterThan(first);
+});
