@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
@@ -45,11 +45,6 @@ function canRun({ needs, installed }: Scenario): boolean {
   return installed === undefined || (canTrace && installed.every(isInstalled));
 }
 
-/** The image of a scenario is built here, so its digest may differ from the recorded one. */
-function unpinImages(spec: string): void {
-  writeFileSync(spec, readFileSync(spec, 'utf8').replace(/^images:\n(?: .*\n)+/m, ''));
-}
-
 /** Whether this machine must reproduce the stored history. */
 function isPinned({ directory }: FenceRun, scenario: Scenario): boolean {
   const recordedOn = JSON.parse(readFileSync(join(directory, 'machine.json'), 'utf8'));
@@ -71,7 +66,6 @@ export function describeFence(names: readonly string[]): void {
     const directory = project({});
     createProject(directory, build.root, scenario);
     cpSync(run.directory, join(directory, 'run'), { recursive: true });
-    unpinImages(join(directory, 'run/spec.yaml'));
     const replayed: Replay = JSON.parse(momusIn(directory, 'replay', target, '--json'));
     expect(replayed.fingerprint).toMatch(/^[0-9a-f]{16}$/);
     expect(replayed.counts.operations).toBeGreaterThan(0);

@@ -8,7 +8,7 @@ traced:
   - "api: /probe"
   - compose.yaml
 images:
-  momus-test-probe:1: sha256:d75913d77f042a4506e961379fe24e11db61f2161b4725bd4af9f6e5b9bcfc55
+  momus-test-probe:1: sha256:08998843b4a0fc49c7196fda6000fe68ff03a76fd794b88526a0cf513ea81bf3
 variables:
   COMPOSE_PROFILES: null
   COMPOSE_PROJECT_NAME: null
