@@ -116,6 +116,8 @@ const DATA: readonly Data[] = [
     NATS_2_10,
     {
       anomaly: /^(lost:|unconverged|corrupt-state)/,
+      // In a register, NATS #4320 has the same effect.
+      workload: 'set',
       faults: [RESTART],
       without: ANY_DISK_FAULT,
       log: /Catchup for stream|last sequence mismatch/,
