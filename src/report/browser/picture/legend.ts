@@ -35,6 +35,10 @@ export function drawLegend({ pen, run, scene, ink }: Frame, hint: string): void 
     pen.fillStyle = ink.ok;
     pen.fillRect(x + 10, y - SYNC_SIZE / 2, SYNC_SIZE, SYNC_SIZE);
   };
+  const log = (x: number) => {
+    pen.fillStyle = ink.soft;
+    pen.fillRect(x + 12, y - 2.5, 2, 5);
+  };
   const marks: readonly Mark[] = [
     ['answered', box(ink['ok-soft'], y - 5, 10)],
     ['failed', box(ink.fail, y + 1, 4)],
@@ -46,6 +50,7 @@ export function drawLegend({ pen, run, scene, ink }: Frame, hint: string): void 
           ['lost', lost],
         ] as const)),
     ...(run.hasSyncs ? ([['sync', sync]] as const) : []),
+    ...(run.log.time.length > 0 ? ([['log line', log]] as const) : []),
   ];
   let x = GUTTER;
   for (const [name, draw] of marks) {
