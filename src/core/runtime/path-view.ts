@@ -18,6 +18,19 @@ const SYSTEM = /^\/(usr|s?bin|lib(32|64)?|etc)\//;
 const BEFORE = String.raw`(?<=^|[^\w./~-]|file://|(?:^|\s)-[A-Za-z]|\\[nt])`;
 const AFTER = String.raw`(?![\w~+@%-]|\.\w)`;
 
+/** The real directories that a test and simulated Node.js programs can see. */
+export interface RealDirectories {
+  /** Undefined for a built-in system. */
+  readonly project?: string | undefined;
+  readonly momus?: string | undefined;
+}
+
+/** Locates the project and Momus. `system` is the path of the user's test file or module, or the name of a built-in system. */
+export function realDirectoriesOf(system: string): RealDirectories {
+  const isFile = existsSync(system) && statSync(system).isFile();
+  return { project: isFile ? projectRootOf(dirname(system)) : undefined, momus: MOMUS };
+}
+
 interface Mount {
   readonly real: string;
   readonly seen: string;
