@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   chmodSync,
   copyFileSync,
@@ -10,7 +10,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../../source-files.ts';
 
@@ -25,6 +25,13 @@ export const DIFFERENCES = [
 
 export type Difference = (typeof DIFFERENCES)[number];
 
+const asNobody = ['--reuid=65534', '--regid=65534', '--clear-groups', process.execPath];
+const canSwitchUser =
+  spawnSync('setpriv', [...asNobody, '-e', 'fs.readdirSync(process.argv[1])', ROOT]).status === 0;
+
+/** The differences that this machine can produce. */
+export const POSSIBLE = DIFFERENCES.filter((difference) => difference !== 'user' || canSwitchUser);
+
 /** A clone of the project on somebody's machine. */
 export interface Checkout {
   readonly directory: string;
@@ -37,8 +44,15 @@ export function compileProbe(file: string): void {
   execFileSync('cc', ['-o', file, join(SOURCES, 'probe.c')]);
 }
 
-/** Makes a checkout in the new directory `home`. Without differences, the paths of all checkouts have the same length. */
-export function checkoutIn(home: string, probe: string, differences: readonly Difference[]): Checkout {
+/**
+ * Makes a checkout in the new directory `home`, with the files `added` in its root. Without differences, the paths of all checkouts have the same
+ * length.
+ */
+export function checkoutIn(
+  home: string,
+  added: readonly string[],
+  differences: readonly Difference[],
+): Checkout {
   const has = (difference: Difference) => differences.includes(difference);
   const directory = join(home, has('project path') ? 'a much/longer path/to the-clone' : 'clone');
   const umask = has('umask') ? 0o077 : 0o022;
@@ -48,10 +62,17 @@ export function checkoutIn(home: string, probe: string, differences: readonly Di
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     copyFileSync(join(SOURCES, name), join(directory, name));
   }
-  copyFileSync(probe, join(directory, 'probe'));
+  for (const file of added) copyFileSync(file, join(directory, basename(file)));
   writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(directory, 'node_modules'));
-  for (const name of ['.', 'data', 'node_modules', 'probe', 'package.json', ...files]) {
+  for (const name of [
+    '.',
+    'data',
+    'node_modules',
+    'package.json',
+    ...files,
+    ...added.map((file) => basename(file)),
+  ]) {
     const path = join(directory, name);
     chmodSync(path, (statSync(path).mode & 0o100 ? 0o777 : 0o666) & ~umask);
     const time = has('file times') ? 1e9 : 1.7e9;

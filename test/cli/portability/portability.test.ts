@@ -1,12 +1,17 @@
 // @module-tag slow
-import { spawnSync } from 'node:child_process';
 import { appendFileSync, chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
-import { ROOT } from '../../source-files.ts';
-import { type Checkout, checkoutIn, compileProbe, DIFFERENCES, type Difference } from './checkout.ts';
+import {
+  type Checkout,
+  checkoutIn,
+  compileProbe,
+  DIFFERENCES,
+  type Difference,
+  POSSIBLE,
+} from './checkout.ts';
 
 const SHORT = '--nemesis none --concurrency 4 --rate 40 --time-limit 1s --recovery 0 --settle 100ms'.split(
   ' ',
@@ -30,10 +35,6 @@ const RUNS: Readonly<Record<string, (directory: string) => readonly string[]>> =
 };
 const [FUNCTION_TEST, ...SPEC_TESTS] = Object.keys(RUNS) as [string, ...string[]];
 
-const asNobody = ['--reuid=65534', '--regid=65534', '--clear-groups', process.execPath];
-const canSwitchUser =
-  spawnSync('setpriv', [...asNobody, '-e', 'fs.readdirSync(process.argv[1])', ROOT]).status === 0;
-const POSSIBLE = DIFFERENCES.filter((difference) => difference !== 'user' || canSwitchUser);
 const canRun =
   (await virtualSupport()) === true && existsSync('/usr/bin/python3') && existsSync('/usr/bin/cc');
 
@@ -43,7 +44,11 @@ describe.runIf(canRun)('a failure that CI has found', () => {
   let clones = 0;
 
   function cloneWith(...differences: readonly Difference[]): Checkout {
-    const clone = checkoutIn(join(base, String(++clones).padStart(2, '0')), join(base, 'probe'), differences);
+    const clone = checkoutIn(
+      join(base, String(++clones).padStart(2, '0')),
+      [join(base, 'probe')],
+      differences,
+    );
     if (clones > 1) clone.unpack(ci);
     return clone;
   }

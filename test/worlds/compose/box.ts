@@ -6,8 +6,8 @@ import { momus } from '../../cli/momus.ts';
 import { project } from '../node/project.ts';
 import { smallRoot } from '../traced/small-root.ts';
 
-/** Loads an image with bash, a few tools, the server `/usr/bin/counter` and these files. Files that begin with `#!` are executable. */
-export async function loadBox(name: string, files: Readonly<Record<string, string>>): Promise<void> {
+/** Writes the archive of an image with bash, a few tools, the server `/usr/bin/counter` and these files. Files that begin with `#!` are executable. */
+export function boxArchive(files: Readonly<Record<string, string>>): string {
   const folder = project({});
   const { folder: root } = smallRoot(join(folder, 'root'), {}, ['bash', 'id', 'stat', '../sbin/chroot']);
   execFileSync('gcc', ['-o', join(root, 'usr/bin/counter'), join(import.meta.dirname, 'counter.c')]);
@@ -29,5 +29,10 @@ export async function loadBox(name: string, files: Readonly<Record<string, strin
     root,
     '.',
   ]);
-  expect(await momus('images', 'load', archive, '--name', name)).toMatchObject({ code: 0 });
+  return archive;
+}
+
+/** Loads the image of `boxArchive`. */
+export async function loadBox(name: string, files: Readonly<Record<string, string>>): Promise<void> {
+  expect(await momus('images', 'load', boxArchive(files), '--name', name)).toMatchObject({ code: 0 });
 }

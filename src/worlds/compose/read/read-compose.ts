@@ -34,13 +34,18 @@ export interface ComposeOptions {
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
+interface ReadOptions extends ComposeOptions {
+  /** The project's name if neither a variable nor the files set one. Default: the name of the first file's directory. */
+  readonly defaultName?: string | undefined;
+}
+
 /**
  * Reads Compose files as Compose does, merging each over the previous ones. Throws a `UsageError` with one
  * `file:line:column: why` line for each mistake, and for each unsupported setting of a selected service.
  */
 export function readCompose(
   files: readonly string[],
-  options: ComposeOptions = {},
+  options: ReadOptions = {},
   { legacyCompose, looseCompose }: Semantics = NEWEST,
 ): ComposeProject {
   const { env = process.env } = options;
@@ -58,7 +63,7 @@ export function readCompose(
     shellLookup,
     findings,
   );
-  const projectName = nameOfProject(paths, { folder, lookup: given, findings });
+  const projectName = nameOfProject(paths, { folder, lookup: given, findings }, options.defaultName);
   const lookup: Lookup = (name) => (name === PROJECT_NAME && !legacyCompose ? projectName : given(name));
   const project = loadFiles(paths, { folder, lookup, findings });
   for (const part of ['services', 'volumes'])
@@ -135,12 +140,16 @@ function envFilesOf(folder: string, shell: Lookup): string[] {
 }
 
 /** Returns the project's name: from `COMPOSE_PROJECT_NAME`, else from `name` in the files, else from the directory. */
-function nameOfProject(paths: readonly string[], around: Surroundings): string {
-  const { folder, lookup, findings } = around;
+function nameOfProject(
+  paths: readonly string[],
+  around: Surroundings,
+  defaultName = basename(around.folder),
+): string {
+  const { lookup, findings } = around;
   const declared = declaredName(paths, around);
   const name = findings.isLegacy
-    ? (declared ?? lookup(PROJECT_NAME) ?? basename(folder))
-    : lookup(PROJECT_NAME) || declared || basename(folder);
+    ? (declared ?? lookup(PROJECT_NAME) ?? defaultName)
+    : lookup(PROJECT_NAME) || declared || defaultName;
   const normalized = name.toLowerCase().replace(/[^a-z0-9_-]/g, '');
   return findings.isLegacy ? normalized : normalized.replace(/^[_-]+/, '');
 }

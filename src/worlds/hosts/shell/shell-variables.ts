@@ -9,6 +9,9 @@ const ALL_OTHERS = '*';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+/** A pseudo-variable with the name of the project's root directory, after which Compose names containers. A clone may have another name. */
+export const PROJECT_DIRECTORY = '(project directory)';
+
 /**
  * The shell's variables as one run of a function test sees them. Recorded values take precedence, and every read is
  * recorded.
@@ -45,6 +48,7 @@ export class ShellVariables {
     this.used.set(ALL_OTHERS, null);
     const own = this.recorded.has(ALL_OTHERS) ? [] : Object.keys(this.shell);
     const names = new Set([...own, ...this.recorded.keys()]);
+    names.delete(PROJECT_DIRECTORY);
     return [...names].filter((name) => this.recorded.get(name) !== null).sort();
   }
 

@@ -1,3 +1,4 @@
+import { basename, dirname } from 'node:path';
 import { errorMessage } from '../../../../core/controller/settle.ts';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { TESTER } from '../../../../core/function-test/run/tester.ts';
@@ -6,12 +7,14 @@ import type { ComposeOptions } from '../../../../core/function-test/tools/test-t
 import { isSecret, NOT_STORED } from '../../../../core/spec/secrets.ts';
 import type { UsedImages, UsedVariables } from '../../../../core/spec/test-spec.ts';
 import { fromFolder } from '../../../../core/text/place.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 import { runnableTemplates, type TestCommand } from '../../../../core/world/test-commands.ts';
 import { testCommandsOf } from '../../../compose/host/test-commands.ts';
 import type { ComposeProject } from '../../../compose/project.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
+import { realPathOf } from '../../../node/files/host-folder.ts';
+import { inputsOf } from '../../../servers/run-inputs.ts';
+import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
 import { testCommandsIn, withTemplateSupport } from './template-support.ts';
 
@@ -42,7 +45,7 @@ export async function composeIn(
   const { sim } = run;
   const fail = (error: unknown) => done(errorMessage(error), []);
   try {
-    const stack = await stackOf(files, options, { images, variables }, sim.semantics);
+    const stack = await stackOf(files, options, { images, variables }, sim);
     sim.wakeAt(sim.now, () => void startServices(run, stack).then((names) => done(null, names), fail));
     return stack;
   } catch (error) {
@@ -57,17 +60,21 @@ async function stackOf(
   files: readonly string[],
   options: ComposeOptions,
   { images, variables = {} }: Pick<ComposeRequest, 'images' | 'variables'>,
-  semantics: Semantics,
+  sim: RunOfServices['sim'],
 ): Promise<ComposedStack> {
   const env = { ...process.env, ...valuesOf(variables), ...options.env };
-  const read = readCompose(files, { ...options, env }, semantics);
+  const directory = dirname(files[0] ?? '');
+  const isInRoot = !sim.semantics.showsHost && realPathOf(directory) === inputsOf(sim).paths.project;
+  const defaultName = isInRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;
+  const read = readCompose(files, { ...options, env, defaultName }, sim.semantics);
+  const used = { ...read.variables, ...(defaultName !== undefined && { [PROJECT_DIRECTORY]: defaultName }) };
   const project = {
     ...read,
     // These notes enter the history, so they must not depend on the location of the files.
     notes: [...read.notes.map((note) => fromFolder(note, read.folder)), ...idleNotes(read)],
     warnings: [...read.warnings, ...sizeWarnings(read)].map((warning) => fromFolder(warning, read.folder)),
     variables: Object.fromEntries(
-      Object.entries(read.variables).filter(
+      Object.entries(used).filter(
         ([name, value]) => !Object.hasOwn(options.env ?? {}, name) && !isSecret(name, value ?? ''),
       ),
     ),
