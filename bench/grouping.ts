@@ -8,6 +8,7 @@ import { worldsOf } from '../src/core/world/system.ts';
 import { identifyingFaults, isDamage } from '../src/run/campaign/findings/fault-names.ts';
 import type { Finding } from '../src/run/campaign/findings/findings.ts';
 import type { KnownFinding } from '../src/run/campaign/findings/known-findings.ts';
+import { unsynced } from '../src/run/campaign/findings/lost-files.ts';
 import { keyAfter } from '../src/run/campaign/findings/symptoms.ts';
 import { localExecutor } from '../src/run/campaign/local-executor.ts';
 import { CampaignRun } from '../src/run/campaign/run-campaign.ts';
@@ -43,7 +44,13 @@ async function findingsOf(
 /** The identity that a finding would have if the campaign did not know the name of the seeded bug. */
 function identityOf({ system, symptom, needs }: Finding): string {
   const key = keyAfter({ key: symptom }, needs.some(isDamage));
-  return `${system}: ${key}, ${identifyingFaults(needs).join(' and ') || 'no fault'}`;
+  const files = needs.filter((need) => need.startsWith(unsynced('')));
+  const faults = identifyingFaults(needs.filter((need) => !files.includes(need)));
+  return `${system}: ${key}, ${[...faults, ...files].join(' and ') || 'no fault'}`;
+}
+
+function described(finding: Finding): string {
+  return `${identityOf(finding)} [${finding.kinds[0]}: ${finding.needs.join(', ')}]`;
 }
 
 const every = Number(process.argv[2] ?? 1);
@@ -67,7 +74,7 @@ for (const { name, bugs } of systems.filter((_, i) => i % every === 0))
     for (const identity of findings.map(identityOf))
       bugsOf.set(identity, (bugsOf.get(identity) ?? new Set()).add(bug));
     console.log(
-      `${bug}: ${[...findings.map(identityOf), ...fresh.map((one) => `NEW ${identityOf(one)}`)].join('; ')}`,
+      `${bug}: ${[...findings.map(described), ...fresh.map((one) => `NEW ${described(one)}`)].join('; ')}`,
     );
   }
 await executor.close();
