@@ -75,11 +75,14 @@ import { compatibleServer } from 'momus/servers';
 export const system = compatibleServer({
   name: 'mine',
   protocol: 'redis',
-  deploy: () => ({ processes: () => [{ name: 'mine', command: ['redis-server', '--protected-mode', 'no'] }] }),
+  deploy: () => ({ processes: () => [{ name: 'mine', command: ['redis-server', '--protected-mode', 'no', '--port', 6379] }] }),
 });`;
     const folder = projectWith([], { 'mine.mjs': module });
     const { text } = await inShell(folder, {}, 'test', './mine.mjs', '--nodes', '2', ...SHORT);
     // The two nodes do not replicate.
     expect(text).toContain('✗ stale-read');
+    expect((await inShell(folder, {}, 'explain', './mine.mjs')).text).toContain(
+      'momus test ./mine.mjs --runs 20',
+    );
   },
 );

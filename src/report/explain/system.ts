@@ -53,13 +53,11 @@ export function explainSystem(system: System, argument = system.name): Explanati
 
 function commandsFor({ name, serves, bugs, parameters, tries = [] }: System): (readonly [string, string])[] {
   const more = tries.map(([flags, shows]) => [`momus test ${name} ${flags}`, shows] as const);
-  // A text parameter without a default is required, so the generic commands would not run.
-  if (
-    Object.values(parameters).some(
-      ({ type, default: defaultValue }) => type === 'text' && defaultValue === '',
-    )
-  )
-    return more;
+  // A text parameter without a default may be required, so the system's own commands replace the generic ones.
+  const mayRequireText = Object.values(parameters).some(
+    ({ type, default: value }) => type === 'text' && value === '',
+  );
+  if (mayRequireText && more.length > 0) return more;
   const [, ...others] = Object.keys(serves);
   const [bug] = Object.keys(bugs);
   return [

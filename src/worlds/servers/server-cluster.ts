@@ -115,7 +115,12 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     await server.processes.kill();
     if (this.ended) throw new Error('the run has ended');
     server.exit = null;
-    server.processes.start(this.processesOf(server.site, options));
+    // A module in JavaScript may pass a number, such as a port.
+    const withTexts = ({ command: [program, ...args], ...rest }: ServerProcess): ServerProcess => ({
+      ...rest,
+      command: [program, ...args.map(String)],
+    });
+    server.processes.start(this.processesOf(server.site, options).map(withTexts));
     this.onStart(server);
   }
 
