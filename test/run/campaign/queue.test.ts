@@ -200,3 +200,23 @@ test('the trials of workers at fault sites reach the table, and the next campaig
   expect(first).toBeGreaterThan(4);
   expect(await trials()).toBeGreaterThan(first);
 });
+
+test('workers run function tests', { timeout: SLOW }, async ({ skip }) => {
+  if (redis === undefined) return skip(NO_REDIS);
+  const folder = temporary('functions');
+  mkdirSync(folder);
+  const source =
+    "import { test } from 'momus/test';\ntest('coin', async ({ always }) => always('heads', false));\n";
+  writeFileSync(join(folder, 'coin.test.mjs'), source);
+  writeFileSync(file, `systems: [${JSON.stringify(join(folder, 'coin.test.mjs'))}]\nseeds: 1..2\n`);
+  await readyWorker(redis.url, '--systems', folder);
+  const { exitCode, stdout } = await compiled(
+    'campaign',
+    file,
+    '--queue',
+    redis.url,
+    '--store',
+    temporary('coin'),
+  );
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('2 invalid')]);
+});

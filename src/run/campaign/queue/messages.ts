@@ -38,9 +38,18 @@ const wholeSpec = specSchema.required({
   ...{ settle: true, timeout: true, seed: true, model: true, beyondModel: true, failFast: true, world: true },
 });
 
+/** The spec of a function test leaves out the settings that its code decides. */
+const functionSpec = specSchema.required({
+  system: true,
+  workload: true,
+  seed: true,
+  timeLimit: true,
+  world: true,
+});
+
 const chunkSchema = z.object({
   cell: text,
-  spec: wholeSpec,
+  spec: wholeSpec.or(functionSpec),
   seeds: z.array(seed).min(1).max(MAX_SEEDS).readonly(),
   untilInvalid: z.boolean(),
   skipsSnapshots: z.boolean().optional(),
