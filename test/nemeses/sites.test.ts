@@ -41,6 +41,13 @@ test('simulated nodes have sites, and a correct system passes', async () => {
   expect(second.outcome.fingerprint).toBe(first.outcome.fingerprint);
 });
 
+test('a scripted fault that misses its site is a blind spot', async () => {
+  const kill = { at: 1e9, kind: 'process/kill', node: 'n1', site: 'fsync gone [abc]' } as const;
+  const input = { system: 'raft', seed: 1, timeLimit: 3e9, script: { faults: [kill] } };
+  const { outcome } = await runSpec(resolveSpec(input, registry));
+  expect(JSON.stringify(outcome.verdicts)).toContain('a fault missed its site, fsync gone [abc]');
+});
+
 test('sites need virtual time', () => {
   expect(() => resolveSpec({ system: 'etcd', world: 'linux', nemeses, seed: 1 }, registry)).toThrow(
     'only in virtual time',

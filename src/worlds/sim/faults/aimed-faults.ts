@@ -10,6 +10,9 @@ const BEFORE_RESPONSES: readonly FaultEvent[] = ['before-response', 'after-sync'
 /** For each event that a test has asked for, whether any fault struck at it. */
 const asked = new WeakMap<Simulation, Map<FaultEvent, boolean>>();
 
+/** The sites that faults waited for in vain. */
+const missedSites = new WeakMap<Simulation, Set<string>>();
+
 /** Waits for the event at which a fault is aimed, and calls `inject`. Resolves to the outcome. */
 export function performAimed(
   sim: Simulation,
@@ -69,6 +72,7 @@ export function performAtSite(
       sim.unsettled = true;
     };
     const deadline = sim.at(sim.now + (fault.within ?? USUAL_WAIT), () => {
+      missedSites.set(sim, (missedSites.get(sim) ?? new Set<string>()).add(site));
       stop();
       strike();
     });
@@ -84,11 +88,15 @@ export function performAtSite(
   });
 }
 
-/** Describes the events that faults waited for in vain throughout a run, as blind spots. */
+/** Describes the events and sites that faults waited for in vain throughout a run, as blind spots. */
 export function missedEvents(sim: Simulation): string[] {
-  return [...(asked.get(sim) ?? [])]
+  const events = [...(asked.get(sim) ?? [])]
     .filter(([, wasHit]) => !wasHit)
     .map(([on]) => `no fault struck ${FAULT_EVENTS[on]} (on=${on}): the event never happened in time`);
+  const sites = [...(missedSites.get(sim) ?? [])].map(
+    (site) => `a fault missed its site, ${site}: it was not reached in time, or the program was rebuilt`,
+  );
+  return [...events, ...sites];
 }
 
 function noteAim(sim: Simulation, on: FaultEvent, isHit: boolean): void {
