@@ -10,6 +10,9 @@ const LAZY_SYNC: Weakness = {
   after: ['power loss'],
 };
 
+/** The definition of a stream is not synced either. */
+const LOST_STREAM: Weakness = { ...LAZY_SYNC, anomalies: ['corrupt-state'], message: /stream-exists/ };
+
 export const nats: System = {
   name: 'nats',
   about: 'NATS JetStream: a stream of messages, replicated on every server by Raft',
@@ -41,7 +44,7 @@ export const nats: System = {
   weaknesses: (parameters) =>
     (new Map(ownSettings(parameters)).get('jetstream.sync_interval') ?? parameters.sync) === 'always'
       ? []
-      : [LAZY_SYNC],
+      : [LAZY_SYNC, LOST_STREAM],
   // Blocks of messages, of a stream and of its Raft log.
   checksummedFiles: '*.blk',
   module: import.meta.url,
