@@ -9,7 +9,9 @@ import { fuzz } from '../effort.ts';
 import { Ailments } from './ailments.ts';
 import { generatorOf, schedule, together, valuesOf } from './schedule.ts';
 
-const EPISODIC = Object.keys(nemeses).filter((name) => name !== 'swarm' && name !== 'sites');
+/** `sites` injects faults only into running programs, and has its own tests. */
+const TIMED = Object.keys(nemeses).filter((name) => name !== 'sites');
+const EPISODIC = TIMED.filter((name) => name !== 'swarm');
 
 /** An episode of `lag` is a sequence of faults, each with its own duration. */
 const SEQUENCES = ['lag'];
@@ -67,7 +69,8 @@ test('a nemesis uses only the kinds of fault that it says it uses', () => {
 });
 
 test('a nemesis comes to use every kind of fault that it says it uses', () => {
-  for (const [name, nemesis] of Object.entries(nemeses)) {
+  for (const name of TIMED) {
+    const nemesis = nemeses[name]!;
     const seen = new Set<string>();
     for (let seed = 0; seed < 40; seed++)
       for (const { fault } of schedule(name, { seed })) seen.add(fault.kind);
@@ -111,7 +114,7 @@ test('between its faults a nemesis leaves at least half of its interval', () => 
 });
 
 test('the same seed gives the same schedule, another seed another', () => {
-  for (const name of Object.keys(nemeses)) {
+  for (const name of TIMED) {
     expect(schedule(name, { seed: 5 }), name).toEqual(schedule(name, { seed: 5 }));
     expect(schedule(name, { seed: 5 }), name).not.toEqual(schedule(name, { seed: 6 }));
   }

@@ -51,10 +51,10 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(20);
 }
 
-/** Whether a process has executed the example's server, after the programs that launch it. */
+/** Whether the example's server listens on port 8080 in a process's network. Before that, it would fail to bind once Momus is gone. */
 function isServer(pid: number): boolean {
   try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('/usr/bin/python3');
+    return /:1F90 0+:0000 0A /.test(readFileSync(`/proc/${pid}/net/tcp`, 'utf8'));
   } catch {
     return false;
   }
