@@ -1,18 +1,7 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { type Region, regionsOf } from '../trace/regions.ts';
 
 export const PAGE_BYTES = 4096;
-
-/** A line of /proc/PID/maps. */
-export interface Region {
-  readonly start: number;
-  readonly end: number;
-  /** Such as `r-xp`. */
-  readonly permissions: string;
-  /** The offset in the file. */
-  readonly offset: number;
-  /** The real path of the file, a label such as `[stack]`, or empty. */
-  readonly name: string;
-}
 
 /** The memory of a stopped process, as a debugger accesses it: regardless of page permissions. */
 export class AddressSpace {
@@ -51,16 +40,7 @@ export class AddressSpace {
   }
 
   regions(): Region[] {
-    const lines = readFileSync(`/proc/${this.tid}/maps`, 'utf8').matchAll(
-      /^(\w+)-(\w+) (\S+) (\w+) \S+ \d+ *(.*)$/gm,
-    );
-    return [...lines].map(([, start, end, permissions, offset, name]) => ({
-      start: Number.parseInt(start!, 16),
-      end: Number.parseInt(end!, 16),
-      permissions: permissions!,
-      offset: Number.parseInt(offset!, 16),
-      name: name!,
-    }));
+    return regionsOf(this.tid);
   }
 
   /** The start addresses of the regions that have private pages, resident or swapped. */

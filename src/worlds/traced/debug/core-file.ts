@@ -1,6 +1,7 @@
 import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { type AddressSpace, PAGE_BYTES, type Region } from './address-space.ts';
+import type { Region } from '../trace/regions.ts';
+import { type AddressSpace, PAGE_BYTES } from './address-space.ts';
 import { words } from './core-notes.ts';
 
 /** A range of memory in a core file. Only its first `length` bytes are stored. */

@@ -1,5 +1,6 @@
 // The notes of an ELF core file on x86-64 (linux/elfcore.h).
-import { PAGE_BYTES, type Region } from './address-space.ts';
+import type { Region } from '../trace/regions.ts';
+import { PAGE_BYTES } from './address-space.ts';
 
 const [NT_PRSTATUS, NT_PRFPREG, NT_PRPSINFO, NT_AUXV, NT_FILE] = [1, 2, 3, 6, 0x46494c45];
 const GENERAL_BYTES = 27 * 8;

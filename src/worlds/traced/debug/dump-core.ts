@@ -2,8 +2,9 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, readlinkSync, realpa
 import { basename, join } from 'node:path';
 import type { Thread } from '../kernel/kernel.ts';
 import { isInRunFolder } from '../run-folder.ts';
+import type { Region } from '../trace/regions.ts';
 import { SHARED_AT } from '../trace/shared-place.ts';
-import { AddressSpace, PAGE_BYTES, type Region } from './address-space.ts';
+import { AddressSpace, PAGE_BYTES } from './address-space.ts';
 import { type Segment, writeCoreFile } from './core-file.ts';
 import { encodeNotes, words } from './core-notes.ts';
 import { LINK_MAP, type Library, librariesOf } from './libraries.ts';

@@ -1,4 +1,5 @@
-import { type AddressSpace, type Region, regionAt } from './address-space.ts';
+import type { Region } from '../trace/regions.ts';
+import { type AddressSpace, regionAt } from './address-space.ts';
 
 /** An entry of the dynamic loader's list of libraries (`struct link_map` in link.h). */
 export interface Library {

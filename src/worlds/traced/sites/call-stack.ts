@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { nameHash } from '../../../core/coverage/feature-hash.ts';
 import type { Process, Thread } from '../kernel/kernel.ts';
@@ -6,6 +5,7 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { CodeFile } from '../symbols/code-file.ts';
 import type { FrameRule } from '../symbols/frame-table.ts';
 import { lastAtMost } from '../symbols/sorted.ts';
+import { regionsOf } from '../trace/regions.ts';
 
 /** Enough to get past the standard library of Go, and few enough that callers far away do not split a site. */
 const MAX_FRAMES = 12;
@@ -117,14 +117,10 @@ function find(mappings: readonly Mapping[], address: number): Mapping | undefine
 }
 
 function executableMappings(tid: number): Mapping[] {
-  const lines = readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(
-    /^(\w+)-(\w+) ..x. (\w+) \S+ \d+ *(\/.*)?/gm,
-  );
-  return [...lines].map(([, start, end, offset, path = '']) => ({
-    start: Number.parseInt(start!, 16),
-    end: Number.parseInt(end!, 16),
-    offset: Number.parseInt(offset!, 16),
-    path,
-    module: basename(path),
-  }));
+  return regionsOf(tid)
+    .filter(({ permissions }) => permissions.includes('x'))
+    .map(({ start, end, offset, name }) => {
+      const path = name.startsWith('/') ? name : '';
+      return { start, end, offset, path, module: basename(path) };
+    });
 }

@@ -2,7 +2,8 @@ import { readlinkSync } from 'node:fs';
 import { wordAt } from '../../disk/elf.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { RIP, RSP } from '../../processors/x86-64/layout.ts';
-import { AddressSpace, type Region } from '../address-space.ts';
+import type { Region } from '../../trace/regions.ts';
+import { AddressSpace } from '../address-space.ts';
 import { shownRegisters } from '../shown-registers.ts';
 import { type GoFrame, GoModule } from './module.ts';
 
