@@ -18,7 +18,7 @@ export type SiteFault = (typeof SITE_FAULTS)[number];
 
 /** A place in a program at which a fault can strike: a file operation, a send or a receive, with its calling context. */
 export interface Site {
-  /** The call, its file or peer, the function if it is known, and the ID: `fsync wal/#.wal in syncLog [1k3x9z]`. */
+  /** The call, its file, the function if it is known, and the ID: `fsync wal/#.wal in syncLog [1k3x9z]`. */
   readonly name: string;
   readonly id: string;
   readonly isFile: boolean;

@@ -35,7 +35,7 @@ function build(sizes: readonly number[], random: RandomStream): number[][] {
   const counts = new Map<string, number>();
   const keyOf = (a: number, x: number, b: number, y: number) =>
     a < b ? `${a}=${x} ${b}=${y}` : `${b}=${y} ${a}=${x}`;
-  // A pair counts relative to how often it would occur by chance. A factor paired with itself counts its values.
+  // A pair counts relative to how often it would occur in random rows. A factor paired with itself counts its values.
   const costOf = (a: number, x: number, b: number, y: number) => {
     const count = counts.get(keyOf(a, x, b, y)) ?? 0;
     return Math.sqrt(count) * sizes[a]! * sizes[b]!;

@@ -10,7 +10,7 @@ const OF_ALL = ['power loss', 'kill', 'slow disk', 'disk errors'] as const;
 const OF_CLUSTERS = [...OF_ALL, 'pause', 'partition', 'lag', 'corruption'] as const;
 const OF_SINGLE_SERVERS = [...OF_ALL, 'retry'] as const;
 
-/** The faults that strike during a longer one. */
+/** The second kind of fault in a run with two. */
 const INTERRUPTIONS = ['power loss', 'kill', 'pause', 'partition'] as const;
 
 /**
@@ -21,7 +21,7 @@ const MODES = ['sites', 'sites with lag', 'one fault', 'two faults', 'no faults'
 
 /** The choices of one run. */
 export interface Choices {
-  /** The first lasts longest, so that the second strikes meanwhile. */
+  /** The kinds of fault, which overlap. */
   readonly troubles: readonly Trouble[];
   /** Whether the run has three or more nodes. */
   readonly isCluster: boolean;
@@ -54,7 +54,7 @@ export function choicesOf(
     second: isCluster ? INTERRUPTIONS : INTERRUPTIONS.slice(0, 2),
     // A tunable also keeps its default.
     ...prefixed('tunable ', system.tunables, [undefined]),
-    ...prefixed('shape ', workload.shapes, []),
+    ...prefixed('shape ', workload.shapes),
   };
   const rowOf = (one: Seed) =>
     coveringRow(`${name}/${isCluster}`, factors, Math.floor(numberOf(one) / (alternates ? 2 : 1)));

@@ -160,7 +160,7 @@ export class SiteHub implements Sites {
       // Simulated programs have no native stack, so the previous file operation is the context.
       const context = isFile
         ? nameHash(previous)
-        : messageHash(isBinary(event.content) ? null : event.content);
+        : messageHash(ArrayBuffer.isView(event.content) ? null : event.content);
       if (isFile) previous = description;
       this.arrive(
         newSite(description, mix(nameHash(description), context), { isFile, isTraced: false }),
@@ -172,8 +172,4 @@ export class SiteHub implements Sites {
 
 function describe(event: MachineEvent): string {
   return 'file' in event ? `${event.call} ${filePattern(event.file)}` : event.call;
-}
-
-function isBinary(content: unknown): boolean {
-  return ArrayBuffer.isView(content);
 }
