@@ -62,6 +62,8 @@ export default defineConfig(({ mode }) => {
         MOMUS_FUZZ: String(effort),
         // Tests build their images locally, or name a registry on this machine.
         MOMUS_PULL: 'never',
+        // A snapshot that fails would otherwise only make a run slower.
+        MOMUS_FALLBACKS: 'fail',
         // Only this run adds to CI's counts, not the runs of vitest that tests start.
         MOMUS_CI_COUNTS: '',
         // Parsing this file takes longer than the rest of Node's startup. Only the end-to-end tests download anything.

@@ -7,6 +7,7 @@ import { ROOT, sourceFiles } from '../source-files.ts';
 const INTERNAL = [
   'MOMUS_CALLED_AS',
   'MOMUS_ENGINE_OUTSIDE',
+  'MOMUS_FALLBACKS',
   'MOMUS_INSTALLING',
   'MOMUS_PROGRAM',
   'MOMUS_RUN',

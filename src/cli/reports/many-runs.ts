@@ -79,7 +79,12 @@ function totals(
     paint.green(`✓ ${judged.length - invalid - unknown} valid`),
   ].filter((tally) => tally !== '');
   const of = results.length < asked ? stoppedAfter(results.length, asked, 'run') : counted(asked, 'run');
-  const work = `${counted(sum('operations'), 'operation')}, ${counted(sum('faults'), 'fault')}`;
+  const fallbacks = sum('snapshotFallbacks');
+  const work = [
+    counted(sum('operations'), 'operation'),
+    counted(sum('faults'), 'fault'),
+    ...(fallbacks > 0 ? [counted(fallbacks, 'failed snapshot')] : []),
+  ].join(', ');
   return `${of}: ${tallies.join(', ')}${paint.dim(` · ${work}`)}`;
 }
 

@@ -21,6 +21,7 @@ import { checkersOf, type Performed } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { sabotagedWorld } from '../mutate/sabotaged-world.ts';
 import { Boot, bootSeedOf } from '../snapshots/boot.ts';
+import { withFallbacks } from '../snapshots/fallbacks.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
@@ -172,7 +173,7 @@ export async function perform(
     });
     if (result !== null) return result;
   }
-  return resultOf(await performTest(resolve(spec), { folder, ...listeners }));
+  return withFallbacks(resultOf(await performTest(resolve(spec), { folder, ...listeners })));
 }
 
 function resultOf({

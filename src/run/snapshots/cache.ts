@@ -64,7 +64,7 @@ export class SnapshotCache {
   }
 
   /** Performs a job in a copy of a snapshot, and blocks until that has ended. The channel then has the result (`done`) or a report (`broken`). */
-  perform(snapshot: Held, job: unknown): Exclude<State, 'alive'> | 'failed' {
+  perform(snapshot: Held, job: unknown): Exclude<State, 'alive'> | 'died' | 'hung' {
     invariant(this.snapshots.includes(snapshot), 'only a cached snapshot is restored');
     this.channel.put(job);
     this.channel.wake(snapshot.slot);
@@ -75,7 +75,7 @@ export class SnapshotCache {
       const report = this.channel.nextReport(isGone ? 0 : LOOK_EVERY);
       THREAD.signs[EVENTS]!++;
       if (report === null) {
-        if (isGone) break;
+        if (isGone) return 'died';
         // The signal for a child's end cuts a wait short.
         silent += Math.min(1, (performance.now() - began) / LOOK_EVERY);
         this.reap();
@@ -90,7 +90,7 @@ export class SnapshotCache {
       return report.state;
     }
     if (copy !== undefined) this.end([copy]);
-    return 'failed';
+    return 'hung';
   }
 
   remove(snapshot: Held): void {

@@ -12,8 +12,17 @@ const POLLIN = 1;
 /** The descriptors through which a worker process receives from its parent: the IPC channel and the parent pipe. */
 const TO_PARENT = [3, PARENT_PIPE];
 
-/** The states that a copy reports to the worker process. `unusable`: the snapshot's files cannot be restored. `broken`: an assertion has failed. */
-const STATES = ['alive', 'done', 'unusable', 'broken'] as const;
+/** The states that a copy reports to the worker process. */
+const STATES = [
+  'alive',
+  'done',
+  // The snapshot's files cannot be restored.
+  'unusable',
+  // An assertion has failed.
+  'broken',
+  // The run needs work that only the worker process can do.
+  'abandoned',
+] as const;
 export type State = (typeof STATES)[number];
 
 /** A report is a state and a process ID. */

@@ -97,7 +97,10 @@ function beginCopy(frozen: FrozenRun | undefined, channel: Channel): void {
   checkedCall('prctl', PR_SET_PDEATHSIG, SIGKILL);
   // This throws if the worker process has died in the meantime.
   channel.report('alive');
-  markAsCopy(() => exitNow(1));
+  markAsCopy(() => {
+    channel.report('abandoned');
+    return exitNow(1);
+  });
   onFailedAssertion((report) =>
     outside(() => {
       channel.put(report);

@@ -2,6 +2,7 @@ import { InvariantError, recordFailure } from '../../core/faults/invariant.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { SnapshotCache } from './cache.ts';
 import type { Channel } from './channel.ts';
+import { recordFallback } from './fallbacks.ts';
 import { exitNow } from './fork.ts';
 import type { Held } from './held.ts';
 
@@ -34,6 +35,9 @@ export interface CacheUser<S extends Held, Job, Result> {
 /** A completed run, or one that has thrown before it took any snapshot. */
 type End<Result> = { readonly result: Result; readonly taken: readonly Held[] } | { readonly error: unknown };
 
+/** A copy has met one of the documented limitations of snapshots. */
+class AbandonedCopy extends Error {}
+
 let cache: SnapshotCache | undefined;
 let failures = 0;
 
@@ -43,11 +47,12 @@ export async function withCache<S extends Held, Job, Result>(
 ): Promise<Result | null> {
   if (failures >= MAX_FAILURES) return null;
   const end = await perform(user).catch((error) => {
-    // If the error belongs to the test, the run without snapshots reports it.
     failures++;
     cache?.close();
     cache = undefined;
     if (error instanceof InvariantError) throw error;
+    // If the error belongs to the test, the run without snapshots reports it.
+    if (!(error instanceof AbandonedCopy)) recordFallback((error as Error).message);
     return null;
   });
   if (end === null) return null;
@@ -77,7 +82,8 @@ async function perform<S extends Held, Job, Result>(user: CacheUser<S, Job, Resu
       recordFailure(text);
       throw new InvariantError(text);
     }
-    if (report === 'failed') throw new Error('the copy of a snapshot has failed');
+    if (report === 'abandoned') throw new AbandonedCopy();
+    if (report !== 'unusable') throw new Error(`the process that continued from it ${report}`);
     cache.remove(snapshot);
   }
 }

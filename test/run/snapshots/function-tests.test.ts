@@ -1,7 +1,7 @@
 // @module-tag slow
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
@@ -12,7 +12,7 @@ import { expectSearch } from '../../../src/run/snapshots/use.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { descendantsOf, statusOf, templatesOf } from './processes.ts';
+import { descendantsOf, endOwnWorkers, ownTemplates, statusOf, tolerateFallbacks } from './processes.ts';
 
 const FILES = {
   'log.mjs': `
@@ -87,6 +87,8 @@ const pausing = (ms: number): Partial<TestSpec> => ({
   script: { faults: [{ at: sinceStart(ms), kind: 'process/pause', node: 'db' }] },
 });
 
+beforeEach(endOwnWorkers);
+
 describe.runIf(hasSnapshots)('snapshots of function tests', { timeout: 300_000 }, () => {
   test('branches and scripts give the same runs as from time zero', async () => {
     const branches = [at(700, 1), at(700, 2), at(700, 3), at(250, 1)].map((branch) => ({ branch }));
@@ -110,14 +112,17 @@ describe.runIf(hasSnapshots)('snapshots of function tests', { timeout: 300_000 }
   });
 
   test('traced programs are restored with their files, and a destroyed snapshot means a full run', async () => {
+    tolerateFallbacks();
     await expectSameRuns('traced', [{ branch: at(700, 1) }, { branch: at(700, 2) }, pausing(500)]);
-    for (const template of templatesOf(process.pid)) process.kill(template, 'SIGKILL');
-    expect(await run('traced', pausing(500), 'search')).toEqual(await run('traced', pausing(500)));
+    for (const template of ownTemplates()) process.kill(template, 'SIGKILL');
+    const expected = await run('traced', pausing(500));
+    const counts = { ...expected.counts, snapshotFallbacks: 1 };
+    expect(await run('traced', pausing(500), 'search')).toEqual({ ...expected, counts });
   });
 
   test('no process outlives a worker that is killed', async () => {
     for (const seed of [1, 2, 3]) await run('traced', { branch: at(700, seed) }, 'search');
-    const worker = statusOf(templatesOf(process.pid)[0]!)!.parent;
+    const worker = statusOf(ownTemplates()[0]!)!.parent;
     const started = descendantsOf(worker);
     process.kill(worker, 'SIGKILL');
     await expect.poll(() => started.filter(({ pid }) => statusOf(pid) !== null), PATIENT).toEqual([]);

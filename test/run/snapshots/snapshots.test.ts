@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
@@ -14,7 +14,14 @@ import { Store } from '../../../src/store/store.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { ETCD } from '../../suite/requirements.ts';
-import { descendantsOf, statusOf, templatesOf } from './processes.ts';
+import {
+  descendantsOf,
+  endOwnWorkers,
+  ownTemplates,
+  statusOf,
+  templatesOf,
+  tolerateFallbacks,
+} from './processes.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const STORE = join(import.meta.dirname, 'slow-store.mjs');
@@ -65,11 +72,14 @@ function runner() {
   };
 }
 
+beforeEach(endOwnWorkers);
+
 describe.runIf(hasSnapshots)('snapshots', () => {
   test(
     'seeds share a boot and give the same runs as from time zero, also after the snapshot is destroyed',
     LONG,
     async () => {
+      tolerateFallbacks();
       const { fromZero, seed } = runner();
       const pausing = (duration: string) => [{ name: 'pause', parameters: { interval: '100ms', duration } }];
       const spec = await specOf({ system: STORE, nemeses: pausing('10ms') });
@@ -81,8 +91,8 @@ describe.runIf(hasSnapshots)('snapshots', () => {
       expect(await fromZero(other)).toEqual(third);
 
       // One template means that the three seeds have used one snapshot.
-      await expect.poll(() => templatesOf(process.pid), PATIENT).toHaveLength(1);
-      process.kill(templatesOf(process.pid)[0]!, 'SIGKILL');
+      await expect.poll(() => ownTemplates(), PATIENT).toHaveLength(1);
+      process.kill(ownTemplates()[0]!, 'SIGKILL');
       expect(await seed(other)).toEqual(third);
     },
   );

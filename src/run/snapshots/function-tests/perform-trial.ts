@@ -1,6 +1,7 @@
 import type { TestListeners, TestTask } from '../../../core/function-test/run/task.ts';
 import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virtual-time.ts';
 import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
+import { withFallbacks } from '../fallbacks.ts';
 import { keyOf } from './position.ts';
 import { type Profile, Profiler, pays } from './profile.ts';
 
@@ -40,7 +41,7 @@ export async function performTrial(
   const whole = await runInVirtualTime({ ...task, ...listeners, onHappening, hooks });
   remember(key, { ...hooks.profileOf(whole), firstMessage });
   const { history: _, ...result } = whole;
-  return result;
+  return withFallbacks(result);
 }
 
 function remember(key: string, profile: Profile): void {

@@ -233,7 +233,8 @@ async function idleProcess(timeZone: string): Promise<TestProcess | undefined> {
     if (process === undefined) return undefined;
     if (process.isOver) continue;
     if (process.runs === 0 || trusted?.has(process)) return process;
-    if (!(await process.request({ type: 'isOutdated' }))) return process;
+    // The request fails if the process has just been killed.
+    if (!(await process.request({ type: 'isOutdated' }).catch(() => true))) return process;
     process.kill();
   }
 }
