@@ -34,7 +34,7 @@ export interface Anomaly {
   readonly kind: string;
   /** Distinguishes anomalies of one kind that different bugs cause. A campaign reports each subtype as a finding of its own. */
   readonly subtype?: string | undefined;
-  /** An explanation in one or a few sentences. */
+  /** An explanation in one or a few sentences. Its wording may change in any release. */
   readonly message: string;
   /** The message split into text and references to operations, which reports turn into links. */
   readonly parts?: readonly Part[] | undefined;
@@ -63,6 +63,10 @@ export interface Anomaly {
   readonly since?: number | undefined;
   /** Values involved in the violation, used to find related operations and log lines. */
   readonly values?: readonly string[] | undefined;
+  /** For `crashed` and `failed`: the error in the program's own words, or the code of a message of Momus, such as `test-timeout`. */
+  readonly error?: string | undefined;
+  /** For `crashed` and `failed`: the source location, such as `shop.test.mjs:12:5`. */
+  readonly at?: string | undefined;
   /** For a crash: the stack trace or log lines. For a violated invariant: its details, if they are long. */
   readonly stack?: readonly string[] | undefined;
 }
@@ -117,6 +121,8 @@ export interface Verdict {
   readonly limits?: readonly string[] | undefined;
   /** When `unknown`: what stopped the checker, and how far it had come. */
   readonly reason?: string | undefined;
+  /** When `unknown`: a stable name for the reason, if the checker has more than one: `no-operations`, `unsupported-feature`. */
+  readonly code?: string | undefined;
   /** Human-readable measurements. */
   readonly notes?: readonly string[] | undefined;
   /** Further measurements, as plain data for reports. */

@@ -32,13 +32,15 @@ function verdictOf(checker: Checker, history: History, options: CheckOptions): V
   const others = unhandledFunctions(checker, history);
   if (others.length > 0) {
     const [expected, actual] = [checker.looksAt!, others].map((names) => list(names.map(formatValue)));
-    return undecided(checker, `${checker.name} looks at ${expected}, but the clients did only ${actual}`);
+    const reason = `${checker.name} looks at ${expected}, but the clients did only ${actual}`;
+    return { ...undecided(checker, reason), code: 'unchecked-operations' };
   }
   try {
     return withEmptyComparison(checker.check(history, options));
   } catch (error) {
     return {
       ...undecided(checker, `the checker ${checker.name} failed: ${String(error)}`),
+      code: 'checker-error',
       ...(error instanceof Error ? { details: { stack: error.stack } } : {}),
     };
   }
@@ -57,6 +59,11 @@ function withEmptyComparison(verdict: Verdict): Verdict {
 /** The verdict `unknown` of a checker that can't decide, with the reason why. */
 export function undecided({ name }: Checker, reason: string): Verdict {
   return { checker: name, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
+}
+
+/** Identifies the reason for an `unknown` verdict, whatever its wording. */
+export function reasonCodeOf({ checker, code }: Verdict): string {
+  return code === undefined ? checker : `${checker}:${code}`;
 }
 
 /** Returns the clients' functions if the checker handles none of them, in which case it could never fail. */
@@ -146,6 +153,12 @@ function merged(name: string, verdicts: readonly Verdict[]): Verdict {
     }),
     ...listing(verdicts.flatMap(blindSpotsIn)),
     reason: reasons.length === 0 ? undefined : reasons.join('; '),
+    ...(reasons.length > 0 && {
+      code: verdicts
+        .filter(({ reason }) => reason)
+        .map(reasonCodeOf)
+        .join(' '),
+    }),
     details: { verdicts },
   };
 }

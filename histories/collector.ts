@@ -5,7 +5,7 @@ import { withEarlierCalls } from './earlier-calls.ts';
 import type { EventLine } from './event.ts';
 import { HistoryFileError } from './history-file-error.ts';
 import { OtherNumbering } from './numbering.ts';
-import { type Marks, NEMESIS, type OpEvent, TYPE_CODE } from './op.ts';
+import { type Marks, type MessageCode, NEMESIS, type OpEvent, TYPE_CODE } from './op.ts';
 import { jsonOf, plainValue } from './plain-value.ts';
 
 /**
@@ -132,12 +132,15 @@ function toOpEvent(event: EventLine, index: number): OpEvent {
   };
 }
 
-function marksOf({ 'final?': isFinal, final = isFinal, position, link }: EventLine): Marks | undefined {
-  if (final !== true && position === undefined && link === undefined) return undefined;
+function marksOf(event: EventLine): Marks | undefined {
+  const { 'final?': isFinal, final = isFinal, position, link, messageCode } = event;
+  const hasCode = typeof messageCode === 'string';
+  if (final !== true && position === undefined && link === undefined && !hasCode) return undefined;
   return {
     ...(final === true && { final }),
     ...(position !== undefined && { position }),
     ...(link !== undefined && { link }),
+    ...(hasCode && { messageCode: messageCode as MessageCode }),
   };
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { encodeEvent, encodeOp } from './encode.ts';
 import type { History } from './history.ts';
-import { NEMESIS, type Op } from './op.ts';
+import { type MessageCode, NEMESIS, type Op } from './op.ts';
 
 const BATCH = 1 << 16;
 
@@ -55,8 +55,42 @@ function hashOf(history: History, encode: (history: History, i: number) => strin
 
 /** Encodes the part of an event that must be equal in two runs for them to count as identical. */
 export function comparableEvent(history: History, i: number): string {
+  return encodeComparable(history, i, history.marks(i)?.messageCode);
+}
+
+/** Whether two histories have the same event `i`, apart from incidental details and the wording of Momus's messages. */
+export function isSameEvent(a: History, b: History, i: number): boolean {
+  const codeIn = (history: History, other: History) =>
+    history.marks(i)?.messageCode ?? impliedCode(history, i, other.marks(i)?.messageCode);
+  return encodeComparable(a, i, codeIn(a, b)) === encodeComparable(b, i, codeIn(b, a));
+}
+
+/** Releases up to 0.3.0 recorded no message codes. Returns `code` if the event has a text of the form that they wrote for it. */
+function impliedCode(history: History, i: number, code: MessageCode | undefined): MessageCode | undefined {
+  if (code === undefined) return undefined;
+  const text = textOf(history.op(i)) ?? '';
+  const fits = code.startsWith('check:')
+    ? text.includes(`${code.slice('check:'.length)}: `)
+    : text.startsWith('the test ');
+  return fits ? code : undefined;
+}
+
+/** The free text of an event: its error, its value, or the details of an invariant. */
+export function textOf({ f, value, error }: Pick<Op, 'f' | 'value' | 'error'>): string | undefined {
+  const text = error ?? (f === 'promise' ? fieldsOf(value).details : value);
+  return typeof text === 'string' ? text : undefined;
+}
+
+function withoutText(event: Op): Op {
+  if (event.error !== undefined) return { ...event, error: undefined };
+  return { ...event, value: event.f === 'promise' ? { ...fieldsOf(event.value), details: null } : null };
+}
+
+function encodeComparable(history: History, i: number, messageCode: MessageCode | undefined): string {
   const f = history.fName(i);
-  if (history.process[i] !== NEMESIS || !Object.hasOwn(COMPARED, f)) return encodeEvent(history, i);
-  const event = history.op(i);
-  return encodeOp({ ...event, ...COMPARED[f]!(event) });
+  const hasDetails = history.process[i] === NEMESIS && Object.hasOwn(COMPARED, f);
+  if (!hasDetails && messageCode === undefined) return encodeEvent(history, i);
+  let event = history.op(i);
+  if (messageCode !== undefined) event = { ...withoutText(event), marks: { ...event.marks, messageCode } };
+  return encodeOp(hasDetails ? { ...event, ...COMPARED[f]!(event) } : event);
 }

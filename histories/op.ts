@@ -32,14 +32,19 @@ export interface Op {
   readonly marks?: Marks | undefined;
 }
 
-/** Additional fields that other tools record and their checkers use. */
+/** Additional fields that only some events have. */
 export interface Marks {
   /** Whether a read is a final read, made after the system has settled (Maelstrom's `:final?`). */
   readonly final?: true | undefined;
   /** The operation's position in its session. `link` is the previous operation's position, or `init` (Jepsen's `causal`). */
   readonly position?: unknown;
   readonly link?: unknown;
+  /** Set if the event's text is a message of Momus, such as a counterexample. Fingerprints use this code in place of the text. */
+  readonly messageCode?: MessageCode | undefined;
 }
+
+/** Identifies a message of Momus whatever its wording: the failure of `check(...)` with a checker, or a reason why Momus failed a test. */
+export type MessageCode = `check:${string}` | 'test-timeout' | 'test-stuck' | 'test-exit-code';
 
 /** An event before the history gives it its index. */
 export type OpEvent = Omit<Op, 'index'>;

@@ -1,8 +1,9 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
+import { lastLineText, programWordsIn, TOLERATED_CALLS } from '../../histories/recorded-texts.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { type Explanation, explained } from './explained.ts';
-import { firstUnsupportedEnd, isUnsupportedEnd } from './unsupported.ts';
+import { firstUnsupportedEnd, isUnsupportedEnd, UNSUPPORTED } from './unsupported.ts';
 
 /** Functions with which a world records that a process ended without being killed by a fault. */
 const CRASH = 'process/crash';
@@ -11,15 +12,18 @@ const STOP = 'process/stop';
 /** The function that records a crash of a client's code, which runs in no process of its own. */
 const CLIENT = 'client/crash';
 
-/** A group of process terminations with the same cause: their messages differ only in numbers. */
+/** A group of process terminations with the same cause: their errors and locations differ only in numbers. */
 export interface Ends {
   /**
    * `mistake`: an uncaught exception or an unexpected exit; `purpose`: the program stopped itself; `fault`: an
    * injected fault explains it; `unsupported`: it used a feature that Momus does not support.
    */
   readonly why: 'mistake' | 'purpose' | 'fault' | 'unsupported';
-  /** The message and the place of the first of these crashes. */
+  /** The error of the first of these terminations, in the program's own words. */
   readonly error: string;
+  readonly at?: string | undefined;
+  /** The error with its location and Momus's explanation. */
+  readonly description: string;
   readonly stack: readonly string[];
   /** Index of the first event. */
   readonly first: number;
@@ -64,11 +68,14 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
   return {
     checker: 'crashes',
     valid: unsupported === null ? anomalies.length === 0 : 'unknown',
-    ...(unsupported && { reason: unsupported.reason }),
+    ...(unsupported && { reason: unsupported.reason, code: UNSUPPORTED }),
     anomalies,
     counts: { crashed: total('mistake'), stopped: total('purpose'), expected: total('fault') },
     vacuous: [],
-    notes: [...of('purpose').map(({ nodes, error }) => `${timesOf(nodes, 'stopped')}: ${error}`), ...hint],
+    notes: [
+      ...of('purpose').map(({ nodes, description }) => `${timesOf(nodes, 'stopped')}: ${description}`),
+      ...hint,
+    ],
   };
 }
 
@@ -123,29 +130,36 @@ export function watchCrashLoops(): OnlineChecker {
   };
 }
 
-type End = Pick<Ends, 'why' | 'error' | 'stack'>;
+type End = Pick<Ends, 'why' | 'error' | 'at' | 'description' | 'stack'>;
 
 /** Parses an event that records the end of a process. Returns undefined for other events. */
 function endOf(f: string, value: unknown, error = 'an unknown error'): End | undefined {
-  if (f === STOP) return { why: 'purpose', error: String(value), stack: [] };
+  if (f === STOP) return { why: 'purpose', error: String(value), description: String(value), stack: [] };
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as EndValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
-  const description = explained(withoutTolerated(error, log), end);
-  if (f === EXIT) return { why, error: `${process}: ${description}`, stack: log };
+  const own = withoutTolerated(error, log);
+  const description = explained(own, end);
+  if (f === EXIT)
+    return {
+      why,
+      error: `${process}: ${programWordsIn(own)}`,
+      description: `${process}: ${description}`,
+      stack: log,
+    };
   return {
     why,
-    error: at ? `${description} at ${at}` : description,
+    error: own,
+    at: at ?? undefined,
+    description: at ? `${description} at ${at}` : description,
     stack: stack.map((frame) => `at ${frame}`),
   };
 }
 
 /** Momus appends a line about the unsupported calls that a failed program had tolerated. The program's own last line says more. */
 function withoutTolerated(error: string, log: readonly string[]): string {
-  if (!error.startsWith('it last printed: it had asked for ')) return error;
-  const last = log.at(-2);
-  return last === undefined ? 'it printed nothing' : `it last printed: ${last}`;
+  return error.startsWith(lastLineText(TOLERATED_CALLS)) ? lastLineText(log.at(-2)) : error;
 }
 
 /** Source of a crash whose event names no node. */
@@ -165,9 +179,9 @@ interface EndValue extends Explanation {
   readonly log?: readonly string[];
 }
 
-/** Grouping key: equal for terminations whose messages differ only in numbers. */
-function causeOf({ why, error }: End): string {
-  return `${why} ${error.replace(/0x[\da-f]+|\d+/gi, '#')}`;
+/** Grouping key: equal for terminations whose errors and locations differ only in numbers. */
+function causeOf({ why, error, at }: End): string {
+  return `${why} ${error} ${at}`.replace(/0x[\da-f]+|\d+/gi, '#');
 }
 
 function count(groups: Map<string, Group>, end: End, node: string, index: number): void {
@@ -181,13 +195,9 @@ function count(groups: Map<string, Group>, end: End, node: string, index: number
   group.nodes.set(node, (group.nodes.get(node) ?? 0) + 1);
 }
 
-function anomalyOf({
-  error,
-  stack,
-  first,
-  nodes,
-}: Pick<Ends, 'error' | 'stack' | 'first' | 'nodes'>): Anomaly {
-  return { kind: 'crashed', message: `${timesOf(nodes, 'crashed')}: ${error}`, ops: [first], stack };
+function anomalyOf({ error, at, description, stack, first, nodes }: Omit<Ends, 'count'>): Anomaly {
+  const message = `${timesOf(nodes, 'crashed')}: ${description}`;
+  return { kind: 'crashed', message, ops: [first], error, ...(at && { at }), stack };
 }
 
 /** `n1 crashed 3 times, n2 once`. */

@@ -53,7 +53,9 @@ function checkFailures(history: History, ofCheckers: boolean): Verdict {
     const value = (history.value(i) ?? {}) as FailedValue;
     if (value.checker !== undefined && !ofCheckers) continue;
     const about = value.checker === undefined ? operationsAbout(history, i) : [];
-    anomalies.push(anomalyOf(value, history.error(i), [...about, i]));
+    const error = history.error(i) ?? 'an unknown error';
+    const anomaly = anomalyOf(value, error, [...about, i]);
+    anomalies.push({ ...anomaly, error: history.marks(i)?.messageCode ?? error });
   }
   return {
     checker: 'failures',
@@ -64,13 +66,14 @@ function checkFailures(history: History, ofCheckers: boolean): Verdict {
   };
 }
 
-function anomalyOf(value: FailedValue, error = 'an unknown error', ops: readonly number[]): Anomaly {
+function anomalyOf(value: FailedValue, error: string, ops: readonly number[]): Anomaly {
   const { at, stack = [], message } = value;
   const [first = error, ...more] = message?.trimStart().split('\n') ?? [];
   return {
     kind: 'failed',
     message: at ? `${explained(first.replace(/:$/, ''), value)} at ${at}` : explained(first, value),
     ops,
+    ...(at && { at }),
     stack: [...more, ...stack.map((frame) => `at ${frame}`)],
   };
 }

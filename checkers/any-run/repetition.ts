@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
+import { parseUnsupportedUse } from '../../histories/recorded-texts.ts';
 import { blindSpot, listing } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { list } from '../history/describe.ts';
@@ -54,7 +55,7 @@ export function tracingLimits(
 
 /** Creates the blind spot for a description such as `semget, for which postgres asked`. */
 function unsupportedFeature(use: string): BlindSpot {
-  const [, what = use, program = 'a program'] = /^(.*), for which (.*) asked$/s.exec(use) ?? [];
+  const { feature: what, program = 'a program' } = parseUnsupportedUse(use);
   return blindSpot(
     `unsupported-feature:${what}`,
     `${program} tried to use ${what}, which is not supported in virtual time; it may behave differently on a real machine`,

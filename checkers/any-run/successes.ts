@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import { blindSpot, listing } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
+import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { killedForGood } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { mostlyFailed } from './mostly-failed.ts';
@@ -31,14 +32,9 @@ export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOpt
     check(history) {
       const verdict = checkSuccesses(history, least);
       if (!lenient || verdict.valid === true) return verdict;
-      const { reason, ...rest } = verdict;
-      const name =
-        verdict.counts.operations === 0
-          ? 'no-operations'
-          : BLIND.test(reason!)
-            ? 'empty-reads'
-            : 'failed-operations';
-      return { ...rest, valid: true, ...listing([blindSpot(name, reason!.replace(PROVES_NOTHING, ''))]) };
+      const { reason, code, ...rest } = verdict;
+      const spot = blindSpot(code as BlindSpotName, reason!.replace(PROVES_NOTHING, ''));
+      return { ...rest, valid: true, ...listing([spot]) };
     },
   };
 }
@@ -53,9 +49,6 @@ export interface SuccessesOptions {
   /** Reports a blind spot in place of `unknown`. */
   readonly lenient?: boolean;
 }
-
-/** Matches the reason that `blindReads` gives. */
-const BLIND = /^none of \d+ reads/;
 
 const PROVES_NOTHING = ', so this run proves nothing';
 
@@ -83,16 +76,17 @@ function checkSuccesses(history: History, least: number): Verdict {
   if (operations === 0)
     return least === 0
       ? { ...verdict, valid: true }
-      : { ...verdict, valid: 'unknown', reason: 'no client performed an operation' };
+      : { ...verdict, valid: 'unknown', code: 'no-operations', reason: 'no client performed an operation' };
   const how = ok === 0 ? `none of ${operations} operations ever` : `only ${ok} of ${operations} operations`;
   if (ok === 0 || ok < least * (operations - excused))
     return {
       ...verdict,
       valid: 'unknown',
+      code: 'failed-operations',
       reason: `${how} succeeded${PROVES_NOTHING}; ${errors.describe()}`,
     };
   const blind = least === 0 ? undefined : blindReads(history);
-  if (blind !== undefined) return { ...verdict, valid: 'unknown', reason: blind };
+  if (blind !== undefined) return { ...verdict, valid: 'unknown', code: 'empty-reads', reason: blind };
   const isFew = ok < LEAST_SHARE * (operations - excused);
   const spots = isFew
     ? [blindSpot('failed-operations', `${how} succeeded; most often the error was "${errors.sorted[0]![0]}"`)]

@@ -1,12 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
+import { parseDiagnosis, quotesUnsupportedApi } from '../../histories/recorded-texts.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
 
-/** The error of a program that Momus saw die of an unsupported feature (`src/worlds/servers/unsupported-features.ts`). */
-const DIAGNOSIS = /^it (ended because .+ is not supported in (virtual time|the simulator))$/;
-
-/** The exception that the simulator throws for a Node.js API that it does not support. */
-const EXCEPTION = /can't be used in a simulation; programs on hosts have it /;
+/** The code of a verdict that is `unknown` because a program died of an unsupported feature. */
+export const UNSUPPORTED = 'unsupported-feature';
 
 /** Errors of a program whose peer has gone. */
 const LOST_PEER =
@@ -15,8 +13,10 @@ const LOST_PEER =
 /** Whether this event reports that a program or a test died of a feature that Momus does not support. */
 export function isUnsupportedEnd(f: string, error: string | undefined): boolean {
   if (error === undefined) return false;
-  if (f === 'process/exit') return DIAGNOSIS.test(error);
-  return (f === 'process/crash' || f === 'client/crash' || f === 'test/failed') && EXCEPTION.test(error);
+  if (f === 'process/exit') return parseDiagnosis(error) !== undefined;
+  return (
+    (f === 'process/crash' || f === 'client/crash' || f === 'test/failed') && quotesUnsupportedApi(error)
+  );
 }
 
 /** The first death by an unsupported feature: its index, and a sentence with the cause and the remedy. */
@@ -36,10 +36,11 @@ function reasonAt(history: History, index: number): string {
   };
   const [node, error] = [history.node(index), history.error(index)!];
   const who = history.fName(index) === 'test/failed' ? 'the test' : node ? `${process} on ${node}` : process;
-  const [, ended, where] = DIAGNOSIS.exec(error) ?? [];
-  if (ended === undefined)
+  const diagnosis = parseDiagnosis(error);
+  if (diagnosis === undefined)
     return `${who} ended because Momus does not support what it used${at ? ` at ${at}` : ''}: ${error}`;
-  return `${who} ${ended}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}`;
+  const { feature, where } = diagnosis;
+  return `${who} ended because ${feature} is not supported in ${where}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}`;
 }
 
 /**
@@ -50,9 +51,9 @@ function reasonAt(history: History, index: number): string {
 export function withoutUnsupportedEffects(verdict: Verdict, history: History): Verdict {
   const end = verdict.valid === false ? firstUnsupportedEnd(history) : null;
   if (end === null) return verdict;
-  const isOwnFault = ({ kind, message, ops }: Anomaly): boolean =>
+  const isOwnFault = ({ kind, error = '', ops }: Anomaly): boolean =>
     (ops.length > 0 && ops.every((op) => Math.max(op, history.pair[op] ?? op) < end.index)) ||
-    (kind === 'crashed' && !LOST_PEER.test(message));
+    (kind === 'crashed' && !LOST_PEER.test(error));
   const anomalies = verdict.anomalies.filter(isOwnFault);
   if (anomalies.length > 0) return { ...verdict, anomalies };
   const notes = verdict.anomalies
@@ -63,6 +64,7 @@ export function withoutUnsupportedEffects(verdict: Verdict, history: History): V
     valid: 'unknown',
     anomalies,
     reason: end.reason,
+    code: UNSUPPORTED,
     notes: [...(verdict.notes ?? []), ...notes],
   };
 }

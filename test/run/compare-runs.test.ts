@@ -23,7 +23,12 @@ function compare(recorded: History, replayed: History, whole = true) {
 }
 
 test('equal histories are the same run', async () => {
-  expect(await compare(three, three)).toEqual({ same: true, events: 3, cutShort: false });
+  expect(await compare(three, three)).toEqual({
+    same: true,
+    events: 3,
+    cutShort: false,
+    fingerprint: fingerprint(three),
+  });
 });
 
 test('the first event that differs is named', async () => {

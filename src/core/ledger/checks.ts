@@ -3,9 +3,12 @@ import { blindSpot } from '../../../checkers/blind-spot.ts';
 import { type BlindSpot, type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
+import type { MessageCode } from '../../../histories/op.ts';
 import { CHECKING, THREAD } from '../determinism/thread-state.ts';
 import type { CheckFailure } from '../function-test/tools/backend.ts';
-import { type Semantics, worded } from '../world/semantics.ts';
+
+/** Number of characters after the checker's name by which a quoted message is recognized. Errors are truncated and put on one line. */
+const QUOTED_LENGTH = 20;
 
 /** The latest result of one checker. */
 interface Check {
@@ -25,7 +28,7 @@ export class Checks {
   private readonly replaced = new Set<string>();
 
   /** Runs a checker. Returns null if it passed. */
-  run(checker: Checker, history: History, semantics: Semantics): CheckFailure | null {
+  run(checker: Checker, history: History): CheckFailure | null {
     THREAD.signs[CHECKING] = 1;
     const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
     THREAD.signs[CHECKING] = 0;
@@ -42,10 +45,7 @@ export class Checks {
       return null;
     }
     if (earlier?.verdict.valid !== false) this.failed.set(id, check);
-    const message = worded(
-      `${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`,
-      semantics,
-    );
+    const message = `${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`;
     this.messages.set(message, verdict.checker);
     return { message, isViolation: verdict.valid === false };
   }
@@ -53,6 +53,16 @@ export class Checks {
   /** The name of the checker that caused an error with this message; undefined if none did. */
   checkerOf(message: unknown): string | undefined {
     return this.messages.get(message as string);
+  }
+
+  /** The code of the message that this text quotes; undefined if it quotes no error of `check(...)`. */
+  codeIn(text: string | undefined): MessageCode | undefined {
+    if (text === undefined) return undefined;
+    for (const [message, checker] of this.messages) {
+      const start = message.slice(0, checker.length + QUOTED_LENGTH);
+      if (text.includes(start) || text.includes(start.replace(/\s+/g, ' '))) return `check:${checker}`;
+    }
+    return undefined;
   }
 
   get hasViolation(): boolean {

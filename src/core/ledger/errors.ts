@@ -63,6 +63,8 @@ export class RaisedErrors {
       kind: entry.kind,
       message: `${entry.how} on ${entry.host}${entry.time === undefined ? '' : ` at ${formatTime(entry.time)}`}: ${described(entry)}`,
       ops: [],
+      error: entry.error,
+      ...(entry.at && { at: entry.at }),
       stack: entry.stack.map((frame) => `at ${frame}`),
     }));
   }

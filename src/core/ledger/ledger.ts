@@ -2,7 +2,11 @@ import { crashes } from '../../../checkers/any-run/crashes.ts';
 import { type DeclaredNemesis, idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
 import { promises } from '../../../checkers/any-run/promises.ts';
 import type { CheckScope } from '../../../checkers/any-run/unchecked.ts';
-import { isUnsupportedEnd, withoutUnsupportedEffects } from '../../../checkers/any-run/unsupported.ts';
+import {
+  isUnsupportedEnd,
+  UNSUPPORTED,
+  withoutUnsupportedEffects,
+} from '../../../checkers/any-run/unsupported.ts';
 import { blindSpot, listing } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
 import { inPrint } from '../../../checkers/compose.ts';
@@ -151,8 +155,8 @@ export class Ledger {
   verdicts(history: History, thrown: string | undefined): Verdict[] {
     const found = this.errors.anomalies(history);
     // A crash caused by a feature that the simulator lacks is not a violation.
-    const unsupported = found.find(({ message }) => isUnsupportedEnd('process/crash', message));
-    const anomalies = found.filter(({ message }) => !isUnsupportedEnd('process/crash', message));
+    const unsupported = found.find(({ error }) => isUnsupportedEnd('process/crash', error));
+    const anomalies = found.filter(({ error }) => !isUnsupportedEnd('process/crash', error));
     const spots = [
       ...this.checks.blindSpots,
       ...this.errors.blindSpots(history),
@@ -170,7 +174,8 @@ export class Ledger {
       ...listing(spots),
       notes,
     };
-    const undecided = own.valid && unsupported && { valid: 'unknown' as const, reason: unsupported.message };
+    const undecided = own.valid &&
+      unsupported && { valid: 'unknown' as const, reason: unsupported.message, code: UNSUPPORTED };
     return [...verdicts, inPrint(withoutUnsupportedEffects({ ...own, ...undecided }, history))];
   }
 }

@@ -137,7 +137,8 @@ export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {})
   const reason = printable(
     `strict mode allows no blind spot; fix or accept ${names.join(', ')}${hints.join('')}`,
   );
-  return [{ checker: 'strict', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason }];
+  const code = names.toSorted().join(' ');
+  return [{ checker: 'strict', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
 /** Marks the blind spots that a test accepts, and adds the verdict of strict mode if the test asks for it. Unreached states are left to `acrossRuns`. */

@@ -87,7 +87,7 @@ export interface Semantics {
    * kernel's version and settings, and the CPU model.
    */
   readonly showsHost: boolean;
-  /** Parts of error messages that enter histories, each with the wording that this version used. */
+  /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
 
@@ -139,10 +139,6 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     separateKernels: world === 'virtual',
     omitsLineVariables: true,
     wording: [
-      // A failed `check(...)` throws its counterexample.
-      [' had returned before ', ' was over before '],
-      ['But the second operation was over', 'But that one was over'],
-      ['Yet the later operation still found', 'Yet that one still found'],
       [
         'programs on hosts have it when they are traced (on Linux, unless the world is sim)',
         'programs on hosts have it in the virtual world (--world virtual)',
@@ -207,7 +203,7 @@ export function semanticsOf(spec: VersionedSpec): Semantics {
   return semantics;
 }
 
-/** An error message as the given semantics word it. Messages enter histories, so their text is part of a fingerprint. */
+/** An error message as the given semantics word it. Only for errors that tested programs receive, and may record or act on. */
 export function worded(message: string, { wording }: Semantics): string {
   return wording.reduce((text, [current, former]) => text.replaceAll(current, former), message);
 }

@@ -160,7 +160,7 @@ export function blindSpotFields(spots: readonly BlindSpot[]): Pick<Judged, 'blin
 }
 
 export function tracesOf(history: History): Traces {
-  const crashes = programEnds(history).map(({ why, error, stack, first, nodes }): Crash => {
+  const crashes = programEnds(history).map(({ why, description: error, stack, first, nodes }): Crash => {
     return { why, error, stack, time: history.time[first]!, hosts: Object.fromEntries(nodes) };
   });
   const injected = new Map<string, number>();

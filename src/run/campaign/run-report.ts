@@ -1,4 +1,6 @@
 import { hostname } from 'node:os';
+import type { Verdict } from '../../../checkers/checker.ts';
+import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
@@ -34,6 +36,7 @@ function judged(
   { seed, outcome, history, logs, took, seen, sites }: JudgedRun,
 ): RunReport {
   const { valid, fingerprint, counts } = outcome;
+  const evidence = evidenceOf(outcome.verdicts);
   const line: RunLine = {
     cell,
     seed,
@@ -45,7 +48,8 @@ function judged(
     events: counts.events ?? 0,
     nanos: counts.nanos ?? 0,
     ...(valid === true ? {} : { kinds: failureKinds(outcome) }),
-    ...evidenceOf(outcome.verdicts),
+    ...evidence,
+    ...(valid === 'unknown' && { names: { ...evidence.names, ...reasonCodes(outcome.verdicts) } }),
     ...(seen === undefined ? {} : { seen }),
   };
   return {
@@ -63,13 +67,19 @@ export function withAllKinds({ line, whole }: RunReport): RunLine {
   return kinds.length === 0 ? line : { ...line, kinds: [...new Set(kinds)] };
 }
 
+/** The codes of the unknown verdicts, by their reasons. */
+function reasonCodes(verdicts: readonly Verdict[]): Record<string, string> {
+  const unknown = verdicts.filter(({ valid }) => valid === 'unknown');
+  return Object.fromEntries(
+    unknown.map((one) => [`unknown: ${one.reason ?? one.checker}`, reasonCodeOf(one)]),
+  );
+}
+
 /** The kind of the first anomaly of each verdict, or the reasons of the unknown verdicts. */
 function failureKinds({ valid, verdicts }: JudgedRun['outcome']): string[] {
   const kinds =
     valid === false
       ? verdicts.flatMap(({ anomalies: [first] }) => (first === undefined ? [] : [first.kind]))
-      : verdicts.flatMap(({ valid: one, checker, reason = checker }) =>
-          one === 'unknown' ? [`unknown: ${reason}`] : [],
-        );
+      : Object.keys(reasonCodes(verdicts));
   return [...new Set(kinds)];
 }

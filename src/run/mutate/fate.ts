@@ -1,6 +1,7 @@
 import { propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS } from '../../../histories/op.ts';
+import { reportsFailedStart } from '../../../histories/recorded-texts.ts';
 import {
   ALL_HOSTS,
   isOfDisks,
@@ -51,14 +52,14 @@ export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performe
     return { status: 'inconclusive', reason: `the verdict was unknown: ${reason}` };
   }
   if (valid === true) return { status: 'survived', reason: explainSurvival(sabotage, log, performed, crash) };
-  const unready = anomalies.find(({ message }) => /\b(not|never|before it was) (\w+ )?ready\b/.test(message));
+  const unready = anomalies.find(({ error = '' }) => reportsFailedStart(error));
   if (isOfDisks(sabotage.kind) && !isChecked && unready !== undefined)
     return {
       status: 'inconclusive',
       reason: `a program failed to start with the damaged data: ${unready.message}`,
     };
   const isImitated = sabotage.kind === 'skip' || sabotage.kind === 'stale';
-  if (isImitated && !isChecked && anomalies.some(({ message }) => message.includes('TypeError')))
+  if (isImitated && !isChecked && anomalies.some(({ error }) => error?.includes('TypeError')))
     return {
       status: 'inconclusive',
       reason: 'the test threw a TypeError, probably because the result was only a copy as JSON',

@@ -42,7 +42,7 @@ export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
   const failure = failureOf(outcome);
   if (failure === undefined) throw new Error('nothing is wrong in this run');
   const { checker, kind, verdict } = failure;
-  return { checker, kind, message: isError(kind) ? errorIn(verdict.anomalies[0]!.message) : undefined };
+  return { checker, kind, message: isError(kind) ? errorOf(verdict.anomalies[0]!) : undefined };
 }
 
 /** The search budget, in simulated events over all runs. A time budget would give different results on each machine. */
@@ -245,21 +245,20 @@ function failing<S>(spec: S, result: RunResult, failure: Failure): FailedRun<S> 
   return { spec, verdict: { ...verdict, anomalies: [anomaly] }, outcome, history: result.history };
 }
 
-/** Whether anomalies of this kind are errors of a test or program, with the error in their message. */
+/** Whether anomalies of this kind are errors of a test or program. */
 export function isError(kind: string): boolean {
   return kind === 'failed' || kind === 'crashed';
 }
 
 /** Whether an anomaly from the same checker matches the target failure. */
 export function isLike({ kind, message }: Failure, anomaly: Anomaly): boolean {
-  return anomaly.kind === kind && (message === undefined || errorIn(anomaly.message) === message);
+  return anomaly.kind === kind && (message === undefined || errorOf(anomaly) === message);
 }
 
-/** Normalizes an error message for comparison: removes the "X crashed N times" prefix and masks all numbers. */
-function errorIn(message: string): string {
-  return message
-    .replace(/^.+? crashed (once|\d+ times).*?: /, '')
-    .replace(/0x[\da-f]+|\b(?=[a-f]*\d)[\da-f]+\b|\d+/gi, '#');
+/** The error and location of an anomaly, with all numbers masked. Undefined for anomalies that releases up to 0.3.0 stored. */
+function errorOf({ error, at = '' }: Anomaly): string | undefined {
+  if (error === undefined) return undefined;
+  return `${error} ${at}`.replace(/0x[\da-f]+|\b(?=[a-f]*\d)[\da-f]+\b|\d+/gi, '#');
 }
 
 /** Parses the history that a pool thread returned. */

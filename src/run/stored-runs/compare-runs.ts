@@ -1,4 +1,4 @@
-import { comparableEvent } from '../../../histories/fingerprint.ts';
+import { comparableEvent, hasFingerprint, isSameEvent } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
@@ -6,7 +6,13 @@ import type { RecordedRun } from '../../store/recorded-run.ts';
 /** The comparison of a replay with the recorded run. */
 export type Comparison =
   /** All recorded events are equal. If the run was cut short, the replay may have more. */
-  | { readonly same: true; readonly events: number; readonly cutShort: boolean }
+  | {
+      readonly same: true;
+      readonly events: number;
+      readonly cutShort: boolean;
+      /** The stored fingerprint, if it matches the stored history. An earlier release may have computed it in another way. */
+      readonly fingerprint?: string;
+    }
   | { readonly same: false; readonly difference: Difference };
 
 /** The first event at which two histories differ. Each side is JSON, or undefined if that history has ended. */
@@ -23,12 +29,15 @@ export async function compareRuns(
   fingerprint: string,
 ): Promise<Comparison> {
   const cutShort = recorded.record === undefined;
-  if (recorded.record?.fingerprint === fingerprint) return { same: true, events: replayed.length, cutShort };
+  if (recorded.record?.fingerprint === fingerprint)
+    return { same: true, events: replayed.length, cutShort, fingerprint };
   const history = await recorded.history();
   const index = firstDifference(history, replayed);
-  // Another version may have computed the fingerprint in another way.
-  if (index === history.length && (cutShort || index === replayed.length))
-    return { same: true, events: index, cutShort };
+  if (index === history.length && (cutShort || index === replayed.length)) {
+    const stored = recorded.record?.fingerprint;
+    const isIntact = stored !== undefined && hasFingerprint(history, stored);
+    return { same: true, events: index, cutShort, ...(isIntact && { fingerprint: stored }) };
+  }
   const difference = { index, recorded: eventAt(history, index), replayed: eventAt(replayed, index) };
   return { same: false, difference };
 }
@@ -36,7 +45,7 @@ export async function compareRuns(
 /** The index of the first event at which two histories differ, or the shorter length if one is a prefix. */
 export function firstDifference(a: History, b: History): number {
   const common = Math.min(a.length, b.length);
-  for (let i = 0; i < common; i++) if (eventAt(a, i) !== eventAt(b, i)) return i;
+  for (let i = 0; i < common; i++) if (!isSameEvent(a, b, i)) return i;
   return common;
 }
 

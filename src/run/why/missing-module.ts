@@ -8,7 +8,9 @@ const MISSING = /(?:Cannot find (?:package|module)|No module named) '([^']+)'/;
 export function refuseMissingModule({ verdicts }: Pick<Outcome, 'verdicts'>): void {
   const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
   if (!anomalies.every(({ kind }) => isError(kind))) return;
-  const name = anomalies.map(({ message }) => MISSING.exec(message)?.[1]).find((one) => one !== undefined);
+  const name = anomalies
+    .map(({ message, error = message }) => MISSING.exec(error)?.[1])
+    .find((one) => one !== undefined);
   if (name === undefined) return;
   throw new UsageError(
     `the run failed because "${name}" is missing, which does not depend on the seed: install or add it, and test again`,

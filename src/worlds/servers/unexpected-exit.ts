@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { lastLineText } from '../../../histories/recorded-texts.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import { crashCause, lastLines, lastWords } from './last-words.ts';
 import { diagnosisIn } from './unsupported-features.ts';
@@ -38,8 +39,7 @@ export function unexpectedExit(
   if (words !== undefined && (words.fatal || !SILENT_SIGNALS.includes(signal ?? '')))
     return { ...end, error: words.message, log: words.lines };
   const log = lastLines(printed, LAST_LINES);
-  const last = log.at(-1);
-  return { ...end, error: last === undefined ? 'it printed nothing' : `it last printed: ${last}`, log };
+  return { ...end, error: lastLineText(log.at(-1)), log };
 }
 
 /** Formats an exit as `ended with code 1`, `was ended by SIGSEGV` or `could not be started`. */

@@ -1,3 +1,9 @@
+import {
+  DIAGNOSIS,
+  diagnosisText,
+  type Simulation,
+  UNSUPPORTED_API,
+} from '../../../histories/recorded-texts.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Observation } from '../../core/world/world.ts';
 
@@ -102,12 +108,11 @@ export class UnsupportedUses {
 }
 
 const PREFIX = 'momus: ';
-const DIAGNOSIS = 'it ended because .+ is not supported in (?:virtual time|the simulator)';
-const AT_END = new RegExp(`${PREFIX}(${DIAGNOSIS})\\n$`);
+const AT_END = new RegExp(`${PREFIX}(${DIAGNOSIS.source})\\n$`);
 
-/** The line that Momus appends to the output of a program that died of an unsupported feature. `checkers/any-run/unsupported.ts` recognizes it in histories. */
-export function diagnosisLine(what: string, where: 'virtual time' | 'the simulator'): string {
-  return `${PREFIX}it ended because ${what} is not supported in ${where}\n`;
+/** The line that Momus appends to the output of a program that died of an unsupported feature. */
+export function diagnosisLine(feature: string, where: Simulation): string {
+  return `${PREFIX}${diagnosisText({ feature, where })}\n`;
 }
 
 /** Returns the diagnosis at the end of this output, if any. */
@@ -120,10 +125,9 @@ export function diagnosisIn(output: string): string | undefined {
  * failed start reports one.
  */
 export function unsupportedStartIn(message: string): Observation | undefined {
-  const [line = '', diagnosis, exception] =
-    new RegExp(`^.*?(?:(${DIAGNOSIS})|(\\w*Error: .+ can't be used in a simulation;.*))`, 'm').exec(
-      message,
-    ) ?? [];
+  const pattern = `^.*?(?:(?<diagnosis>${DIAGNOSIS.source})|(?<exception>\\w*Error: .+ ${UNSUPPORTED_API};.*))`;
+  const found = new RegExp(pattern, 'm').exec(message);
+  const [line, { diagnosis, exception } = {}] = [found?.[0] ?? '', found?.groups];
   const [, node, process] = /([\w.-]+): (\S+) (?:ended with code|was ended by)/.exec(line) ?? [];
   const source = { ...(node !== undefined && { node }), value: process === undefined ? {} : { process } };
   if (diagnosis !== undefined) return { f: 'process/exit', ...source, error: diagnosis };

@@ -1,3 +1,4 @@
+import { unsupportedUseText } from '../../../histories/recorded-texts.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { Observation } from '../../core/world/world.ts';
 import type { Simulation } from '../sim/simulation.ts';
@@ -17,6 +18,6 @@ export function reportOddities(
   };
   return {
     onSpin: (process) => report('process/spin', process),
-    onRefusal: (process, what) => report('process/refused', `${what}, for which ${process} asked`),
+    onRefusal: (process, what) => report('process/refused', unsupportedUseText(what, process)),
   };
 }

@@ -27,9 +27,11 @@ test('crashes by one mistake are one anomaly, with how often each node had it, w
     crash('n1', 'RangeError: too far', 'shop.ts:8:1'),
   );
   expect(verdict.valid).toBe(false);
-  expect(verdict.anomalies).toEqual([
+  expect(verdict.anomalies).toMatchObject([
     {
       kind: 'crashed',
+      error: 'TypeError: no seat 17',
+      at: 'shop.ts:3:7',
       message: 'n1 crashed once, n2 2 times: TypeError: no seat 17 at shop.ts:3:7',
       ops: [0],
       stack: ['at Shop.sell (shop.ts:3:7)'],

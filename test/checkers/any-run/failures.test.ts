@@ -23,6 +23,8 @@ test('a test that threw is an anomaly with its place and its whole message', () 
   expect(anomalies).toEqual([
     {
       kind: 'failed',
+      error: 'AssertionError: not equal: - 1 + 2',
+      at: 'api.test.mjs:7:3',
       message: 'not equal at api.test.mjs:7:3',
       ops: [0],
       stack: ['- 1', '+ 2', 'at api.test.mjs:7:3'],

@@ -86,8 +86,12 @@ export function describeFence(names: readonly string[]): void {
       for (const run of runs)
         if (canRun(scenario) && isPinned(run, scenario))
           test(`the run of ${run.release} replays`, () => {
-            const { same, difference } = unflipped(scenario, run);
-            expect({ same, difference }).toEqual({ same: true });
+            const { same, difference, fingerprint } = unflipped(scenario, run);
+            const stored = JSON.parse(readFileSync(join(run.directory, 'run.json'), 'utf8'));
+            expect({ same, difference, fingerprint }).toEqual({
+              same: true,
+              fingerprint: stored.fingerprint,
+            });
           });
         else
           test(`the spec of ${run.release} runs; its history is from another machine`, () => {

@@ -31,6 +31,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },
   disk: { command: './disk.test.mjs --seed 2', fences: ['coarseDisk'] },
   wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },
+  counterexample: { command: './messages.test.mjs --seed 1 --test counterexample', fences: [] },
+  stuck: { command: './messages.test.mjs --seed 1 --test stuck', fences: [] },
   kernels: { command: `${FUNCTIONS} kernels --world virtual`, fences: ['separateKernels'], needs: 'probe' },
   compose: { command: `${FUNCTIONS} compose`, fences: ['legacyCompose'], needs: 'image' },
   braces: { command: './braces.test.mjs --seed 1', fences: ['looseCompose'], needs: 'image' },

@@ -22,13 +22,12 @@ export function comparisonText(
   replay: Replayed,
   { momus, paint, width }: Terminal,
 ): string {
-  const { repeats, fingerprint } = replay;
+  const { repeats } = replay;
   if (compared.same && compared.events === 0)
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares all that happens`;
   if (compared.same) {
     const cutShort = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
-    // Omit a fingerprint that differs: another version may have computed it differently.
-    const hash = record?.fingerprint === fingerprint ? `, fingerprint ${fingerprint}` : '';
+    const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;
     const same = `the same run: ${grouped(compared.events)} events${hash}`;
     return `  ${paint.green('✓')} ${compared.cutShort ? cutShort : same}`;
   }

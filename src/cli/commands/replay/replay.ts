@@ -63,7 +63,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     flags.diagram === undefined ? undefined : keepSent(messages),
   ]);
   const states = flags.log || page !== undefined;
-  const { outcome, history } = await runJudgedInThread(resolved, {
+  const { outcome: fresh, history } = await runJudgedInThread(resolved, {
     onHappening,
     states,
     ...inspected?.listeners,
@@ -72,8 +72,12 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   });
   log?.end();
   await inspected?.end();
-  const judged = judgedOf(outcome.verdicts, history);
-  const compared = recorded && (await compareRuns(recorded, history, outcome.fingerprint));
+  const judged = judgedOf(fresh.verdicts, history);
+  const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint));
+  // A faithful replay keeps the fingerprint under which the run was stored.
+  const outcome = compared?.same
+    ? { ...fresh, fingerprint: compared.fingerprint ?? fresh.fingerprint }
+    : fresh;
   if (flags.diagram !== undefined) {
     const observed = { history, messages, nodes: nodesOf(resolved) };
     writeFileSync(flags.diagram, diagramOf(outcome.spec, judged, observed));

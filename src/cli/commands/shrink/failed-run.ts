@@ -1,11 +1,17 @@
-import { fingerprint } from '../../../../histories/fingerprint.ts';
+import { hasFingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Outcome } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
-import { failureOf, historyOf, performOne, type ShrinkRunOptions } from '../../../run/shrink/shrink-run.ts';
+import {
+  failureOf,
+  historyOf,
+  isError,
+  performOne,
+  type ShrinkRunOptions,
+} from '../../../run/shrink/shrink-run.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 
 /** A run that has just failed again. */
@@ -38,11 +44,14 @@ export async function storedFailure(
   const { kind, spec } = resolved;
   if (kind !== 'system' || spec.world !== 'virtual' || spec.script?.operations !== undefined)
     return undefined;
-  if (recorded?.record === undefined || failureOf(recorded) === undefined) return undefined;
+  const first = recorded && failureOf(recorded)?.verdict.anomalies[0];
+  if (recorded?.record === undefined || first === undefined) return undefined;
+  // Releases up to 0.3.0 did not store the error that identifies a crash.
+  if (isError(first.kind) && first.error === undefined) return undefined;
   const { verdicts, record } = recorded;
   // If the history is damaged, the caller replays the run to get a new one.
   const history = await recorded.history().catch(() => undefined);
-  if (history === undefined || fingerprint(history) !== record.fingerprint) return undefined;
+  if (history === undefined || !hasFingerprint(history, record.fingerprint)) return undefined;
   const replay = async () => {
     const result = await performOne(spec, pool);
     if (result?.state === 'crashed') return replayedFailure(run, resolved);

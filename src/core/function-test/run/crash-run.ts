@@ -1,4 +1,5 @@
 import type { Op } from '../../../../histories/op.ts';
+import { KILLED_WITH } from '../../../../histories/recorded-texts.ts';
 import { Survey } from '../../crash-points/survey.ts';
 import type { Fault, NodeId } from '../../faults/fault.ts';
 import { isBug } from '../../ledger/classify.ts';
@@ -10,8 +11,9 @@ import type { Recording } from './recording.ts';
 import { TESTER } from './tester.ts';
 
 /** Errors of operations that a crash has interrupted. */
-const INTERRUPTION =
-  /ECONN|EPIPE|ETIMEDOUT|EHOSTUNREACH|fetch failed|terminated|socket hang up|was killed with/;
+const INTERRUPTION = new RegExp(
+  `ECONN|EPIPE|ETIMEDOUT|EHOSTUNREACH|fetch failed|terminated|socket hang up|${KILLED_WITH}`,
+);
 
 export interface CrashRunOptions {
   readonly hosts: Hosts;

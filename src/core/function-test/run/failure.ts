@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { inspect } from 'node:util';
 import { isNativeError } from 'node:util/types';
 import { type Explanation, explained } from '../../../../checkers/any-run/explained.ts';
+import type { MessageCode } from '../../../../histories/op.ts';
 import { propertyOf } from '../../errors/property-of.ts';
 import { CAUSED, thrownBy } from '../../errors/thrown.ts';
 import { shownFile } from '../../text/place.ts';
@@ -29,6 +30,8 @@ export interface TestFailure extends Place, Explanation {
   readonly expected?: string | undefined;
   /** The checker whose violation caused the error, if any. */
   readonly checker?: string | undefined;
+  /** Set if Momus failed the test, so that `error` is a message of Momus. */
+  readonly code?: MessageCode | undefined;
 }
 
 /** An error in the form that test runners display. It contains local paths, so it is never recorded in a history. */
@@ -71,7 +74,7 @@ export function uncaughtIn(file: string, how = 'uncaught exception', host = TEST
 export function failureByExitCode(code: unknown): TestFailure | undefined {
   return Number(code ?? 0) === 0
     ? undefined
-    : { error: `the test set process.exitCode to ${code}`, at: null, stack: [] };
+    : { error: `the test set process.exitCode to ${code}`, code: 'test-exit-code', at: null, stack: [] };
 }
 
 /** Explains why a test file cannot be loaded. The message of a `UsageError` already includes the location. */
@@ -114,7 +117,7 @@ function portable(value: unknown): unknown {
 
 /** Returns the history event for a failure, with each host's last lines of output. */
 export function failedEvent(
-  { error, ...value }: TestFailure,
+  { error, code: _, ...value }: TestFailure,
   output: Readonly<Record<string, readonly string[]>>,
 ): Observation {
   return { f: FAILED, value: Object.keys(output).length === 0 ? value : { ...value, output }, error };

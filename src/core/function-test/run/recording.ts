@@ -1,7 +1,8 @@
 import { HistoryBuilder } from '../../../../histories/builder.ts';
+import { textOf } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
 import { nearestKey, nearestValue } from '../../../../histories/nearest-value.ts';
-import type { Key, Op } from '../../../../histories/op.ts';
+import type { Key, MessageCode, Op } from '../../../../histories/op.ts';
 import type { EventListener } from '../../controller/interpreter.ts';
 import { thrownBy } from '../../errors/thrown.ts';
 import type { Fault } from '../../faults/fault.ts';
@@ -37,6 +38,8 @@ export class Recording {
   readonly flaws = new ValueFlaws();
   /** Replaces the real machine's paths in an event. */
   portable = <T>(event: T): T => event;
+  /** Recognizes a message of Momus in the text of an event. */
+  codeIn = (_text: string | undefined): MessageCode | undefined => undefined;
   private readonly builder = new HistoryBuilder();
   private readonly now: () => Nanos;
   private readonly onEvent: EventListener;
@@ -121,13 +124,14 @@ export class Recording {
   }
 
   /** Records an event that the world reports. */
-  observe({ f, node, value, error }: Observation): void {
-    this.append({ process: 'nemesis', type: 'info', f, node, value, error });
+  observe({ f, node, value, error }: Observation, code?: MessageCode): void {
+    this.append({ process: 'nemesis', type: 'info', f, node, value, error }, code);
   }
 
-  append(event: Omit<Op, 'index' | 'time'>): void {
+  append(event: Omit<Op, 'index' | 'time'>, messageCode = this.codeIn(textOf(event))): void {
     this.receiveMessages();
-    const op: Op = { index: this.builder.length, time: this.now(), ...this.portable(event) };
+    const marks = messageCode && { marks: { messageCode } };
+    const op: Op = { index: this.builder.length, time: this.now(), ...this.portable(event), ...marks };
     this.builder.append(op);
     this.onEvent(op);
   }

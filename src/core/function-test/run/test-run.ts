@@ -122,6 +122,7 @@ export class TestRun {
     );
     this.hosts = hostsOf(this);
     const { hosts, recording, ledger } = this;
+    recording.codeIn = (text) => ledger.checks.codeIn(text);
     const isScripted = task.script !== undefined;
     const hasFailed = () => this.hasFailed();
     this.crashRun = task.crash && new CrashRun(task.crash, { hosts, recording, isScripted, hasFailed });
@@ -169,7 +170,7 @@ export class TestRun {
     }
     if (this.misuse !== undefined) throw this.misuse;
     if (this.failure?.at === null) this.failure = { ...this.failure, ...(await hosts.findPlace?.()) };
-    if (this.failure !== undefined) recording.observe(failedEvent(this.failure, output));
+    if (this.failure !== undefined) recording.observe(failedEvent(this.failure, output), this.failure.code);
     if (atReturn !== undefined && this.hasFailed()) {
       for (const event of this.lateEvents ?? []) this.task.onEvent?.(event);
       atReturn = undefined;
@@ -259,7 +260,8 @@ export class TestRun {
   fail(error: unknown, how?: string): void {
     if (this.isOver) return;
     const isLate = this.lateEvents !== null;
-    if (this.plan !== null) this.crashRun?.onErrorAmidFaults(error);
+    const isOfChecker = this.ledger.checks.codeIn(messageOf(error)) !== undefined;
+    if (this.plan !== null && !isOfChecker) this.crashRun?.onErrorAmidFaults(error);
     // A client that the test left open may lose its connection, which is not a violation.
     if (isLate && !isBug(error) && !isThrownByUser(error))
       this.ledger.addBlindSpot(

@@ -111,7 +111,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     trickFor: () => null,
     end: (operation, ended) => recording.end(operation, ended),
     check(checker) {
-      const failure = ledger.checks.run(checker, recording.history, options.semantics);
+      const failure = ledger.checks.run(checker, recording.history);
       ledger.lastFault.onCheck();
       return failure;
     },

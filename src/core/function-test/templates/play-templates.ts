@@ -1,3 +1,4 @@
+import { KILLED_WITH } from '../../../../histories/recorded-texts.ts';
 import { UsageError } from '../../errors/usage-error.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
@@ -84,7 +85,7 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
       value: { event: `${command.template}/${command.name} ${event}`, ...details },
     });
   const record = (command: TestCommand, { exitCode, error, stdout, stderr }: CommandEnd) => {
-    if (exitCode === null && !error?.includes('was killed'))
+    if (exitCode === null && !error?.includes(KILLED_WITH))
       ledger.addBlindSpot(
         `unfinished-command:${command.name}`,
         `${command.template}/${command.name} could not be started: ${error}`,

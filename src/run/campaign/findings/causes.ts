@@ -41,7 +41,7 @@ export function causesOf(
 ): Cause[] {
   const subject = subjectOf(test);
   const weaknesses = weaknessesOf(test, outcome.spec);
-  const symptoms = symptomsOf(outcome, history);
+  const symptoms = symptomsOf(outcome);
   const causeOf = (symptom: Symptom): Cause => {
     const { key, anomaly, summary } = symptom;
     const faults = faultsBefore(anomaly.ops, history);

@@ -1,3 +1,4 @@
+import { nameIn } from '../../../../checkers/blind-spot.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { isSmaller, type RunLine } from '../chunk.ts';
 import { type Cause, findingId, mayExplain, systemOf } from './causes.ts';
@@ -229,11 +230,15 @@ function keyOf({ id, follows }: Cause): string {
 }
 
 /** The causes of a run without anomalies, or of a line that release 0.3.0 or earlier stored. Each reason for an unknown verdict is a cause, and with `splitsKinds` so is each kind of anomaly. */
-export function plainCauses({ valid, kinds = [] }: RunLine, spec: TestSpec, splitsKinds: boolean): Cause[] {
+export function plainCauses(
+  { valid, kinds = [], names }: RunLine,
+  spec: TestSpec,
+  splitsKinds: boolean,
+): Cause[] {
   const subject = systemOf(spec);
   const some = valid === 'unknown' || (splitsKinds && valid === false) ? kinds : kinds.slice(0, 1);
   const causes = (some.length > 0 ? some : ['failure']).map((kind) => {
-    const symptom = `${valid} ${valid === false ? kind : normalized(kind)}`;
+    const symptom = `${valid} ${valid === false ? kind : (nameIn(names, kind) ?? normalized(kind))}`;
     return { id: findingId(subject, symptom), subject, symptom, kind, summary: '', faults: [] };
   });
   return causes.filter(({ id }, i) => causes.findIndex((other) => other.id === id) === i);

@@ -127,8 +127,7 @@ function scripted(whole: WholeRun, cause: Cause): Scripted {
   const history = historyOf(whole);
   const complete = { ...spec, script: { ...scriptOf(history, spec), steady: true } };
   const end =
-    endOf(symptomsOf(outcome, history).find(({ key }) => key === cause.symptom)!.anomaly.ops, history) +
-    MARGIN;
+    endOf(symptomsOf(outcome).find(({ key }) => key === cause.symptom)!.anomaly.ops, history) + MARGIN;
   const { operations, faults } = complete.script;
   const script = {
     operations: operations.filter(({ at }) => at <= end),

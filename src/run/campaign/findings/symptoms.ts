@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { programEnds } from '../../../../checkers/any-run/crashes.ts';
+
 import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
 import { ANOMALIES, type AnomalyName } from '../../../../checkers/glossary/anomalies.ts';
 import { type AnomalyKind, REFUTES, refutedBy } from '../../../../checkers/transactions/anomalies.ts';
 import type { ConsistencyModel } from '../../../../checkers/transactions/models.ts';
-import type { History } from '../../../../histories/history.ts';
+
 import type { Outcome } from '../../../core/spec/outcome.ts';
 import { own } from '../../../core/world/own.ts';
 
@@ -59,14 +59,11 @@ const SPECIFIC =
 const LONGEST_MESSAGE = 200;
 
 /** The symptoms of an invalid run, each once, in the order of its verdicts. */
-export function symptomsOf(
-  { spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>,
-  history: History,
-): Symptom[] {
+export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>): Symptom[] {
   const found = new Map<string, Symptom & { readonly isLiveness: boolean }>();
   for (const verdict of verdicts)
     for (const anomaly of violationsOf(verdict)) {
-      const symptom = symptomOf(anomaly, verdict, history, dirname(spec.system));
+      const symptom = symptomOf(anomaly, verdict, dirname(spec.system));
       if (!found.has(symptom.key))
         found.set(symptom.key, { ...symptom, isLiveness: verdict.property === 'liveness' });
     }
@@ -99,17 +96,21 @@ function modelOf(details: Verdict['details']): ConsistencyModel | undefined {
   return (details as { readonly model?: ConsistencyModel } | undefined)?.model;
 }
 
-function symptomOf(anomaly: Anomaly, verdict: Verdict, history: History, directory: string): Symptom {
-  const { kind, subtype, message, ops } = anomaly;
+function symptomOf(anomaly: Anomaly, verdict: Verdict, directory: string): Symptom {
+  const { kind, subtype, message, error = '', at } = anomaly;
   if (verdict.checker === 'promises')
     return { key: `invariant ${kind}`, isSpecific: false, anomaly, summary: 'the invariant did not hold' };
-  if (kind === 'crashed') {
-    const error = programEnds(history).find(({ first }) => first === ops[0])?.error ?? message;
-    return { key: `crashed ${normalized(error)}`, isSpecific: true, anomaly, summary: firstLine(error) };
-  }
+  const located = (text: string) => (at === undefined ? text : `${firstLine(text)} at ${at}`);
+  if (kind === 'crashed')
+    return {
+      key: `crashed ${normalized(located(error))}`,
+      isSpecific: true,
+      anomaly,
+      summary: firstLine(located(error)),
+    };
   if (kind === 'failed') {
     // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
-    const key = `failed ${normalized(message.replace(/"[^"]*"|'[^']*'/g, '""'))} ${sourceLine(message, directory)}`;
+    const key = `failed ${normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""')))} ${sourceLine(at, directory)}`;
     return { key, isSpecific: false, anomaly, summary: firstLine(message) };
   }
   const definition = own(ANOMALIES as Readonly<Record<string, string>>, kind) ?? firstLine(message);
@@ -142,9 +143,9 @@ export function normalized(error: string): string {
     .slice(0, LONGEST_MESSAGE);
 }
 
-/** The text of the line at the end of a message such as `... at shop.test.mjs:12:5`; empty if it cannot be read. */
-function sourceLine(message: string, directory: string): string {
-  const [, file, line] = / at (\S+):(\d+):\d+$/.exec(message) ?? [];
+/** The text of the line at a location such as `shop.test.mjs:12:5`; empty if it cannot be read. */
+function sourceLine(at: string | undefined, directory: string): string {
+  const [, file, line] = /^(\S+):(\d+):\d+$/.exec(at ?? '') ?? [];
   if (file === undefined) return '';
   try {
     return (readFileSync(resolve(directory, file), 'utf8').split('\n')[Number(line) - 1] ?? '').replace(

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { basename, resolve } from 'node:path';
+import { NOT_INSTALLED } from '../../../../histories/recorded-texts.ts';
 import { inFolders, isExecutable } from '../../local/programs/search-path.ts';
 import { fileAt, pathOfTests } from './test-path.ts';
 
@@ -31,7 +32,7 @@ export function commandFor(
     // traced.
     const found = name === 'node' ? process.execPath : inFolders(name, path);
     return found === null
-      ? `${missing}, and no program "${name}" on this machine`
+      ? `${missing}, and no program "${name}${NOT_INSTALLED}`
       : { file: name, command: [found, ...args] };
   }
   if (SCRIPT.test(file)) return { file, command: [process.execPath, file, ...args] };

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { NOT_INSTALLED } from '../../../../histories/recorded-texts.ts';
 import { own } from '../../../core/world/own.ts';
 import type { UsedProgram } from '../../../core/world/used-program.ts';
 import { describePrograms } from '../../local/programs/describe-program.ts';
@@ -37,7 +38,7 @@ export class StartedPrograms {
    * so only the usage error lists the directories searched. `why` is the reason, if `error` does not give it.
    */
   cannotStart(error: string, folder: string, why = error): void {
-    const searched = /no program ".*" on this machine$/.test(why) ? pathOfTests(folder) : [];
+    const searched = why.endsWith(NOT_INSTALLED) ? pathOfTests(folder) : [];
     const where = `; Momus searched your PATH, the system's directories and node_modules/.bin: ${searched.join(', ')}`;
     this.mistakes.set(error, searched.length === 0 ? why : why + where);
   }

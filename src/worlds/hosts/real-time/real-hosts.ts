@@ -249,13 +249,18 @@ export class RealHosts implements Hosts {
 
   /** Ends a test that has timed out, after watching it for a while to find the line at which it waits. */
   private endLate(error: string): void {
-    this.late = { error, at: null, stack: [] };
+    this.late = { error, code: 'test-timeout', at: null, stack: [] };
     const lines = new AwaitedLines();
     const unhook = promiseHooks.onInit(() => lines.add(new Error()));
     this.unhook = () => unhook();
     this.timers.after(WATCH_DURATION, () => {
       const { at = null, stack = [] } = lines.last() ?? {};
-      this.run.end({ error: `${error}: it waits for something that never comes`, at, stack });
+      this.run.end({
+        error: `${error}: it waits for something that never comes`,
+        code: 'test-timeout',
+        at,
+        stack,
+      });
     });
   }
 

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { explained } from '../../../../checkers/any-run/explained.ts';
+import { BEFORE_READY, KILLED_WITH, NOT_READY } from '../../../../histories/recorded-texts.ts';
 import { thrownBy } from '../../../core/errors/thrown.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
@@ -68,12 +69,12 @@ export class ProgramStates {
           listener.onEnd(host, running, end, true);
           return;
         }
-        const isAwaited = this.settleStart(running, nameBefore(running, how(' before it was ready')));
+        const isAwaited = this.settleStart(running, nameBefore(running, how(BEFORE_READY)));
         this.noteEnd(host, running, end.code === 0 ? null : `has ended with exit code ${end.code}`);
         listener.onEnd(host, running, end, isAwaited);
       },
       onKilled: (host, running) => {
-        this.commands.end(running, `was killed with ${host.name}`, null);
+        this.commands.end(running, `${KILLED_WITH} ${host.name}`, null);
         this.settleStart(running, null);
         this.noteEnd(host, running, 'was killed');
         listener.onKilled(host, running);
@@ -120,7 +121,7 @@ export class ProgramStates {
     const missing = [...(this.ends.get(name) ?? [])].find(([file, why]) => why !== null && !names.has(file));
     if (missing !== undefined) {
       const [file, why] = missing;
-      done(`${name} is not ready: ${file === name ? 'it' : basename(file)} ${why}`);
+      done(`${name} is ${NOT_READY}: ${file === name ? 'it' : basename(file)} ${why}`);
       return;
     }
     this.awaitEach(

@@ -47,10 +47,10 @@ export class StuckTest {
 
   /** Ends a test that has timed out, after watching it for a while to find the line at which it waits. */
   endSoon(process: Process, error: string): void {
-    this.late = { error, at: null, stack: [] };
+    this.late = { error, code: 'test-timeout', at: null, stack: [] };
     if (this.findPlace === undefined) this.watch(process);
     this.sim.at(this.sim.now + WATCH_DURATION, () =>
-      this.endNow(`${error}: it waits for something that never comes`),
+      this.endNow(`${error}: it waits for something that never comes`, 'test-timeout'),
     );
   }
 
@@ -61,15 +61,15 @@ export class StuckTest {
   endWithoutHope(process: Process, stays: Handle, wasIdle = false): void {
     this.sim.at(this.sim.now + CHECK_INTERVAL, () => {
       const isIdle = hasNothingLeft(process, stays);
-      if (isIdle && wasIdle) this.endNow(NOTHING_LEFT);
+      if (isIdle && wasIdle) this.endNow(NOTHING_LEFT, 'test-stuck');
       else this.endWithoutHope(process, stays, isIdle);
     });
   }
 
-  private endNow(error: string): void {
+  private endNow(error: string, code: TestFailure['code']): void {
     this.isEnded = true;
     const { at = null, stack = [] } = this.findPlace?.() ?? {};
-    this.end({ error, at, stack });
+    this.end({ error, code, at, stack });
   }
 }
 

@@ -1,5 +1,6 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { KILLED_WITH } from '../../../../histories/recorded-texts.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import { howItEnded, type UnexpectedExit, unexpectedExit } from '../../servers/unexpected-exit.ts';
 
@@ -21,7 +22,7 @@ export class CommandOutput {
   end(name: string, host: string, exit: UnexpectedExit | null, log: string): CommandEnd {
     const [stdout = '', stderr = ''] = this.files.map(textOf);
     appendFileSync(log, stdout + stderr);
-    if (exit === null) return { error: `${name} was killed with ${host}`, exitCode: null, stdout, stderr };
+    if (exit === null) return { error: `${name} ${KILLED_WITH} ${host}`, exitCode: null, stdout, stderr };
     const { code, signal } = exit;
     const exitCode = code ?? 128 + (constants.signals[signal as NodeJS.Signals] ?? 0);
     const why = unexpectedExit(exit, stdout + stderr).error;

@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NOT_READY } from '../../../../histories/recorded-texts.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import type { NodeClock } from '../clock/clock.ts';
@@ -135,7 +136,7 @@ export class LocalHost {
   /** Like `ready`, but rejects if a program has already been killed or has exited with an error. */
   async stillReady(): Promise<void> {
     for (const { whyOver } of lastByName(this.instances.filter(({ isCommand }) => !isCommand)))
-      if (whyOver !== null) throw new Error(`${this.id} is not ready: ${whyOver}`);
+      if (whyOver !== null) throw new Error(`${this.id} is ${NOT_READY}: ${whyOver}`);
     await this.ready();
   }
 

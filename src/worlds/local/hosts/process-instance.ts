@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { BEFORE_READY, NOT_READY } from '../../../../histories/recorded-texts.ts';
 import { Deadline } from '../../../core/watchdog/deadline.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
@@ -136,7 +137,7 @@ export class ProcessInstance {
     while (!this.isKilled) {
       if (this.exit !== null) {
         if (this.exit.code === 0) return;
-        throw new Error(`${site.id}: ${describeExit(this.exit, ' before it was ready')}`);
+        throw new Error(`${site.id}: ${describeExit(this.exit, BEFORE_READY)}`);
       }
       if (typeof ready === 'function') {
         answer = await ready(site, (command) => this.processes.run(command)).then(
@@ -153,7 +154,7 @@ export class ProcessInstance {
       }
       if (deadline.isOver)
         throw new Error(
-          `${program.name} on ${site.id} was not ready within ${readyWithin / 1e3} s${answer === '' ? '' : `: ${answer}`}`,
+          `${program.name} on ${site.id} was ${NOT_READY} within ${readyWithin / 1e3} s${answer === '' ? '' : `: ${answer}`}`,
         );
       await sleep(POLL_INTERVAL_MS);
     }

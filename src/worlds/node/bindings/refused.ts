@@ -1,3 +1,4 @@
+import { UNSUPPORTED_API } from '../../../../histories/recorded-texts.ts';
 import { worded } from '../../../core/world/semantics.ts';
 import type { Binding } from '../realm/internals.ts';
 import type { Owner } from './owner.ts';
@@ -17,7 +18,7 @@ export const OFTEN_PROBED = () => true;
  */
 export function refusal(owner: Refusing, what: string, isMissed?: () => boolean): Error {
   owner.refused(what, isMissed);
-  const message = `${what} can't be used in a simulation; programs on hosts have it when they are traced (on Linux, unless the world is sim)`;
+  const message = `${what} ${UNSUPPORTED_API}; programs on hosts have it when they are traced (on Linux, unless the world is sim)`;
   return new owner.realm.global.Error(worded(message, owner.kernel.semantics));
 }
 

@@ -1,3 +1,4 @@
+import { UNSUPPORTED_API } from '../../../../histories/recorded-texts.ts';
 import { thrownBy } from '../../../core/errors/thrown.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { unexpectedExit } from '../../servers/unexpected-exit.ts';
@@ -8,7 +9,7 @@ import type { ProcessEnd, ProcessListener } from './process-end.ts';
 const MISSING_ADDON_ERROR = /\bTypeError|in a simulation|\.node\b|\bnative|\bbinding|\baddon/i;
 
 function isReportedIn(output: string): boolean {
-  return output.includes("can't be used in a simulation");
+  return output.includes(UNSUPPORTED_API);
 }
 
 /** Decides whether a process needs an unsupported feature that it used. Many programs only probe for features. */

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { TOLERATED_CALLS } from '../../../../histories/recorded-texts.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type ClockState, driftClock, trueClock } from '../../../core/faults/clock.ts';
 import { drawLatency, type Latency } from '../../../core/faults/latency.ts';
@@ -251,7 +252,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     else if (code !== 0 && job.missed !== undefined)
       job.onOutput(
         'stderr',
-        `it had asked for ${[...job.missed].join(', ')}, which programs are refused in virtual time\n`,
+        `${TOLERATED_CALLS}${[...job.missed].join(', ')}, which programs are refused in virtual time\n`,
       );
     job.onEnd(code);
   }

@@ -1,3 +1,4 @@
+import { unsupportedUseText } from '../../../../histories/recorded-texts.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import { inputsOf, RunInputs } from '../../servers/run-inputs.ts';
 import type { KnownWaits } from '../trace/instructions.ts';
@@ -53,7 +54,7 @@ export class RunState {
 
   /** A process has used an unsupported feature for which the history has no event. */
   noteUnsupported({ program }: Named, what: string): void {
-    this.count(`unsupported: ${what}, for which ${program} asked`);
+    this.count(`unsupported: ${unsupportedUseText(what, program)}`);
   }
 
   private count(name: string): void {

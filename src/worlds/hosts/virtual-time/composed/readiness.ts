@@ -1,3 +1,4 @@
+import { NOT_READY } from '../../../../../histories/recorded-texts.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import { AwaitedPorts, FIRST_PORT_WITHIN, OTHER_PORTS_WITHIN } from '../../../compose/host/awaited-ports.ts';
@@ -40,7 +41,7 @@ export function readinessOf(
     const began = machine.now;
     let reason = lastEnd === null ? '' : `: it has ended with exit code ${lastEnd.code}, ${lastEnd.error}`;
     machine.at(Math.max(began, since + limit), () =>
-      start.fail(`${service.name} is not ready after ${formatDuration(limit)}${reason}`),
+      start.fail(`${service.name} is ${NOT_READY} after ${formatDuration(limit)}${reason}`),
     );
     if (isJob) return () => {};
     if (health !== null) {
