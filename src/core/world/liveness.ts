@@ -27,7 +27,8 @@ export const LIVENESS = {
     within: 5 * SECOND,
   },
   'non-blocking': {
-    about: 'a node that has voted on a transaction learns its outcome, even if others have crashed for good',
+    about:
+      'a node that has voted on a transaction learns its outcome, even if other nodes have crashed permanently',
     within: 5 * SECOND,
   },
   delivery: {
@@ -39,7 +40,7 @@ export const LIVENESS = {
     within: 5 * SECOND,
   },
   synchronization: {
-    about: 'once faults have ended, a clock knows its error bound again',
+    about: 'once faults have ended, every clock has a valid error bound again',
     within: 5 * SECOND,
   },
 } as const satisfies Readonly<Record<string, LivenessTerm>>;

@@ -24,17 +24,18 @@ export const TIMING_MODELS = ['synchronous', 'partially-synchronous', 'asynchron
 export const MODEL_TERMS: Readonly<
   Record<SystemModel['network'] | SystemModel['nodes'] | SystemModel['timing'], string>
 > = {
-  reliable: 'a message that is sent arrives, once, unchanged, though perhaps late and out of order',
+  reliable: 'every message arrives exactly once and unchanged, but may be delayed or reordered',
   'fair-loss':
-    'messages may be lost, repeated and reordered, but one that is sent again and again eventually arrives',
-  arbitrary: 'messages may also be altered or forged',
-  'crash-stop': 'a node works correctly until it crashes, and never comes back',
-  'crash-recovery': 'a crashed node may restart with what is on its disk; its memory is lost',
-  byzantine: 'a node may do anything, even lie and conspire with others',
+    'messages may be lost, duplicated and reordered, but a message that is retransmitted often enough eventually arrives',
+  arbitrary: 'messages may be lost, duplicated, reordered, altered or forged',
+  'crash-stop': 'a node works correctly until it crashes, and never restarts',
+  'crash-recovery': 'a crashed node may restart; it keeps its disk and loses its memory',
+  byzantine: 'a faulty node may behave arbitrarily, including lying and colluding with other nodes',
   synchronous: 'message delays and the speed of nodes have known bounds, which always hold',
-  'partially-synchronous': 'there are such bounds, but they hold only after some unknown time',
+  'partially-synchronous':
+    'message delays and the speed of nodes are bounded, but only after some unknown time',
   asynchronous:
-    'messages may take any time, and nodes may pause for any time: a slow node looks like a crashed one',
+    'message delays and node pauses are unbounded, so a slow node cannot be distinguished from a crashed node',
 };
 
 /** The most benign model, which permits the fewest faults. */

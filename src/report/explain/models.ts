@@ -29,7 +29,7 @@ export function explainObjectModel(name: string): Explanation {
     sections: [
       ...neighbours(stronger, implies, (other) => OBJECTS[other]!.about),
       commands([[`momus check history.jsonl ${asks}`, 'whether a recorded history satisfies it']]),
-      { heading: 'Read', blocks: [{ items: [source] }] },
+      { heading: 'References', blocks: [{ items: [source] }] },
     ],
   };
 }
@@ -58,7 +58,7 @@ export function explainTransactionModel(name: ConsistencyModel): Explanation {
       ...(aliases.length === 0 ? [] : [{ heading: 'Also called', blocks: [{ text: aliases.join(', ') }] }]),
       commands([
         ['momus check history.edn --checker list-append', 'which models a history of transactions satisfies'],
-        ['momus check history.edn --checker rw-register', 'the same for registers'],
+        ['momus check history.edn --checker rw-register', 'the same check for a history of registers'],
       ]),
     ],
   };

@@ -46,7 +46,7 @@ export function explainSystem(system: System, argument = system.name): Explanati
           },
         ],
       },
-      ...(sources.length === 0 ? [] : [{ heading: 'Read', blocks: [{ items: sources }] }]),
+      ...(sources.length === 0 ? [] : [{ heading: 'References', blocks: [{ items: sources }] }]),
     ],
   };
 }
@@ -76,8 +76,8 @@ function commandsFor({ name, serves, bugs, parameters, tries = [] }: System): (r
 function livenessBlocks(liveness: System['guarantees']['liveness']): Block[] {
   const terms = promisesInTime(liveness).map(({ property, within, given, tolerates }) => {
     const bound = within === 0 ? '' : ` (within ${formatDuration(within)})`;
-    const unless = tolerates === undefined ? '' : `, and ${toleratedCrashes(tolerates)} crashed for good`;
-    return [property, `${LIVENESS[property].about}${bound}; while ${given}${unless}`] as const;
+    const unless = tolerates === undefined ? '' : `, and ${toleratedCrashes(tolerates)} crashed permanently`;
+    return [property, `${LIVENESS[property].about}${bound}, provided that ${given}${unless}`] as const;
   });
   const sentences = liveness.filter((promise) => typeof promise === 'string');
   return [
@@ -88,8 +88,8 @@ function livenessBlocks(liveness: System['guarantees']['liveness']): Block[] {
 }
 
 function toleratedCrashes(tolerates: number): string {
-  if (tolerates === 0) return 'none has';
-  return `no more than ${tolerates} of the nodes ${tolerates === 1 ? 'has' : 'have'}`;
+  if (tolerates === 0) return 'no node has';
+  return `at most ${tolerates} ${tolerates === 1 ? 'node has' : 'nodes have'}`;
 }
 
 /** Explains a seeded bug: what it is, and which workload and faults expose it. */
@@ -105,7 +105,7 @@ export function explainBug(system: System, bug: string): Explanation {
         blocks: [{ terms: [[system.name, system.about]] }],
       },
       {
-        heading: 'How it shows',
+        heading: 'How to expose it',
         blocks: [{ text: `Workload ${workload}, under:` }, { items: nemeses }],
       },
       {
@@ -113,7 +113,7 @@ export function explainBug(system: System, bug: string): Explanation {
         blocks: [
           {
             commands: [
-              [`momus test ${system.name} --bug ${bug} --runs 20`, 'until it shows'],
+              [`momus test ${system.name} --bug ${bug} --runs 20`, 'test with this bug enabled'],
               [`momus explain ${system.name}`, 'how the correct algorithm works'],
             ],
           },

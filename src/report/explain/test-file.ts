@@ -20,10 +20,10 @@ export function explainTestFile(path: string, { tests }: FunctionTests): Explana
         blocks: [
           {
             commands: [
-              [`momus test ${path}`, 'all of them, each with its own seeds'],
+              [`momus test ${path}`, 'run all tests, each with its own seeds'],
               [
                 `momus test ${path} -t ${JSON.stringify(first.name)} --runs 100`,
-                'one of them, with other seeds',
+                'run one test with other seeds',
               ],
             ],
           },

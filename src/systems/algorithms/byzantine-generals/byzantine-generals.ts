@@ -50,8 +50,14 @@ export const byzantineGenerals: System = {
   serves: { generals: ['command', 'log'] },
   parameters: PARAMETERS,
   tries: [
-    ['--nodes 4 --nemesis byzantine --runs 5', 'n = 3f + 1: one traitor among four, and the loyal agree'],
-    ['--nodes 3 --nemesis byzantine --beyond-model', 'n = 3f: one traitor among three, and they do not'],
+    [
+      '--nodes 4 --nemesis byzantine --runs 5',
+      'n = 3f + 1: one traitor among four, and the loyal generals agree',
+    ],
+    [
+      '--nodes 3 --nemesis byzantine --beyond-model',
+      'n = 3f: one traitor among three, and the loyal generals disagree',
+    ],
     ['--param traitors=2 --nodes 7 --nemesis byzantine --runs 5', 'n = 3f + 1 with f = 2'],
   ],
   deploy({ bugs, parameters }) {

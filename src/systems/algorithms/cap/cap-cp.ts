@@ -17,7 +17,7 @@ export const capCp: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable'],
-    liveness: [{ property: 'progress', given: 'a node and a majority can communicate' }],
+    liveness: [{ property: 'progress', given: 'the node can communicate with a majority' }],
   },
   bugs: {
     'goes-on-alone': {

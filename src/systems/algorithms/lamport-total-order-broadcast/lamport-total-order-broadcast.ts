@@ -21,7 +21,11 @@ export const lamportTotalOrderBroadcast: System = {
     safety: ['fifo-total-order-broadcast'],
     liveness: [
       { property: 'progress', given: 'every node is up', tolerates: 0 },
-      { property: 'delivery', given: 'every node is up: one permanent crash blocks all nodes', tolerates: 0 },
+      {
+        property: 'delivery',
+        given: 'every node is up (one permanent crash blocks all nodes)',
+        tolerates: 0,
+      },
     ],
   },
   bugs: {

@@ -26,7 +26,7 @@ export const ntpClock: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'synchronization',
-        given: 'a client gets responses; its bound is half a round trip plus the error of the server',
+        given: "a client gets responses (its bound is half a round trip plus the server's error)",
         tolerates: 0,
       },
     ],

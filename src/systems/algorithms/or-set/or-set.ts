@@ -24,7 +24,7 @@ export const orSet: System = stateBasedSystem({
   ],
   sources: [
     'Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 15',
-    'Bieniusa et al., An optimized conflict-free replicated set, INRIA 2012, for doing without tombstones',
+    'Bieniusa et al., An optimized conflict-free replicated set, INRIA 2012, for a variant without tombstones',
   ],
   bugs: {
     'remove-wins': {

@@ -48,7 +48,7 @@ export const quorumRegister: System = {
   guarantees: {
     safety: ['regular', 'eventual'],
     liveness: [
-      { property: 'progress', given: 'max(r, w) of the replicas of a key answer', tolerates: 0 },
+      { property: 'progress', given: 'max(r, w) replicas of a key respond', tolerates: 0 },
       { property: 'convergence', given: 'replicas can communicate' },
     ],
   },

@@ -45,9 +45,12 @@ export const twoGenerals: System = {
     ],
     [
       '--param acknowledgements=7 --network fair-loss --nemesis packet:kinds=loss --runs 5',
-      'nor are eight, nor any other number k + 1',
+      'eight messengers are not enough either, nor is any other number',
     ],
-    ['--param acknowledgements=7 --nemesis packet:kinds=delay --runs 5', 'late, but never lost: they agree'],
+    [
+      '--param acknowledgements=7 --nemesis packet:kinds=delay --runs 5',
+      'messengers are delayed but never lost: the generals agree',
+    ],
   ],
   deploy: ({ parameters }) => ({
     nodes: { default: 2, min: 2, max: 2 },

@@ -43,13 +43,13 @@ export const twoPhaseCommit: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'all nodes that took part in a transaction are back and can communicate',
+        given: 'all participants of a transaction are up and can communicate',
         tolerates: 0,
       },
       {
         property: 'termination',
         given:
-          'all participants are back and can communicate; while the coordinator is down, a node that has voted yes is blocked',
+          'all participants are up and can communicate (a node that has voted yes blocks while the coordinator is down)',
         tolerates: 0,
       },
     ],
@@ -78,8 +78,8 @@ export const twoPhaseCommit: System = {
   tries: [
     [
       '--node-faults crash-stop --nemesis kill:restart=no --runs 5',
-      'coordinators that never come back: termination is not guaranteed then, and votes may get no decision; compare ' +
-        'fault-tolerant-2pc under the same',
+      'coordinators never restart, so termination is not guaranteed and transactions may stay undecided; compare ' +
+        'fault-tolerant-2pc under the same faults',
     ],
   ],
   deploy({ bugs, parameters }) {

@@ -29,7 +29,7 @@ export const antietcd: System = {
   tries: [
     [
       '--world sim --nodes 3 --nemesis disk:kinds=lose-unsynced,targets=all --time-limit 10s --runs 5',
-      'the same server in the simulator: a power loss takes writes that were acknowledged',
+      'the same server in the simulator: a power loss discards acknowledged writes',
     ],
   ],
   deploy: antietcdDeployment,

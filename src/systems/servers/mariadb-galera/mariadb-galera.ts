@@ -21,7 +21,9 @@ export const mariadbGalera: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['snapshot-isolation'],
-    liveness: ['operations complete while a majority can communicate, about ten seconds after one is lost'],
+    liveness: [
+      'operations complete while a majority can communicate, about ten seconds after a server is lost',
+    ],
   },
   promises: (parameters) => [(parameters as Settings)['judged-as']],
   bugs: {},

@@ -19,9 +19,9 @@ export const nats: System = {
   lecture: 'real servers',
   how: [
     'A message that is published to a stream is acknowledged once a majority of the servers have it in their logs.',
-    'A register is the last message of a subject, as in a key-value bucket; a compare-and-set publishes only if the last message of the subject is still the one that was read. Before version 2.9.21 only the leader compares, before it proposes the message to the others, so that two at a time may both succeed. An element of the set is a message with a subject of its own.',
+    'A register is the last message of a subject, as in a key-value bucket; a compare-and-set publishes only if the last message of the subject is still the one that was read. Before version 2.9.21 only the leader compares, before it proposes the message to the others, so two concurrent operations may both succeed. An element of the set is a message with a subject of its own.',
     'The queue is a stream of its own whose messages are removed once a consumer acknowledges them. A message that is not acknowledged within two seconds is redelivered, so it may arrive twice.',
-    'Reads go to the leader of the stream, which responds from its local state without confirming its leadership. So reads may be stale while it is partitioned. The test still checks for linearizability, to show the trade-off; with --param judged-as=eventual only lost writes count, and with --param reads=confirmed each read is confirmed by a write. A compare-and-set that read another value fails with unconfirmed-mismatch, which claims nothing of the register.',
+    'Reads go to the leader of the stream, which responds from its local state without confirming its leadership. So reads may be stale while it is partitioned. The test still checks for linearizability, to show the trade-off; with --param judged-as=eventual only lost writes count, and with --param reads=confirmed each read is confirmed by a write. A compare-and-set that read another value fails with unconfirmed-mismatch, which implies nothing about the value of the register.',
   ],
   sources: [
     'nats-server, issue 4320: Serializability of Expected-Last-Subject-Sequence is not guaranteed in clustered stream, 2023',

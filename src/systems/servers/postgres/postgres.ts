@@ -28,7 +28,7 @@ export const postgres: System = {
   guarantees: {
     safety: ['serializable'],
     liveness: [
-      'operations complete once the primary is up, or Patroni, half a minute later, has promoted another',
+      'operations complete once the primary is up, or once Patroni has promoted a standby, which takes about half a minute',
     ],
   },
   promises(parameters) {

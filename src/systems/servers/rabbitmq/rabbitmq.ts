@@ -20,7 +20,7 @@ export const rabbitmq: System = {
   guarantees: {
     safety: ['eventual'],
     liveness: [
-      'operations complete while a majority can communicate, about ten seconds after a leader is lost; those on a classic queue without mirrors only if its server is among them',
+      'operations complete while a majority can communicate, about ten seconds after a leader is lost; a classic queue without mirrors also needs its server to be in that majority',
     ],
   },
   bugs: {},

@@ -8,7 +8,7 @@ export const redisCluster: System = {
   about: 'Redis with its keys spread over several primaries, each with an asynchronous replica',
   lecture: 'real servers',
   how: [
-    'Each key belongs to one of 16,384 slots, each slot to one primary. A primary answers a write at once and sends it to its replica later. When a majority of the primaries agree that one of them is gone, its replica takes its place.',
+    'Each key belongs to one of 16,384 slots, each slot to one primary. A primary acknowledges a write immediately and sends it to its replica later. When a majority of the primaries agree that a primary has failed, its replica is promoted.',
     'A failover loses the writes that the primary had acknowledged but not yet replicated, and the writes that a primary accepts after it was cut off and before it notices. Redis says so in its own documentation. The test still checks for linearizability, to show how many writes are lost.',
     'With --param wait=N a write counts as acknowledged once N replicas have it (WAIT), which makes the loss rarer. No setting rules it out, so this system has no variant in which every loss is a bug; for that, test redis-sentinel with --param standalone=true.',
   ],

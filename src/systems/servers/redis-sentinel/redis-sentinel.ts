@@ -5,10 +5,11 @@ import { redisSentinelDeployment, SENTINEL_PARAMETERS } from './deployment.ts';
 
 export const redisSentinel: System = {
   name: 'redis-sentinel',
-  about: 'Redis with one primary and asynchronous replicas; sentinels promote another when it is gone',
+  about:
+    'Redis with one primary and asynchronous replicas; sentinels promote a replica when the primary fails',
   lecture: 'real servers',
   how: [
-    'The primary answers a write at once and sends it to its replicas later. When a majority of the sentinels agree that the primary can not be reached, they make a replica the primary and tell the others to follow it.',
+    'The primary acknowledges a write immediately and sends it to its replicas later. When a majority of the sentinels agree that the primary is unreachable, they promote a replica and reconfigure the other replicas to follow it.',
     'A primary that is cut off from the majority keeps accepting writes until the network heals; then it becomes a replica of the new primary and discards its unreplicated writes. So acknowledged writes are lost: Redis says so in its own documentation. The test still checks for linearizability, to show how many writes are lost.',
     'With --param wait=N a write counts as acknowledged once N replicas have it (WAIT), which makes the loss rarer.',
     'With --param standalone=true there is one server and no sentinel. It syncs every write before it responds, so any loss is a bug.',
