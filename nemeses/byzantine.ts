@@ -20,7 +20,7 @@ const parameters = {
     default: 0,
     min: 0,
     about:
-      'how many nodes are Byzantine, the same ones throughout a run; 0: as many as the system tolerates, and at least one',
+      'how many nodes are Byzantine, fixed for the whole run; 0: as many as the system tolerates, and at least one',
   },
   share: {
     type: 'probability',
@@ -46,7 +46,7 @@ export const byzantine = episodic({
     if (lies.length === 0) throw new UsageError('nemesis byzantine: lies is empty; name at least one');
     if (liars > nodes.length)
       throw new UsageError(
-        `nemesis byzantine: liars=${liars} needs as many nodes and there are ${nodes.length}`,
+        `nemesis byzantine: liars=${liars} exceeds the number of nodes, which is ${nodes.length}`,
       );
     const ways = LIES.filter((way) => lies.includes(way));
     const count = liars > 0 ? liars : Math.max(1, mayLie.length);

@@ -35,18 +35,19 @@ const parameters = {
     type: 'choices',
     of: TARGETS,
     default: TARGETS,
-    about: "which nodes' clocks; each gets a different strength",
+    about: "which nodes' clocks to skew, each by a different amount",
   },
   ...PACE,
   bump: {
     type: 'duration',
     default: 60 * SECOND,
-    about: 'the largest jump, forward or back; jumps are from 1ms up, small ones as likely as large',
+    about:
+      'the largest jump, forward or back; jumps start at 1ms, and small jumps are as likely as large ones',
   },
   strobe: {
     type: 'duration',
     default: 1 * SECOND,
-    about: 'the largest jump of a strobe; from 1ms up in the same way',
+    about: 'the largest jump of a strobe; these jumps also start at 1ms',
   },
   drift: {
     type: 'integer',

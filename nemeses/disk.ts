@@ -22,7 +22,7 @@ const parameters = {
     type: 'choices',
     of: TARGETS,
     default: TARGETS,
-    about: 'whose disks; by default, corruption stays within one minority',
+    about: "which nodes' disks; by default, corruption stays within one minority",
   },
   ...PACE,
   eio: { type: 'probability', default: 0.2, about: 'probability that a write or sync fails' },

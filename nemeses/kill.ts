@@ -13,7 +13,7 @@ const parameters = {
   restart: {
     type: 'boolean',
     default: true,
-    about: 'whether crashed nodes are restarted; if not, never more than a minority crashes',
+    about: 'whether crashed nodes are restarted; if not, at most a minority crashes',
   },
 } as const satisfies Parameters;
 
@@ -32,7 +32,7 @@ export const kill = episodic({
     if (choices.length === 0 && targets.length > 0) {
       const asked = `targets=${targets.join('+')} with restart=no`;
       throw new UsageError(
-        `nemesis kill: ${asked} would kill a majority for ever; use one, leader or minority`,
+        `nemesis kill: ${asked} would kill a majority permanently; use one, leader or minority`,
       );
     }
     const needs = restart ? nodesForTarget : () => 3;

@@ -75,7 +75,7 @@ const parameters = {
     default: Object.keys(CUTS),
     about:
       'partition shapes: two fixed or random halves, one isolated node or the leader, two halves with a ' +
-      'bridge, a ring in which each node sees another majority, one-way loss, flapping halves',
+      'bridge, a ring in which each node sees a different majority, one-way loss, flapping halves',
   },
   ...PACE,
   mode: {
@@ -105,7 +105,7 @@ export const partition = episodic({
     const { nodes, aim, primaries, random } = options;
     const choices = aim === undefined ? kinds : kinds.filter(canBeAimed);
     if (choices.length === 0 && kinds.length > 0)
-      throw new UsageError(`nemesis partition: kinds=${kinds.join('+')} can't be aimed at some nodes`);
+      throw new UsageError(`nemesis partition: kinds=${kinds.join('+')} cannot target specific nodes`);
     const possible = feasible(choices, nodes.length, nodesForCut, 'nemesis partition: kinds');
     if (flap < MILLISECOND) throw new UsageError('nemesis partition: flap must be at least 1ms');
 

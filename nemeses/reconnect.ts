@@ -43,7 +43,7 @@ export const reconnect = episodic({
   episodes({ nodes, aim = nodes, clients = false, random }, { between, duration, spread }) {
     const available = between.filter((kind) => kind === 'nodes' || clients);
     if (available.length === 0 && between.length > 0)
-      throw new UsageError('nemesis reconnect: between=clients: here clients are nodes like all others');
+      throw new UsageError('nemesis reconnect: between=clients: in this test, clients are ordinary nodes');
     const needs = (kind: string) => (kind === 'nodes' ? 2 : 1);
     const possible = feasible(available, nodes.length, needs, 'nemesis reconnect: between');
     return {

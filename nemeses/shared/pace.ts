@@ -40,6 +40,6 @@ export function requirePace(
 ): void {
   if (pace.interval + pace.duration < MILLISECOND) {
     const each = `interval=${formatDuration(pace.interval)}, duration=${formatDuration(pace.duration)}`;
-    throw new UsageError(`nemesis ${nemesis}: ${each} is no pace; give them at least 1ms together`);
+    throw new UsageError(`nemesis ${nemesis}: ${each} is too short; together they must be at least 1ms`);
   }
 }

@@ -35,7 +35,7 @@ export function placesOf({ nodes, parameters, clients }: NemesisOptions, nemesis
 function between(link: string, ends: readonly NodeId[], where: string): Place[] {
   const [one = '', other = '', ...more] = link.split('/');
   if (one === '' || other === '' || more.length > 0)
-    throw new UsageError(`${where}: ${inQuotes(link)} is no link; write two hosts, as in api/db`);
+    throw new UsageError(`${where}: ${inQuotes(link)} is not a link; write two hosts, as in api/db`);
   const [left, right] = [hostsCalled(one, ends, where), hostsCalled(other, ends, where)];
   const links = left.flatMap((a) =>
     right.filter((b) => b !== a).map((b): Place => ({ nodes: [a, b], aim: [a === CLIENTS ? b : a] })),
@@ -57,6 +57,6 @@ export function hostsCalled(name: string, hosts: readonly NodeId[], where: strin
   const found = name === '' ? [] : hosts.filter(after.length === 0 ? isRole : fits);
   if (found.length > 0) return found;
   throw new UsageError(
-    `${where}: there is no host ${inQuotes(name)}${didYouMean(name, hosts)}; there ${hosts.length === 1 ? 'is' : 'are'} ${hosts.join(', ')}`,
+    `${where}: unknown host ${inQuotes(name)}${didYouMean(name, hosts)}; there ${hosts.length === 1 ? 'is' : 'are'} ${hosts.join(', ')}`,
   );
 }

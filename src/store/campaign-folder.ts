@@ -59,7 +59,7 @@ export class CampaignFolder {
       makeFolders(this.path);
       this.lock = lockFile(file, `${process.pid} ${hostname()}`);
       if (this.lock !== undefined) return;
-      const wait = 'wait for it, or give this one another name';
+      const wait = 'wait for it to finish, or give this campaign another name';
       throw new UsageError(`${ownerIn(file)} is running this campaign; ${wait} (${file})`);
     });
   }

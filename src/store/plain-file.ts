@@ -12,7 +12,7 @@ export function hasFile(path: string): boolean {
 }
 
 function notAFileError(path: string, found: Stats): UsageError {
-  return new UsageError(`${path}: is ${nameOf(found)}, where a file of the store should be`);
+  return new UsageError(`${path}: is ${nameOf(found)}, but the store expects a regular file`);
 }
 
 /** Whether a user-supplied path leads to a regular file. */
@@ -49,7 +49,7 @@ function tryStat(path: string): Stats | undefined {
 
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
-  ELOOP: 'it is a link that leads to itself',
+  ELOOP: 'it is a symbolic link loop',
   EIO: 'the disk fails',
 };
 
@@ -59,7 +59,7 @@ function unreadable(path: string, cause: unknown): UsageError {
 }
 
 function nameOf(found: Stats): string {
-  if (found.isDirectory()) return 'a folder';
+  if (found.isDirectory()) return 'a directory';
   if (found.isFIFO()) return 'a pipe';
   return found.isSocket() ? 'a socket' : 'a device';
 }

@@ -5,7 +5,7 @@ const HINTS: Readonly<Record<string, string>> = {
   EPERM: 'not permitted',
   EROFS: 'the file system is read-only',
   ENOSPC: 'the disk is full',
-  EDQUOT: 'the disk quota is used up',
+  EDQUOT: 'the disk quota is exceeded',
   ENOTDIR: 'a part of the path is not a directory',
   EEXIST: 'it is a file, not a directory',
   ENOENT: 'no such file or directory',

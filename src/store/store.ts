@@ -173,7 +173,7 @@ export class Store {
   /** Returns a hint if the name belongs to a campaign or a file rather than a run. */
   private hintFor(name: string): string | undefined {
     if (existsSync(join(this.folder, 'campaigns', name)))
-      return ' (it is a campaign; each of its failing runs is stored by itself)';
+      return ' (it is a campaign; its failing runs are stored separately)';
     if (isFile(name)) return ' (it is a file: momus check takes a history, momus test a test)';
     return undefined;
   }

@@ -108,7 +108,7 @@ test('the folder of a Jepsen run stands for its history, or else for those of it
   expect(whole.code).toBe(1);
   expect(whole.out).toMatch(/run\/history.edn: 8 events, taken for registers\n\n✗ stale-read/);
   const empty = await momus('check', join(run, 'independent'));
-  expect(empty).toMatchObject({ code: 64, err: expect.stringContaining('holds no history.edn') });
+  expect(empty).toMatchObject({ code: 64, err: expect.stringContaining('contains neither history.edn') });
 });
 
 test('a history is read from standard input, and from a pipe', async () => {
@@ -140,7 +140,7 @@ test('a value that nobody wrote, and a lock with two holders, come with the flag
   const read = [event(0, 'invoke', 'read', null), event(0, 'ok', 'read', 0)];
   const write = [event(0, 'invoke', 'write', 3), event(0, 'ok', 'write', 3)];
   const early = await checked('zero.jsonl', [...read, ...write]);
-  expect(early.out).toContain("say so: --initial '0'");
+  expect(early.out).toContain("declare it: --initial '0'");
   expect((await checked('zero.jsonl', [...read, ...write], '--initial', '0')).code).toBe(0);
   expect((await checked('zero.jsonl', [...write, ...read])).out).not.toContain('--initial');
   const holders = [0, 1].flatMap((p) => [
@@ -159,7 +159,7 @@ test('a checker that would see reads alone is refused', async () => {
   const { code, err } = await checked('reads.jsonl', lines, '--checker', 'set-full');
   expect(code).toBe(64);
   expect(err).toContain(
-    'set-full judges reads by add, broadcast, and there is none; its functions are write, read',
+    'set-full compares reads with add, broadcast, but the history has no such operation; its functions are write, read',
   );
   expect((await checked('reads.jsonl', lines, '--checker', 'causal-reverse')).code).toBe(0);
 });

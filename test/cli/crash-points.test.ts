@@ -116,7 +116,7 @@ describe('crash points of spec tests', () => {
   test.each([
     [['--nemesis', 'kill'], 'cannot be combined with --nemesis'],
     [['--explore'], 'cannot be combined with --explore'],
-    [['--crash-points=0'], 'is not a whole number'],
+    [['--crash-points=0'], 'is not a positive integer'],
     [['--node-faults', 'crash-stop'], 'goes beyond the model'],
   ])('%j is rejected', async (flags, message) => {
     const { code, err } = await momus('test', ...RAFT, ...flags, ...store());

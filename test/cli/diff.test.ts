@@ -40,7 +40,7 @@ test('the first event at which two runs diverge is shown, with what came before 
   writeFileSync(changed, lines.slice(0, 11).join('\n'));
   const { code, out } = await momus('diff', 'abd-1', changed, ...store);
   expect(code).toBe(1);
-  expect(out).toContain('the histories diverge at event 10, after 10 that are the same');
+  expect(out).toContain('the histories diverge at event 10, after 10 identical events');
   const marks = out.split('\n').flatMap((line) => /^([ +-]) +(\d+) /.exec(line)?.slice(1, 3).join('') ?? []);
   expect(marks).toEqual([' 7', ' 8', ' 9', '-10', '-11', '-12', '+10']);
   const json = JSON.parse((await momus('diff', 'abd-1', 'abd-2', '--json', ...store)).out);
@@ -56,6 +56,6 @@ test('a history that is the beginning of another has ended there', async () => {
   writeFileSync(short, [0, 1].map(read).join('\n'));
   const { code, out } = await momus('diff', long, short);
   expect(code).toBe(1);
-  expect(out).toMatch(/the histories diverge at event 2, after 2 that are the same/);
+  expect(out).toMatch(/the histories diverge at event 2, after 2 identical events/);
   expect(out).toMatch(/^\+ +has ended$/m);
 });

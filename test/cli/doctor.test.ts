@@ -33,20 +33,23 @@ test.skipIf(process.getuid?.() !== 0)('doctor --clean does nothing else, and say
   expect(JSON.parse(asked.out)).toMatchObject({ cleaned: expect.any(Array), failures: [] });
   expect(asked.code).toBe(0);
   expect((await momus('doctor', '--clean')).out).toMatch(
-    /^(nothing to clean up|\d+ dead runs? cleaned away)\n?$/,
+    /^(nothing to clean up|\d+ dead runs? cleaned up)\n?$/,
   );
 });
 
 test.each([
   [['doctor', '--clean', '--install'], "option '--clean' cannot be used with option '--install'"],
-  [['doctor', 'etcdd'], 'doctor: no "etcdd" (did you mean "etcd"?)'],
-  [['test', 'raft', '--world', 'mars'], '--world: no "mars"; choose from auto, sim, virtual, linux'],
+  [['doctor', 'etcdd'], 'doctor: unknown value "etcdd" (did you mean "etcd"?)'],
+  [
+    ['test', 'raft', '--world', 'mars'],
+    '--world: unknown value "mars"; choose from auto, sim, virtual, linux',
+  ],
   [
     ['test', 'etcd', '--world', 'sim'],
-    "etcd can't be deployed in the sim world, which runs only Node programs; it can in linux, virtual",
+    "etcd can't be deployed in the sim world, which runs only Node programs; supported worlds: linux, virtual",
   ],
-  [['test', 'raft', '--capture'], 'capture: only in the linux world'],
-  [['test', 'etcd', '--disk', 'wet'], '--disk: no "wet"; choose from faulty, plain'],
+  [['test', 'raft', '--capture'], 'capture: supported only in the linux world'],
+  [['test', 'etcd', '--disk', 'wet'], '--disk: unknown value "wet"; choose from faulty, plain'],
   [['test', 'etcd', '--nodes', '50'], 'etcd runs on 1 to 9 nodes, not on 50'],
   [
     ['test', 'etcd', '--world', 'linux', '--verify-determinism'],

@@ -80,7 +80,7 @@ test('a test does as much as it is told to by its parameters', async () => {
   const { out } = await run('test', file, '-t', 'lost', '--param', 'counts=3', '--seed', '5');
   expect(out).toMatch(/^ +3 operations/m);
   const misspelt = await run('test', file, '--param', 'count=3');
-  expect(misspelt.err).toContain('no parameter "count" (did you mean "counts"?)');
+  expect(misspelt.err).toContain('unknown parameter "count" (did you mean "counts"?)');
   expect(misspelt.code).toBe(64);
 });
 
@@ -97,7 +97,7 @@ test('what a test says itself is refused, and so is a test that is not there', a
   const misspelt = await run('test', file, '-t', 'it anwers');
   expect(misspelt.err).toContain('no test has "it anwers" in its name (did you mean "it answers"?)');
   const dry = await run('test', file, '--dry-run');
-  expect(dry.err).toContain('--dry-run: only in the running world');
+  expect(dry.err).toContain('--dry-run: applies only to the running world');
   expect([rated.code, misspelt.code, dry.code]).toEqual([64, 64, 64]);
 });
 
@@ -126,7 +126,7 @@ test('of marked tests only those run that shall, and the others are named', asyn
   expect([code, err.trim()]).toEqual([0, 'skipped: "0", "3", "4"']);
   write('.skip', '.todo');
   const none = await run('test', marked);
-  expect([none.code, none.err]).toEqual([64, expect.stringContaining('they are all skipped')]);
+  expect([none.code, none.err]).toEqual([64, expect.stringContaining('all of its tests are skipped')]);
 });
 
 test('explain and list name the tests of a file', async () => {

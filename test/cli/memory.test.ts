@@ -36,7 +36,7 @@ test('a check that needs more memory than there is answers unknown, and says who
   const { valid, verdicts } = JSON.parse(stdout);
   expect(valid).toBe('unknown');
   expect(verdicts[0]).toMatchObject({ checker: 'linearizable', valid: 'unknown' });
-  expect(verdicts[0].reason).toContain('memory was used up while it judged the 48 events');
+  expect(verdicts[0].reason).toContain('it ran out of memory while checking the 48 events');
 });
 
 /** Adds of all sorts of amounts that were never answered: any of them may be in the sum. */
@@ -54,7 +54,7 @@ const momus = (megabytes: number, ...args: readonly string[]) =>
 test('a run whose check needs more memory than there is is kept, and unknown; the other checkers judge it', async () => {
   const { exitCode, stdout } = await momus(24, ...RUN, '--time-limit', '3s');
   expect(stdout).toMatch(
-    /\? linearizable\n +memory was used up while it judged the [\d,]+ events; give node more/,
+    /\? linearizable\n +it ran out of memory while checking the [\d,]+ events; give node more/,
   );
   expect(stdout).toContain('✓ counter');
   expect(exitCode).toBe(2);
@@ -68,7 +68,7 @@ test('a run that needs more memory than there is itself has crashed, and says ho
   const run = ['raft', '--workload', 'append', '--rate', '3000', '--time-limit', '20s', '--nemesis', 'none'];
   const { exitCode, stderr } = await momus(24, 'test', ...run, '--seed', '1');
   expect(stderr).toMatch(
-    /✗ crashed\nmemory was used up after [\d,]+ events, before the run was over; give node more/,
+    /✗ crashed\nout of memory after [\d,]+ events, before the run finished; give node more/,
   );
   expect(exitCode).toBe(70);
 }, 120_000);

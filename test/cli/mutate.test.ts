@@ -72,7 +72,7 @@ describe('function tests', () => {
 
   test('an operation of any name that takes no argument and returns something may be a read', async () => {
     const { fates } = await ofTest('unusual name');
-    expect(fates['old-data:db']).toContain('no assertion objected to the later read');
+    expect(fates['old-data:db']).toContain('no assertion rejected the later read');
     expect(fates['twice:items']).toContain('if items only reads, this is harmless');
   });
 

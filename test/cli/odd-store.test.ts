@@ -27,19 +27,15 @@ const ODD = [
   [
     'a pipe',
     (path: string) => void execFileSync('mkfifo', [path]),
-    /is a pipe, where a file of the store should be/,
+    /is a pipe, but the store expects a regular file/,
   ],
-  ['a folder', (path: string) => mkdirSync(path), /is a folder, where a file of the store should be/],
+  ['a folder', (path: string) => mkdirSync(path), /is a directory, but the store expects a regular file/],
   [
     'a device',
     (path: string) => symlinkSync('/dev/zero', path),
-    /is a device, where a file|a link that leads out/,
+    /is a device, but the store|a link that leads out/,
   ],
-  [
-    'a loop',
-    (path: string) => symlinkSync(path, path),
-    /is a link that leads to itself|a link that leads out/,
-  ],
+  ['a loop', (path: string) => symlinkSync(path, path), /is a symbolic link loop|a link that leads out/],
 ] as const;
 
 /** Does something while something odd stands in the place of a file. */

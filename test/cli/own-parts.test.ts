@@ -59,7 +59,7 @@ test('what is wrong in such a file is said in a line', async () => {
   writeFileSync(join(folder, 'throws.mjs'), cart.replace('random.int', 'rnd.int'));
   const run = (file: string) => momus('test', 'raft', '--workload', file, ...SHORT);
   for (const [file, message] of [
-    ['./misnamed.mjs', 'raft does not serve registr (did you mean "register"?)'],
+    ['./misnamed.mjs', 'raft does not support registr (did you mean "register"?)'],
     ['./throws.mjs', 'its generator threw ReferenceError: rnd is not defined at throws.mjs:'],
     ['./storm.mjs', 'exports "nemesis", but no "workload"'],
     ['./no.mjs', 'no such file; name a module that exports a workload'],

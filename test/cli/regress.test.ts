@@ -64,7 +64,7 @@ test('each spec must pass, or with --known must still fail; a broken file hides 
   const fixed = await regress(dir);
   expect(fixed.code).toBe(1);
   expect(fixed.out).toMatch(/✓ .*a\.yaml +valid\n✗ .*b\.yaml +broken spec file\n✗ .*c\.yaml +stale-read\n/);
-  expect(fixed.out).toMatch(/b\.yaml:2:11: no nemesis "partitoin" \(did you mean "partition"\?\)/);
+  expect(fixed.out).toMatch(/b\.yaml:2:11: unknown nemesis "partitoin" \(did you mean "partition"\?\)/);
   expect(fixed.out).toContain('3 specs: ✗ 1 failed, ✗ 1 refused, ✓ 1 passed');
   const known = await regress(dir, '--known');
   expect(known.code).toBe(1);
@@ -87,7 +87,7 @@ test('a test that fails with another anomaly than the one it was saved for is no
   const { code, out } = await regress(dir, '--known');
   expect(code).toBe(1);
   expect(out).toMatch(/✓ .*a\.yaml +still fails: stale-read\n/);
-  expect(out).toMatch(/✗ .*b\.yaml +fails otherwise: stale-read instead of lost-update\n/);
+  expect(out).toMatch(/✗ .*b\.yaml +fails differently: stale-read instead of lost-update\n/);
   expect(out).toMatch(/^replay +.* replay .*b\.yaml$/m);
   expect(out).not.toContain('no longer');
 });

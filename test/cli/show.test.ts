@@ -60,9 +60,7 @@ test('a path names the same run as its id', async () => {
 test('a name that is no run says what it is', async () => {
   mkdirSync(join(store, 'campaigns/nightly'), { recursive: true });
   expect((await show('nightly')).err).toContain('no run "nightly"');
-  expect((await show('nightly')).err).toContain(
-    'it is a campaign; each of its failing runs is stored by itself',
-  );
+  expect((await show('nightly')).err).toContain('it is a campaign; its failing runs are stored separately');
   expect((await show('package.json')).err).toContain('it is a file: momus check takes a history');
   expect((await show('x'.repeat(300))).err).toContain('no run "xxx');
   expect((await show('raft-stale-leader-read-7')).err).toContain(`did you mean "${ID}"?`);

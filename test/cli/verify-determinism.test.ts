@@ -16,7 +16,7 @@ test('--verify-determinism compares runs event by event, one of them in another 
   const store = temporary('store');
   const { code, out } = await momus('test', 'raft', ...FLAGS, '--store', store);
   expect(out).toMatch(
-    /^✓ deterministic: three runs of seed 2 agree in all [\d,]+ events · fingerprint \w{16}\n {2}one was in another process/,
+    /^✓ deterministic: three runs of seed 2 agree in all [\d,]+ events · fingerprint \w{16}\n {2}one run was in another process/,
   );
   expect(code).toBe(0);
   expect(existsSync(store)).toBe(false);
@@ -26,7 +26,7 @@ test('a program that keeps something from one run to the next is found out, with
   const { code, out } = await verify('state.mjs', { head: 'let requests = 0;', answer: '++requests' });
   expect(out).toMatch(/^✗ not deterministic: two runs of seed 2 differ, first at event \d+\n/);
   expect(out).toMatch(/first run .*"content":1\}\n.*second run/);
-  expect(out).toContain('both ran in this process');
+  expect(out).toContain('both runs were in this process');
   expect(code).toBe(1);
 });
 
@@ -41,7 +41,7 @@ for (const [name, answer] of [
     const head = 'const day = new Date().getUTCDate();';
     const { code, out } = await verify(`${name.replaceAll(' ', '-')}.mjs`, { head, answer });
     expect(out).toMatch(/^✗ not deterministic: two runs of seed 2 differ, first at event \d+\n/);
-    expect(out).toContain('the second ran in another process');
+    expect(out).toContain('the second run was in another process');
     expect(code).toBe(1);
   });
 }

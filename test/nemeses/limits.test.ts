@@ -31,7 +31,7 @@ const refused: readonly [name: string, setting: Setting, says: string][] = [
   ['packet', { nodes: 2, given: { targets: 'minority' } }, 'targets=minority needs at least 3 nodes'],
   ['kill', { nodes: 2, given: { targets: 'minority' } }, 'targets=minority needs at least 3 nodes'],
   ['kill', { nodes: 2, given: { restart: false } }, 'needs at least 3 nodes and there are 2'],
-  ['kill', { given: { restart: false, targets: 'all' } }, 'would kill a majority for ever'],
+  ['kill', { given: { restart: false, targets: 'all' } }, 'would kill a majority permanently'],
   ['pause', { nodes: 1, given: { targets: 'minority' } }, 'targets=minority needs at least 3 nodes'],
   ['pause', { given: { targets: [] } }, 'targets is empty'],
   ['clock', { given: { bump: '0' } }, 'bump must be at least 1ms'],
@@ -42,12 +42,12 @@ const refused: readonly [name: string, setting: Setting, says: string][] = [
   [
     'reconnect',
     { clients: false, given: { between: 'clients' } },
-    'between=clients: here clients are nodes like all others',
+    'between=clients: in this test, clients are ordinary nodes',
   ],
-  ['partition', { aim: ['n1'], given: { kinds: 'ring' } }, "kinds=ring can't be aimed at some nodes"],
+  ['partition', { aim: ['n1'], given: { kinds: 'ring' } }, 'kinds=ring cannot target specific nodes'],
   ['packet', { aim: ['n1'], given: { targets: 'minority' } }, 'targets=minority needs at least 3 nodes'],
-  ['byzantine', { given: { liars: 6 } }, 'liars=6 needs as many nodes and there are 5'],
-  ['disk', { given: { interval: '0', duration: '0' } }, 'interval=0, duration=0 is no pace'],
+  ['byzantine', { given: { liars: 6 } }, 'liars=6 exceeds the number of nodes, which is 5'],
+  ['disk', { given: { interval: '0', duration: '0' } }, 'interval=0, duration=0 is too short'],
 ];
 
 test('what is impossible is refused before the run, in one line that names nemesis and parameter', () => {

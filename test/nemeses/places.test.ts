@@ -57,7 +57,7 @@ test('a name means a host, else all of its role, or what fits a pattern', () => 
   expect(called('api')).toEqual(['api1', 'api2', 'api-3']);
   expect(called('db')).toEqual(['db']);
   expect(called('ap*')).toEqual(['api1', 'api2', 'api-3', 'apis']);
-  expect(() => called('dbb')).toThrow('kill: there is no host "dbb" (did you mean "db"?)');
+  expect(() => called('dbb')).toThrow('kill: unknown host "dbb" (did you mean "db"?)');
 });
 
 const resolve = (text: string) =>
@@ -75,9 +75,9 @@ test('a spec keeps where faults hit, and is read back as the same', () => {
 });
 
 test('places that there are not, or where such a fault can’t be, are refused', () => {
-  expect(() => resolve('kill:hosts=n9')).toThrow('nemesis kill: hosts: there is no host "n9"');
+  expect(() => resolve('kill:hosts=n9')).toThrow('nemesis kill: hosts: unknown host "n9"');
   expect(() => resolve('kill:between=n1/n2')).toThrow('its faults hit hosts, not the links between them');
   expect(() => resolve('partition:between=n1/n1')).toThrow('has the same host at both ends');
-  expect(() => resolve('partition:between=n1/n2/n3')).toThrow('is no link; write two hosts, as in api/db');
-  expect(() => resolve('partition:between=n1')).toThrow('"n1" is no link');
+  expect(() => resolve('partition:between=n1/n2/n3')).toThrow('is not a link; write two hosts, as in api/db');
+  expect(() => resolve('partition:between=n1')).toThrow('"n1" is not a link');
 });

@@ -44,7 +44,7 @@ test('a program for 0.1.0 writes, reads and checks histories, and uses generator
   expect(first.ownGenerators()).toEqual({
     ops: ['invoke', 'invoke', 'ok', 'ok'],
     members: 1,
-    refused: expect.stringContaining('no system "no-such-system"'),
+    refused: expect.stringContaining('unknown system "no-such-system"'),
   });
 });
 

@@ -6,8 +6,8 @@ const THREAD = new URL('ending-thread.mjs', import.meta.url);
 const isAll = (messages: readonly unknown[]) => messages.length === 2;
 
 test.each([
-  ['returns', 'its thread ended with code 0'],
-  ['exit', 'its thread ended with code 0'],
+  ['returns', 'its thread exited with code 0'],
+  ['exit', 'its thread exited with code 0'],
   ['throw', '[object Object]'],
   ['null', 'null'],
   ['loop', 'computes without end'],

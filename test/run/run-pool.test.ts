@@ -39,7 +39,7 @@ test.each([
   ['throw null', /null/],
   ['exit', /exited with code: 3/],
   ['exit 0', /exited with code: 0/],
-  ['lose', /0 results came of 1 run/],
+  ['lose', /0 results were returned for 1 run/],
   ['garble', /the worker thread ended/],
 ])('a run that ends its thread, or whose result is lost (%s), fails only itself', async (bad, why) => {
   const results = await run(poolOf(BAD), [1, 2, bad, 3, 4], true);

@@ -48,7 +48,11 @@ export async function at(
     },
   ).finally(() => input.close());
   const passed = end.took === 0 ? 'no time' : `${(end.took / MILLISECOND).toFixed(1)} ms`;
-  err(paintErr.dim(`${end.host ?? 'all nodes'} at ${inSeconds(at)}; ${passed} passed there meanwhile`));
+  err(
+    paintErr.dim(
+      `${end.host ?? 'all nodes'} at ${inSeconds(at)}; ${passed} passed in the run during the command`,
+    ),
+  );
   return end.exitCode;
 }
 
@@ -59,7 +63,7 @@ function differenceText(
 ): string {
   const [before, now] = cutToDifference(recorded, replayed, width - 14);
   return [
-    `${paintErr.red.bold('✗ this is not the stored run')}: momus replay ${run} names what differs. What follows comes from a different run`,
+    `${paintErr.red.bold('✗ this is not the stored run')}: momus replay ${run} shows the differences. The following output is from a different run`,
     `    ${run} diverges at event ${index}`,
     `    ${paintErr.dim('recorded')}  ${before}`,
     `    ${paintErr.dim('replayed')}  ${now}`,

@@ -17,7 +17,7 @@ export async function convert(
 ): Promise<number> {
   const format = flags.format === undefined ? undefined : choose(flags.format, HISTORY_FORMATS, '--format');
   if (formatByName(to) === undefined)
-    throw new UsageError(`${to}: the name does not say in which format to write; end it in .jsonl or .edn`);
+    throw new UsageError(`${to}: unknown output format; use a file name that ends in .jsonl or .edn`);
   if (existsSync(to) && flags.force !== true)
     throw new UsageError(`${to}: already exists; --force replaces it`);
   const { history, warnings } = await readHistory(from, { format, processes: 'any' });

@@ -51,7 +51,7 @@ export async function diff(
       terminal.out(paint.dim(`${name}: ${settingText(one)} and ${settingText(two)}`));
     if (isSame) terminal.out(`${paint.green('✓')} the same ${grouped(index)} events`);
     else {
-      const after = index === 0 ? '' : `, after ${grouped(index)} that are the same`;
+      const after = index === 0 ? '' : `, after ${grouped(index)} identical events`;
       terminal.out(`the histories diverge at event ${grouped(history.number(index))}${after}\n`);
       terminal.out(divergence(a.history, b.history, index, terminal));
       terminal.out(`\n${paint.red('-')} ${run}\n${paint.green('+')} ${other}`);
@@ -70,7 +70,8 @@ function diffPage(
 ): () => Promise<void> {
   if (report === undefined) return async () => {};
   for (const side of [run, other])
-    if (isFile(side)) throw new UsageError(`--report: ${side} is a history; only stored runs are shown`);
+    if (isFile(side))
+      throw new UsageError(`--report: ${side} is a history file, but a report needs two stored runs`);
   const folders = [run, other].map((side) => new Store(store).find(side));
   const file = reportFile(report, `${folders.map((folder) => basename(folder)).join('-')}.html`);
   const runs = folders.map((folder) => ({ folder }));

@@ -36,7 +36,7 @@ export async function load(file: string, { name }: LoadImagesFlags, terminal: Te
     if (typeof engine !== 'string' && held !== undefined && !image.root.includes(held.id))
       terminal.err(
         terminal.paintErr.yellow(
-          `${engine.client} has another ${image.name}, which compose files get first: load it there, or remove it`,
+          `${engine.client} has a different ${image.name}, which takes precedence in compose files; load this image into the engine, or remove the image from the engine`,
         ),
       );
   }

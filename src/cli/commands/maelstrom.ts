@@ -39,7 +39,9 @@ export function testFlags(args: readonly string[], flags: MaelstromFlags): TestF
   ) as MaelstromName;
   const nodes = flags.nodeCount === undefined ? DEFAULT_NODES : readCount(flags.nodeCount, '--node-count');
   if (flags.availability !== undefined && flags.availability !== 'total')
-    throw new UsageError(`--availability: ${inQuotes(flags.availability)} is not judged; total is`);
+    throw new UsageError(
+      `--availability: ${inQuotes(flags.availability)} is not supported; the only supported value is total`,
+    );
   const parameters = {
     bin: flags.bin,
     args: lineOf(args),

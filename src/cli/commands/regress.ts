@@ -34,8 +34,7 @@ type Opened = { readonly file: string } & (SavedTest | { readonly mistake: strin
 
 /** `momus regress`: runs every spec in a directory with its own seed and, if it now passes, with other seeds. Returns the exit code. */
 export async function regress(dir: string, flags: RegressFlags, terminal: Terminal): Promise<number> {
-  if (flags.known && flags.fixed)
-    throw new UsageError('--known and --fixed: either each spec must fail or each must pass');
+  if (flags.known && flags.fixed) throw new UsageError('--known cannot be combined with --fixed');
   const wanted = flags.known ? 'fails' : 'passes';
   const opened = await Promise.all(savedSpecs(dir).map((file) => open(file, flags)));
   const store = new Store(flags.store);

@@ -14,7 +14,7 @@ export async function serve(flags: ServeFlags, terminal: Terminal): Promise<numb
     throw new UsageError(`${store.folder} is not a store; momus test creates one, and --store names another`);
   const port = flags.port === undefined ? undefined : readCount(flags.port, '--port', 65_535);
   const { url, close } = await serveStore(store, terminal.momus, port);
-  terminal.out(`${store.folder} is shown at ${url} (Ctrl-C ends it)`);
+  terminal.out(`${store.folder} is served at ${url} (press Ctrl-C to stop)`);
   await new Promise<void>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
   });

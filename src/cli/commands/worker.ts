@@ -16,7 +16,7 @@ export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<nu
   try {
     const onRefusal = (reason: string) => terminal.err(terminal.paintErr.yellow(`this worker ${reason}`));
     const serving = await serveQueue(flags.queue, pool, { refuse, onRefusal });
-    terminal.out(`worker on ${counted(pool.threads, 'core')} waits for campaigns; Ctrl-C ends it`);
+    terminal.out(`worker on ${counted(pool.threads, 'core')} is waiting for campaigns; press Ctrl-C to stop`);
     let stop = () => {};
     const stopped = new Promise<void>((resolve) => {
       stop = resolve;
@@ -30,7 +30,7 @@ export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<nu
     if (failure instanceof InvariantError) throw failure;
     if (failure !== undefined)
       throw new UsageError(
-        `${failure.problem}; its runs were given back, fix that and start the worker again`,
+        `${failure.problem}; its runs were returned to the queue. Fix the problem and restart the worker`,
       );
     terminal.out(`performed ${counted(serving.chunks, 'chunk')} of runs`);
     return EXIT.valid;

@@ -38,7 +38,7 @@ export class Container {
   static async start(options: ContainerOptions): Promise<Container> {
     const container = new Container(options);
     if (await container.ready) return container;
-    const { stderr = '', shortMessage = 'it ended at once' } = await container.run;
+    const { stderr = '', shortMessage = 'it exited immediately' } = await container.run;
     const why = lastLines(stderr, LAST_LINES);
     const isUnshared = /source path does not exist|mounts denied|statfs /i.test(stderr);
     throw new UsageError([

@@ -27,7 +27,7 @@ export function nodeImageName({ image }: ImageSettings): string {
 export async function nodeImage(engine: Engine, name: string, note: Note): Promise<HeldImage> {
   const held = await engine.find(name);
   if (held !== undefined) return held;
-  const instead = 'momus.container.image in package.json names another image of Node';
+  const instead = 'momus.container.image in package.json selects a different Node.js image';
   if (process.env.MOMUS_PULL === 'never')
     throw new UsageError(`MOMUS_PULL=never, and ${engine.client} has no image ${name}; ${instead}`);
   note(`pulling ${name}`);
@@ -36,7 +36,7 @@ export async function nodeImage(engine: Engine, name: string, note: Note): Promi
   await orRefuse(engine.pull(whole), `${name} can't be pulled`, instead);
   const pulled = await engine.find(name);
   if (pulled === undefined)
-    throw new UsageError(`${engine.client} has pulled ${name}, and doesn't have it; ${instead}`);
+    throw new UsageError(`${engine.client} pulled ${name}, but the image is still missing; ${instead}`);
   return pulled;
 }
 
@@ -51,11 +51,11 @@ export async function imageWith(
   const recipe = dockerfile(node.name, all);
   const name = `${OUR_NAME}:${hashOf(node.id, recipe)}`;
   if ((await engine.find(name)) !== undefined) return name;
-  note(`making an image of ${node.name} with ${all.join(', ')}; later runs use it again`);
+  note(`building an image from ${node.name} with ${all.join(', ')}; later runs reuse it`);
   await orRefuse(
     engine.build!(name, ['--force-rm', '--file', '-', CONTEXT], recipe),
-    'the image of the container could not be made',
-    "the engine has to reach Debian's packages; or name an image that has them as momus.container.image in package.json",
+    'the container image could not be built',
+    "the engine needs access to Debian's package mirrors; alternatively, set momus.container.image in package.json to an image that has the packages",
   );
   return name;
 }

@@ -87,7 +87,7 @@ interface Shell {
 async function install(shell: Shell, project: Project, site: Site, note: Note): Promise<boolean> {
   if (shell.isUpToDate) return false;
   const { root, places } = project;
-  note(`installing the packages of ${root} for Linux; later runs use them again`);
+  note(`installing the packages of ${root} for Linux; later runs reuse them`);
   const volumes = places.map((place) => inside(place, site.computer.platform));
   const failure =
     (await shell.asRoot(['chown', userFlag(site.owner), ...volumes])) ??

@@ -18,7 +18,7 @@ export function inside(path: string, platform: NodeJS.Platform): string {
   const slashed = path.replace(/^\\\\\?\\(?=[a-z]:)/i, '').replaceAll('\\', '/');
   if (slashed.startsWith('//'))
     throw new UsageError(
-      `${path}: a container can't mount a network path; move it to a drive, or if it lies in WSL, run Momus there`,
+      `${path}: a container can't mount a network path; move it to a drive, or if it is in WSL, run Momus there`,
     );
   return slashed.replace(/^([a-z]):\//i, (_, drive: string) => `${DRIVES}/${drive.toLowerCase()}/`);
 }

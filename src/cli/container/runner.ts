@@ -30,7 +30,7 @@ export async function findRunner(computer: Computer): Promise<Runner | string> {
   const engine = await findEngine();
   if (typeof engine === 'string') return `${engine.replace(/[.?]$/, '')}; ${adviceFor(computer)}`;
   const { client, version } = engine;
-  if (engine.build === null) return `${client} alone builds no image; ${adviceFor(computer)}`;
+  if (engine.build === null) return `${client} cannot build images by itself; ${adviceFor(computer)}`;
   let info: Info;
   try {
     info = JSON.parse(await runClient(client, ['info', '--format', '{{json .}}']));

@@ -7,6 +7,6 @@ export function choose<T extends string>(name: string, known: readonly T[], flag
   const found = known.find((other) => other === name);
   if (found !== undefined) return found;
   throw new UsageError(
-    `${flag}: no ${inQuotes(name)}${didYouMean(name, known)}; choose from ${known.join(', ')}`,
+    `${flag}: unknown value ${inQuotes(name)}${didYouMean(name, known)}; choose from ${known.join(', ')}`,
   );
 }

@@ -66,5 +66,5 @@ function whyTooOld({ resolved }: Cell): string | undefined {
 export function refuseServerFlags(flags: CampaignFlags): void {
   const given = (['seed', 'budget', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
   if (given !== undefined)
-    throw new UsageError(`--${given}: only the campaign of a server takes it, as in momus campaign etcd`);
+    throw new UsageError(`--${given}: applies only to a campaign for a server, as in momus campaign etcd`);
 }

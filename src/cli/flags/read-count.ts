@@ -4,8 +4,8 @@ import { inQuotes } from '../../core/text/in-quotes.ts';
 /** Parses an integer from 1 to `most`, for flags that are not spec settings. Throws a `UsageError` that starts with `flag`. */
 export function readCount(text: string, flag: string, most = Number.MAX_SAFE_INTEGER): number {
   const n = Number(text);
-  if (n > most) throw new UsageError(`${flag}: ${inQuotes(text)} is more than ${most}, the most that can be`);
+  if (n > most) throw new UsageError(`${flag}: ${inQuotes(text)} exceeds the maximum of ${most}`);
   if (!Number.isSafeInteger(n) || n < 1)
-    throw new UsageError(`${flag}: ${inQuotes(text)} is not a whole number from 1 on`);
+    throw new UsageError(`${flag}: ${inQuotes(text)} is not a positive integer`);
   return n;
 }

@@ -48,7 +48,7 @@ export async function delegate(
   if (!isAsked && needs.reasons.length === 0 && !needs.simulatesNode) return undefined;
   if (needs.usesHosts || command.opts().queue !== undefined)
     throw new UsageError(
-      `the container has no network, so it reaches neither your hosts nor a queue; run that by itself, without ${IN_CONTAINER_FLAG}`,
+      `the container has no network, so it cannot reach your hosts or a queue; run this command without ${IN_CONTAINER_FLAG}`,
     );
   const note: Note = (text) => terminal.err(terminal.paintErr.dim(text));
   const runner = await findRunner(computer);
@@ -134,7 +134,7 @@ async function runInContainer(
     if (code !== undefined && isOwn) return code;
     if (wasSignalled) return EXIT.interrupted;
     terminal.err(
-      `${terminal.paintErr.red('momus:')} the container ended before the command did${code === undefined ? '' : ` (exit code ${code})`}; see whether ${runner.name} still runs, and has enough memory`,
+      `${terminal.paintErr.red('momus:')} the container stopped before the command finished${code === undefined ? '' : ` (exit code ${code})`}; check that ${runner.name} is still running and has enough memory`,
     );
     return bisect ? BISECT_SKIPS : EXIT.crash;
   } finally {
@@ -159,7 +159,7 @@ async function portOf(command: Command): Promise<{ tunnel: Tunnel; flag: string 
   const address = addressIn(inspect === true ? '' : inspect);
   if (!['127.0.0.1', 'localhost'].includes(address.host))
     throw new UsageError(
-      '--inspect: the debugger of a container is reached at 127.0.0.1 only; name a port alone',
+      '--inspect: in a container, the debugger listens only on 127.0.0.1; specify only a port',
     );
   const tunnel = await Tunnel.open([address.port]);
   return { tunnel, flag: `--inspect=${tunnel.port}` };

@@ -42,7 +42,7 @@ export function doubtOf({ runs, failed, before }: Confirmation): string | undefi
   if (chance <= MAX_CHANCE) return undefined;
   if (rate === 0) return 'the old program hardly ever failed, so the pass proves little';
   const enough = Math.ceil(Math.log(MAX_CHANCE) / Math.log(1 - rate));
-  return `the old program would pass ${grouped(runs)} runs in ${Math.round(chance * 100)} of 100 cases, so the pass proves little; --runs ${enough} proves more`;
+  return `the old program would pass ${grouped(runs)} runs in ${Math.round(chance * 100)} of 100 cases, so the pass proves little; use --runs ${enough} for stronger evidence`;
 }
 
 function share(failed: number, runs: number): string {

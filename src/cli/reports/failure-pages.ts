@@ -56,7 +56,7 @@ export async function writeFailurePages(
     const file = join(folder, REPORT_FILE);
     const notice = setTimeout(() => {
       if (terminal.watched)
-        terminal.err(`${run} runs once more for its report (--no-report: none is written)`);
+        terminal.err(`${run} is being replayed to write its report (--no-report skips this)`);
     }, NOTICE_DELAY);
     const isShown = isWhole === true && trailIn(folder) !== undefined;
     const problem = await writePage({ file, momus, runs: [{ folder, follows: true }] });

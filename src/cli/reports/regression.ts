@@ -134,7 +134,7 @@ function caseOfRun(
   if (wanted.passes) return { file, state: 'failed', found: some, kind, ...explained(), seconds };
   const { by } = wanted;
   if (by === undefined || by.some((known) => all.includes(known))) return good(`still fails: ${some}`);
-  const found = `fails otherwise: ${some} instead of ${by.slice(0, MAX_KINDS).join(', ')}`;
+  const found = `fails differently: ${some} instead of ${by.slice(0, MAX_KINDS).join(', ')}`;
   return { file, state: 'failed', found, kind, ...explained(), seconds };
 }
 

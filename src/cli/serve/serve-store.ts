@@ -55,7 +55,7 @@ async function listen(server: Server, port: number | undefined): Promise<void> {
     const { code, message } = cause as NodeJS.ErrnoException;
     if (port !== undefined)
       throw new UsageError(
-        `--port: can't listen on ${port}: ${code === 'EADDRINUSE' ? 'it is taken' : message}`,
+        `--port: can't listen on ${port}: ${code === 'EADDRINUSE' ? 'the port is in use' : message}`,
         {
           cause,
         },
@@ -77,13 +77,13 @@ async function answer(
   if (!isInvited(headers))
     return void response
       .writeHead(403, { ...HEADERS, 'content-type': 'text/plain' })
-      .end('for this machine only\n');
+      .end('only requests from this machine are allowed\n');
   if (method !== 'GET' && method !== 'HEAD')
-    return respond(405, problemPage(store, 'Nothing to change here', ''));
+    return respond(405, problemPage(store, 'This server is read-only', ''));
   try {
     const page = await answers.page(new URL(url!, `http://${LOOPBACK}`));
     if (page === undefined)
-      respond(404, problemPage(store, 'Not here', 'The store has nothing of that name.'));
+      respond(404, problemPage(store, 'Not found', 'The store has no run or campaign with that name.'));
     else respond(200, page);
   } catch (error) {
     respond(500, problemPage(store, "Can't be read", (error as Error).message));

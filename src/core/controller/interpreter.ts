@@ -156,9 +156,11 @@ export class Interpreter {
   /** `polledAt` is the time at which the generator returned `until`. In real-time worlds the clock has advanced since. */
   private wait(until: Nanos | undefined, polledAt: Nanos): void {
     if (until === undefined && this.busy.size === 0)
-      throw new Error('the generator waits for an event, but nothing is under way and it names no time');
+      throw new Error(
+        'the generator waits for an event, but no operation is in progress and it set no wake-up time',
+      );
     if (until !== undefined && until <= polledAt)
-      throw new Error(`the generator waits until ${until} ns, but it is ${polledAt} ns already`);
+      throw new Error(`the generator waits until ${until} ns, but the time is already ${polledAt} ns`);
     this.wakeAt(until);
   }
 

@@ -5,9 +5,9 @@ import { UsageError } from './usage-error.ts';
 export function withoutLibrary(error: unknown): string | null {
   const { code = '', message } = error as NodeJS.ErrnoException;
   if (code.endsWith('MODULE_NOT_FOUND') && message.includes(`'${KOFFI}'`))
-    return `the npm package ${KOFFI} is missing: Momus was installed without its optional dependencies (--omit=optional), on another kind of machine, or there is none for this one`;
+    return `the npm package ${KOFFI} is missing: Momus was installed without its optional dependencies (--omit=optional), or on a different platform, or the package does not support this platform`;
   return message.includes('libc.so.6')
-    ? 'this machine has no GNU C library, as in images of Alpine Linux: take one of Debian, for example'
+    ? 'this machine has no GNU C library, as on Alpine Linux; use a distribution with glibc, such as Debian'
     : null;
 }
 

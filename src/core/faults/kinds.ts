@@ -56,15 +56,15 @@ const EVERYWHERE = { simulator: true, linux: true, stdio: true, running: true } 
 const NO_COMMAND = 'there are no commands for it';
 const UNLESS_RUNNING = { ...EVERYWHERE, running: NO_COMMAND } as const;
 const ON_CONNECTIONS = { ...EVERYWHERE, stdio: 'its nodes send messages and have no connections' } as const;
-const ON_CLOCKS = { ...EVERYWHERE, stdio: "all its processes have this machine's clock" } as const;
-const ON_DISKS = { ...UNLESS_RUNNING, stdio: "all its processes have this machine's disk" } as const;
+const ON_CLOCKS = { ...EVERYWHERE, stdio: "all its processes share this machine's clock" } as const;
+const ON_DISKS = { ...UNLESS_RUNNING, stdio: "all its processes share this machine's disk" } as const;
 const ON_MEMBERS = { ...EVERYWHERE, stdio: 'its programs have no command to join or leave' } as const;
 const ON_SERVERS = { ...EVERYWHERE, stdio: 'its programs have no maintenance operations' } as const;
-const ON_MESSAGES = { ...UNLESS_RUNNING, stdio: 'programs of others do not lie at a command' } as const;
+const ON_MESSAGES = { ...UNLESS_RUNNING, stdio: 'external programs cannot be made Byzantine' } as const;
 
 export const KINDS = declare({
   'network/cut': {
-    about: 'cuts the links of a grudge, besides those cut already',
+    about: 'cuts the links of a grudge, in addition to those already cut',
     fields: { grudge: 'grudge', mode: ['drop', 'reset'] },
     label: 'partition',
     repair: 'network/heal',
@@ -73,12 +73,12 @@ export const KINDS = declare({
     worlds: EVERYWHERE,
   },
   'network/heal': {
-    about: 'heals the links of a grudge, or all; shapes stay',
+    about: 'heals the links of a grudge, or all links; delay and loss policies remain',
     fields: { grudge: 'grudge?' },
     worlds: EVERYWHERE,
   },
   'network/shape': {
-    about: 'changes what links do to packets; of two shapes on one link the later wins, field by field',
+    about: 'sets the packet policy of links; a later policy overrides an earlier one field by field',
     fields: { links: 'links', policy: 'link policy' },
     label: 'slow or lossy links',
     repair: 'network/unshape',
@@ -87,14 +87,13 @@ export const KINDS = declare({
     worlds: EVERYWHERE,
   },
   'network/unshape': {
-    about: 'gives links, or all, their first policy back; cuts stay',
+    about: 'restores the initial policy of these links, or of all links; cuts remain',
     fields: { links: 'links?' },
     worlds: EVERYWHERE,
   },
   // As when a proxy restarts or a phone changes its network.
   'network/reset': {
-    about:
-      'breaks the connections over links, opened from either end: both ends notice, and what is under way is lost',
+    about: 'resets all connections over these links; both ends notice, and data in flight is lost',
     fields: { links: 'links' },
     label: 'connections reset',
     repair: null,
@@ -103,7 +102,7 @@ export const KINDS = declare({
     worlds: ON_CONNECTIONS,
   },
   'clock/step': {
-    about: 'moves the wall clock, and not the monotonic one',
+    about: 'shifts the wall clock, but not the monotonic clock',
     fields: { node: 'node', by: 'time' },
     label: 'clock jumps',
     repair: 'clock/reset',
@@ -112,7 +111,7 @@ export const KINDS = declare({
     worlds: ON_CLOCKS,
   },
   'clock/drift': {
-    about: 'makes the oscillator, so both clocks and all timers, `ppm` parts in a million too fast',
+    about: 'makes both clocks and all timers run `ppm` parts per million too fast',
     fields: { node: 'node', ppm: 'number' },
     label: 'clock drifts',
     repair: 'clock/reset',
@@ -121,7 +120,7 @@ export const KINDS = declare({
     worlds: ON_CLOCKS,
   },
   'clock/strobe': {
-    about: 'has the wall clock jump forth and back by `by` every `period`',
+    about: 'makes the wall clock jump back and forth by `by` every `period`',
     fields: { node: 'node', by: 'time', period: 'time', lasts: 'time' },
     label: 'clock strobes',
     repair: 'clock/reset',
@@ -129,10 +128,14 @@ export const KINDS = declare({
     isFaulty: false,
     worlds: ON_CLOCKS,
   },
-  'clock/reset': { about: 'sets time and rate right', fields: { node: 'node' }, worlds: ON_CLOCKS },
+  'clock/reset': {
+    about: 'restores the correct time and clock rate',
+    fields: { node: 'node' },
+    worlds: ON_CLOCKS,
+  },
   'process/kill': {
     about:
-      'ends the process at once (SIGKILL); what it wrote to its files survives, synced or not. `forever`: not even the healing at the end starts it again',
+      'kills the process (SIGKILL); its file writes survive, synced or not. With `forever`, the final healing does not restart it',
     // `afterCalls`: only once it has made so many more system calls for files, in the midst of what it does at one go.
     fields: { node: 'node', forever: 'boolean?', afterCalls: 'count?' },
     label: 'killed',
@@ -142,12 +145,12 @@ export const KINDS = declare({
     worlds: EVERYWHERE,
   },
   'process/start': {
-    about: 'starts a dead process again with nothing but its disk; a live one goes on',
+    about: 'restarts a dead process from its disk; has no effect on a live process',
     fields: { node: 'node' },
     worlds: EVERYWHERE,
   },
   'process/pause': {
-    about: 'stops the process until it is resumed, without its noticing',
+    about: 'suspends the process until it is resumed; the process is not notified',
     fields: { node: 'node' },
     label: 'paused',
     repair: 'process/resume',
@@ -155,7 +158,7 @@ export const KINDS = declare({
     isFaulty: false,
     worlds: EVERYWHERE,
   },
-  'process/resume': { about: 'has a paused process go on', fields: { node: 'node' }, worlds: EVERYWHERE },
+  'process/resume': { about: 'resumes a paused process', fields: { node: 'node' }, worlds: EVERYWHERE },
   'process/lie': {
     about: 'makes the node Byzantine: it falsifies or withholds this share of its messages',
     fields: { node: 'node', lies: 'lies', share: 'probability' },
@@ -166,12 +169,12 @@ export const KINDS = declare({
     worlds: ON_MESSAGES,
   },
   'process/honest': {
-    about: 'has the node send again what its program sends',
+    about: 'ends the Byzantine behavior of the node',
     fields: { node: 'node' },
     worlds: ON_MESSAGES,
   },
   'members/leave': {
-    about: 'has an operator take the node out of the cluster, which goes on without it; its process runs on',
+    about: 'removes the node from the cluster membership; its process keeps running',
     fields: { node: 'node' },
     label: 'member removed',
     repair: 'members/join',
@@ -180,7 +183,7 @@ export const KINDS = declare({
     worlds: ON_MEMBERS,
   },
   'members/join': {
-    about: 'has an operator make the node a member again',
+    about: 'adds the node to the cluster again',
     fields: { node: 'node' },
     worlds: ON_MEMBERS,
   },
@@ -194,7 +197,7 @@ export const KINDS = declare({
     worlds: ON_SERVERS,
   },
   'maintenance/restart': {
-    about: 'asks the servers to shut down (SIGTERM), and starts them again',
+    about: 'shuts the servers down gracefully (SIGTERM), and restarts them',
     fields: { node: 'node' },
     label: 'graceful restart',
     repair: null,
@@ -204,7 +207,7 @@ export const KINDS = declare({
   },
   'maintenance/upgrade': {
     about:
-      "restarts the servers gracefully in the version that is installed in this directory; empty: the machine's",
+      "restarts the servers gracefully in the version that is installed in this directory; empty: the machine's version",
     fields: { node: 'node', version: 'text' },
     label: 'upgrade',
     repair: null,
@@ -267,7 +270,7 @@ export const KINDS = declare({
     worlds: { ...ON_DISKS, running: true },
   },
   'disk/slow': {
-    about: 'makes each sync take `fsync` longer',
+    about: 'delays each sync by `fsync`',
     fields: { node: 'node', fsync: 'time' },
     label: 'slow disk',
     repair: 'disk/heal',
@@ -276,7 +279,7 @@ export const KINDS = declare({
     worlds: ON_DISKS,
   },
   'disk/heal': {
-    about: 'makes the disk work again; lost and damaged data stays so',
+    about: 'makes the disk work again; lost or damaged data is not restored',
     fields: { node: 'node' },
     worlds: { ...ON_DISKS, running: true },
   },

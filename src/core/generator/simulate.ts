@@ -72,7 +72,7 @@ export function simulateGenerator(generator: Generator, options: SimulateOptions
       continue;
     }
     if (step === 'done') return events;
-    if (until === undefined) throw new Error('the generator waits, and nothing is under way');
+    if (until === undefined) throw new Error('the generator waits, but no operation is in progress');
     if (until <= time) throw new Error(`the generator waits until ${until} ns, which has passed`);
     time = until;
   }

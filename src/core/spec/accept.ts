@@ -16,7 +16,7 @@ export function mistakeInAccept(name: string, reason: unknown): string | undefin
   if (name !== kind && (BLIND_SPOT_KINDS[kind as BlindSpotKind].subject === null || name === `${kind}:`))
     return `unknown blind spot "${name}" (did you mean "${kind}"?)`;
   if (typeof reason !== 'string' || reason.trim() === '')
-    return `"${name}" needs a reason: a text that says why the blind spot is acceptable`;
+    return `"${name}" needs a reason: a string that explains why the blind spot is acceptable`;
   return undefined;
 }
 

@@ -14,6 +14,6 @@ export function refuseTooLong(
   if (total > MAX_DURATION)
     mistakes.add(
       ['timeLimit'],
-      `a run of ${formatDuration(total)} (time limit, recovery, settle and timeout) is too long; at most ${formatDuration(MAX_DURATION)}`,
+      `a run of ${formatDuration(total)} (time limit, recovery, settle and timeout) is too long; the maximum is ${formatDuration(MAX_DURATION)}`,
     );
 }

@@ -32,7 +32,7 @@ export class Mistakes {
     if (found !== undefined) return found;
     const names = Object.keys(known);
     const choices = names.length === 0 ? 'there is none' : `choose from ${names.join(', ')}`;
-    this.add(path, `no ${what} ${inQuotes(name)}${didYouMean(name, names)}; ${choices}`);
+    this.add(path, `unknown ${what} ${inQuotes(name)}${didYouMean(name, names)}; ${choices}`);
     return undefined;
   }
 

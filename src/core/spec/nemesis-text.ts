@@ -34,14 +34,14 @@ export function parseNemeses(text: string): NemesisSpec[] {
 export function parseNemesis(text: string): NemesisSpec {
   const nemeses = parseNemeses(text);
   if (nemeses.length !== 1)
-    throw new UsageError(`${inQuotes(text)} is not one nemesis; give each its own entry`);
+    throw new UsageError(`${inQuotes(text)} is not a single nemesis; give each nemesis its own entry`);
   return nemeses[0]!;
 }
 
 /** Parses `name=value`. Otherwise throws a `UsageError` whose message begins with `where`. */
 export function parseAssignment(text: string, where: string): { name: string; value: string } {
   const equals = text.indexOf('=');
-  if (equals < 1) throw new UsageError(`${where}: ${inQuotes(text)} is no parameter; write name=value`);
+  if (equals < 1) throw new UsageError(`${where}: ${inQuotes(text)} is not a parameter; write name=value`);
   return { name: text.slice(0, equals), value: text.slice(equals + 1) };
 }
 

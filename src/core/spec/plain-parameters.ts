@@ -20,7 +20,7 @@ export function readPlainParameters<P extends Parameters>(
 ): ParameterValues<P> {
   for (const [name, value] of Object.entries(given)) {
     if (own(declared, name)?.type === 'duration' && typeof value === 'number' && value !== 0)
-      throw new UsageError(`${where}: ${name}: ${value} of what? write ${value}s, ${value}ms ...`);
+      throw new UsageError(`${where}: ${name}: ${value} needs a unit; write ${value}s, ${value}ms ...`);
   }
   return readParameters(declared, given, where);
 }

@@ -33,13 +33,13 @@ export function refuseRealTime(
 /** Rejects `hosts` outside the `running` world, and in that world a number of hosts that differs from the number of nodes. */
 export function refuseHosts({ hosts }: SpecInput, world: WorldKind, nodes: number, mistakes: Mistakes): void {
   if (world !== 'running') {
-    if (hosts !== undefined) mistakes.add(['hosts'], 'hosts: only in the running world');
+    if (hosts !== undefined) mistakes.add(['hosts'], 'hosts: applies only to the running world');
     return;
   }
   if (hosts === undefined || hosts.length === 0)
     mistakes.add(['hosts'], 'the running world needs a host for each node, as in --host ssh://root@db1.test');
   else if (hosts.length !== nodes)
-    mistakes.add(['hosts'], `${nodes} nodes need as many hosts, and there are ${hosts.length}`);
+    mistakes.add(['hosts'], `${nodes} nodes need one host each, but the number of hosts is ${hosts.length}`);
 }
 
 /** Rejects settings that only the `linux` world supports. `clientNetwork` also applies to servers in virtual time. */
@@ -57,7 +57,7 @@ export function refuseLinuxSettings(
         (name !== 'clientNetwork' && value !== LINUX_DEFAULTS[name as keyof typeof LINUX_DEFAULTS])),
   );
   if (asked.length > 0)
-    mistakes.add(['linux'], `${asked.map(([name]) => name).join(', ')}: only in the linux world`);
+    mistakes.add(['linux'], `${asked.map(([name]) => name).join(', ')}: supported only in the linux world`);
 }
 
 /** Rejects assumptions of actors that a real machine cannot meet, and settings that do not apply to servers. */
@@ -73,17 +73,14 @@ export function refuseMachine(
   if (isPrograms && assumes.timing === 'synchronous')
     mistakes.add(
       ['world'],
-      `${name} assumes that nothing is ever late (timing synchronous), which no real machine guarantees; test it in the sim world`,
+      `${name} assumes bounded delays (timing synchronous), which no real machine guarantees; test it in the sim world`,
     );
   // Allow the default value, since an already resolved spec includes it.
   if (!isPrograms && (linux?.transport ?? LINUX_DEFAULTS.transport) !== LINUX_DEFAULTS.transport)
-    mistakes.add(
-      ['linux', 'transport'],
-      `${name} is a system of servers, which send messages in their own way`,
-    );
+    mistakes.add(['linux', 'transport'], `${name} runs real servers, which use their own transport`);
   if (isPrograms && linux?.transport === 'udp' && assumes.network === 'reliable')
     mistakes.add(
       ['linux', 'transport'],
-      `${name} assumes that no message is lost (network reliable), and datagrams may be; leave it at tcp`,
+      `${name} assumes that no message is lost (network reliable), but UDP can lose messages; use tcp`,
     );
 }

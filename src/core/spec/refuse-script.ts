@@ -71,7 +71,7 @@ export function refuseScript(
   if (names !== null && until !== undefined)
     mistakes.add(
       ['script', 'until'],
-      'until: only for function tests; timeLimit sets the duration of the workload and the faults',
+      'until: applies only to function tests; timeLimit sets the duration of the workload and the faults',
     );
   for (const [i, { thread, node }] of operations.entries()) {
     const path = ['script', 'operations', i];
@@ -88,7 +88,7 @@ export function refuseScript(
       continue;
     }
     if (names !== null && 'afterCalls' in fault)
-      mistakes.add([...path, 'afterCalls'], 'afterCalls: only for function tests');
+      mistakes.add([...path, 'afterCalls'], 'afterCalls: applies only to function tests');
     const named = namedBy(fault).filter((name) => name !== CLIENTS || !FOR_CLIENTS.includes(fault.kind));
     for (const name of named) refuseNode(name, 'node' in fault ? [...path, 'node'] : path);
   }

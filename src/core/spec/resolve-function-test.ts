@@ -74,10 +74,13 @@ export function resolveFunctionTest(
     mistakes,
   );
   if (traced !== undefined && traced !== 'none' && traced.length > 0 && world !== 'sim')
-    mistakes.add(['traced'], `traced: only in the auto world; in the ${world} world all programs are real`);
+    mistakes.add(
+      ['traced'],
+      `traced: applies only to the auto world; in the ${world} world all programs are real`,
+    );
   if (input.crash !== undefined && !isSimulated(world))
-    mistakes.add(['crash'], 'crash: only in virtual time');
-  if (input.timeLimit === 0) mistakes.add(['timeLimit'], 'no test ends within a time limit of 0');
+    mistakes.add(['crash'], 'crash: applies only to runs in virtual time');
+  if (input.timeLimit === 0) mistakes.add(['timeLimit'], 'the time limit must be greater than 0');
   const script = input.script as Script | undefined;
   if (script !== undefined) refuseScript(script, null, 0, mistakes);
   const systemParameters = mistakes.attempt(['systemParameters'], () =>

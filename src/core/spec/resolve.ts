@@ -107,8 +107,7 @@ export function resolveSpec(
   const system = mistakes.named('system', input.system, registry.systems, ['system']);
   if (system === undefined) return mistakes.give();
   const bugs = [...new Set(input.bugs ?? [])];
-  for (const [i, bug] of bugs.entries())
-    mistakes.named(`bug of ${system.name}`, bug, system.bugs, ['bugs', i]);
+  for (const [i, bug] of bugs.entries()) mistakes.named(`${system.name} bug`, bug, system.bugs, ['bugs', i]);
 
   const world = resolveWorld(system, input, mistakes);
   const deployed = resolveSystem(system, bugs, input, mistakes);
@@ -230,7 +229,7 @@ function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): Wor
     const why = world === 'sim' ? ', which runs only Node programs' : '';
     mistakes.add(
       ['world'],
-      `${system.name} can't be deployed in the ${world} world${why}; it can in ${worlds.join(', ')}`,
+      `${system.name} can't be deployed in the ${world} world${why}; supported worlds: ${worlds.join(', ')}`,
     );
   }
   return world;
@@ -315,7 +314,7 @@ function resolveWorkload(
   if (functions === undefined) {
     mistakes.add(
       ['workload'],
-      `${system.name} does not serve workload ${name}; it serves ${Object.keys(system.serves).join(', ')}`,
+      `${system.name} does not support workload ${name}; it supports ${Object.keys(system.serves).join(', ')}`,
     );
     return undefined;
   }

@@ -31,7 +31,7 @@ export function parseDuration(text: string, where: string): Nanos {
   if (match !== null) {
     const time = Math.round(Number(match[1]) * UNITS[match[2]!]!);
     if (Number.isSafeInteger(time)) return time;
-    throw new UsageError(`${where}: ${inQuotes(text)} is too long; at most ${MAX_HOURS}h`);
+    throw new UsageError(`${where}: ${inQuotes(text)} is too long; the maximum is ${MAX_HOURS}h`);
   }
   if (text.trim() === '0') return 0;
   throw new UsageError(

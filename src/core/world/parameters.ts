@@ -76,8 +76,8 @@ export function readParameters<P extends Parameters>(
   for (const name of Object.keys(given)) {
     if (!Object.hasOwn(declared, name)) {
       const names = Object.keys(declared);
-      const has = names.length === 0 ? 'it has no parameters' : `it has: ${names.join(', ')}`;
-      throw new UsageError(`${where}: no parameter ${inQuotes(name)}${didYouMean(name, names)}; ${has}`);
+      const has = names.length === 0 ? 'it has no parameters' : `choose from ${names.join(', ')}`;
+      throw new UsageError(`${where}: unknown parameter ${inQuotes(name)}${didYouMean(name, names)}; ${has}`);
     }
   }
   const values: Record<string, unknown> = {};
@@ -129,14 +129,16 @@ function readNumber(
   const n =
     typeof raw === 'number' ? raw : typeof raw === 'string' && raw.trim() !== '' ? Number(raw) : Number.NaN;
   if (!fits(n)) throw new UsageError(`${where}: ${inQuotes(raw)} is not ${what}`);
-  if (min !== undefined && n < min) throw new UsageError(`${where}: ${n} is below the least, ${min}`);
-  if (max !== undefined && n > max) throw new UsageError(`${where}: ${n} is above the greatest, ${max}`);
+  if (min !== undefined && n < min) throw new UsageError(`${where}: ${n} is below the minimum of ${min}`);
+  if (max !== undefined && n > max) throw new UsageError(`${where}: ${n} is above the maximum of ${max}`);
   return n;
 }
 
 function readChoice(name: string, of: readonly string[], where: string): string {
   if (of.includes(name)) return name;
-  throw new UsageError(`${where}: no ${inQuotes(name)}${didYouMean(name, of)}; choose from ${of.join(', ')}`);
+  throw new UsageError(
+    `${where}: unknown value ${inQuotes(name)}${didYouMean(name, of)}; choose from ${of.join(', ')}`,
+  );
 }
 
 /** A parameter's default as the user would write it. */

@@ -76,7 +76,7 @@ export async function startCluster(
   const { host, random, record, sleep }: TestTools = createRequire(import.meta.url)('momus/test');
   const system = own(simSystems, name);
   if (system === undefined)
-    throw new Error(`there is no system "${name}"${didYouMean(name, Object.keys(simSystems))}`);
+    throw new Error(`unknown system "${name}"${didYouMean(name, Object.keys(simSystems))}`);
   const { workload = Object.keys(system.serves)[0]!, bugs = [] } = options;
   const parameters = readParameters(system.parameters, options.parameters ?? {}, name);
   const seed = String(random(2 ** 32));

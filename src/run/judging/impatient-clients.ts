@@ -12,6 +12,6 @@ export function withoutImpatience(verdict: Verdict, history: History, timeout: N
   const gaveUp = ({ ops }: Anomaly) => ops.some((at) => hasTimedOut(at) || hasTimedOut(history.pair[at]!));
   const anomalies = verdict.anomalies.filter((anomaly) => !gaveUp(anomaly));
   if (anomalies.length > 0) return { ...verdict, anomalies };
-  const reason = `clients gave operations up after ${formatDuration(timeout)}, too soon to know whether they would have been answered; --timeout ${formatDuration(LEAST_TIMEOUT)} is enough`;
+  const reason = `client operations timed out after ${formatDuration(timeout)}, too soon to know whether they would have completed; --timeout ${formatDuration(LEAST_TIMEOUT)} is long enough`;
   return { ...verdict, valid: 'unknown', anomalies, reason };
 }

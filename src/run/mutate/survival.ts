@@ -61,7 +61,7 @@ function causeOf(
   );
   if (isOfDisks(kind) && !isWrittenBefore) return 'no write is acknowledged before the last fault';
   const later = reads.length === 1 ? 'later read' : count(reads.length, 'later read');
-  if (evidence?.checked.length === 0) return `it calls no checker, and no assertion objected to the ${later}`;
+  if (evidence?.checked.length === 0) return `it calls no checker, and no assertion rejected the ${later}`;
   const [unchecked] = evidence === undefined ? [] : uncheckedOperations(history, evidence.checked);
   return unchecked?.text ?? `${effect}, and the checkers accepted the ${later}${excuseFor(sabotage, log)}`;
 }

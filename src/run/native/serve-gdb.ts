@@ -61,14 +61,14 @@ async function attach(sim: Simulation, process: Process, task: GdbTask): Promise
   });
   state.afterEnd = outsider((ended, status) => {
     if (session.isOver || ended !== process) return;
-    session.end(status, `The process has ended at ${now()}: by itself, by a fault, or with the run.`);
+    session.end(status, `The process ended at ${now()}: it exited, a fault killed it, or the run ended.`);
   });
   if (task.violation !== undefined && task.violation > sim.now)
     sim.halts.add(
       task.violation,
       outsider(() => {
         if (session.isOver) return;
-        session.print(`The violation shows now, at ${now()}.`);
+        session.print(`The violation occurs now, at ${now()}.`);
         session.stop(firstThread(), NO_SIGNAL);
       }),
     );

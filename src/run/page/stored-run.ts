@@ -32,7 +32,7 @@ export async function storedRun(
 ): Promise<PackedRun> {
   const recorded = openRun(folder);
   if (recorded.record === undefined)
-    throw new UsageError(`${folder}: the run was cut short, so nothing was judged`);
+    throw new UsageError(`${folder}: the run was cut short, so nothing was checked`);
   const resolved = await resolveStoredSpec(recorded.specFile);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;

@@ -17,5 +17,5 @@ export async function writePage(task: PageTask): Promise<string | undefined> {
     rethrowAssertion(message.failed);
     return message.failed;
   }
-  return end.how === 'died' ? end.error.message : 'memory was used up';
+  return end.how === 'died' ? end.error.message : 'out of memory';
 }

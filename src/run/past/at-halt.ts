@@ -51,10 +51,10 @@ function inspectNodes(run: HaltedRun, { host, command, expression }: PastTask): 
   const { sim } = run;
   const names = sim.nodeIds;
   if (names.length === 0)
-    refuse('its nodes are programs that talk over stdin and stdout, and run no commands beside them');
+    refuse('its nodes communicate over stdin and stdout, and cannot run other commands');
   if (command !== undefined)
     refuse(
-      `${names[0]} runs an algorithm and no commands: without one you get the state of its nodes, and with --eval any part of it`,
+      `${names[0]} runs an actor and cannot run commands; omit the command to print the state of the nodes, or use --eval to print part of it`,
     );
   if (expression !== undefined) {
     const node = chooseHost(names, names, host);
@@ -78,7 +78,7 @@ function chooseHost(main: readonly NodeId[], all: readonly NodeId[], asked: Node
   if (asked !== undefined)
     return all.includes(asked)
       ? asked
-      : refuse(`--host: there is no ${asked} at that moment; there is ${known}`);
+      : refuse(`--host: ${asked} does not exist at that moment; choose from ${known}`);
   return main.length === 1 ? main[0]! : refuse(`which host? --host: ${known}`);
 }
 
@@ -91,7 +91,7 @@ function mainHosts(hosts: HostsOfRun): readonly NodeId[] {
 function noteState({ sim }: HaltedRun, hosts: HostsOfRun, host: NodeId): void {
   const why = hosts.whyDown(host);
   if (why !== null)
-    send({ what: 'note', text: `${host} is down at that moment: ${why}; its files are there` });
+    send({ what: 'note', text: `${host} is down at that moment: ${why}; its files are still available` });
   if (sim.machines.get(host)?.resume())
     send({ what: 'note', text: `${host} is paused at that moment, and resumes from here` });
 }

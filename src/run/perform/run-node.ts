@@ -13,7 +13,7 @@ const { kind, deployment } = deploy(system, {
   bugs: new Set(task.bugs),
   parameters: task.parameters,
 });
-if (kind !== 'programs') throw new Error(`${task.system} deploys servers, not node programs`);
+if (kind !== 'programs') throw new Error(`${task.system} deploys servers, not actors`);
 await hostNode(deployment, task);
 
 async function builtIn(name: string) {

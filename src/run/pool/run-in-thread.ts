@@ -53,7 +53,9 @@ export async function runInThread<Message>(
     messages.push(message);
     if (isAll(messages)) endIt({ how: 'done' });
   });
-  thread.on('messageerror', (error) => dieOf(`its news can't be read: ${errorMessage(error)}`));
+  thread.on('messageerror', (error) =>
+    dieOf(`a message from its thread cannot be read: ${errorMessage(error)}`),
+  );
   // Anything may be thrown.
   thread.on('error', (error: unknown) => {
     const isOut = (error as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
@@ -63,7 +65,7 @@ export async function runInThread<Message>(
   // All messages have arrived by then.
   const code = await new Promise<number>((resolve) => thread.on('exit', resolve));
   endWatch();
-  return { messages, end: end ?? { how: 'died', error: new Error(`its thread ended with code ${code}`) } };
+  return { messages, end: end ?? { how: 'died', error: new Error(`its thread exited with code ${code}`) } };
 }
 
 /** The verdict of a checker whose thread ended before there was one. */
@@ -71,7 +73,7 @@ export function withoutVerdict(checker: string, events: number, end: ThreadEnd):
   const reason =
     end.how === 'died'
       ? `the checker ${checker} gave no verdict: ${end.error.message}`
-      : `memory was used up while it judged the ${counted(events, 'event')}; ${moreMemory()}`;
+      : `it ran out of memory while checking the ${counted(events, 'event')}; ${moreMemory()}`;
   return { checker, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
 }
 

@@ -178,7 +178,7 @@ export class RunPool {
       if (broken !== undefined) this.broken ??= new InvariantError(broken.error);
       if (broken !== undefined || (this.bails && results.some(isInvalid))) this.askToStop();
       if (isCutShort(results, runs) && !this.stopping)
-        throw new Error(`${results.length} results came of ${counted(runs.seeds.length, 'run')}`);
+        throw new Error(`${results.length} results were returned for ${counted(runs.seeds.length, 'run')}`);
       this.finished += results.length;
       return results;
     } catch (error) {
@@ -252,7 +252,7 @@ function causeOfDeath(
     ? ` after ${counted(Atomics.load(signs, HEARTBEAT) - 1, 'event')},`
     : '';
   return {
-    error: `memory was used up${after} before the run was over; ${moreMemory()}`,
+    error: `out of memory${after} before the run finished; ${moreMemory()}`,
     blame: 'machine',
   };
 }

@@ -86,7 +86,7 @@ export async function shrinkRun(
 }> {
   const { pool, replay, onStep, onSmaller } = options;
   const first = failureOf(outcome);
-  if (first === undefined) throw new Error('a run in which nothing is wrong has nothing to shrink to');
+  if (first === undefined) throw new Error('a run without a violation cannot be shrunk');
   const isSlow = outcome.spec.world === 'virtual';
   // An excerpt of a run may crash a server for another reason.
   const failure = isSlow ? { ...first, ...likeFirst(outcome) } : first;

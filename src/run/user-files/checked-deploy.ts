@@ -21,7 +21,7 @@ export function checkedDeploy(deploy: () => Deployment, where: string): Deployme
 
 function problemWith(deployment: unknown): string | undefined {
   if (deployment instanceof Promise)
-    return 'deploy returns a promise; it must return { program, client } at once';
+    return 'deploy returns a promise; it must return { program, client } synchronously';
   if (typeof deployment !== 'object' || deployment === null)
     return `deploy returns ${deployment === null ? 'null' : typeof deployment}, where { program, client } was expected`;
   const given = deployment as Readonly<Record<string, unknown>>;

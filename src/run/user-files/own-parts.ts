@@ -93,8 +93,8 @@ function serving(system: System, path: string, like: string): System {
   const functions = own(system.serves, like);
   if (functions === undefined)
     throw new UsageError(
-      `${path}: workload.like: ${system.name} does not serve ${like}${didYouMean(like, Object.keys(system.serves))}; ` +
-        `it serves ${Object.keys(system.serves).join(', ')}`,
+      `${path}: workload.like: ${system.name} does not support ${like}${didYouMean(like, Object.keys(system.serves))}; ` +
+        `it supports ${Object.keys(system.serves).join(', ')}`,
     );
   const known = (workload: string) => (workload === path ? like : workload);
   const { promises } = system;

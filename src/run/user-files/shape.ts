@@ -9,7 +9,7 @@ import { LIVENESS } from '../../core/world/liveness.ts';
 import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../core/world/system-model.ts';
 import { WORLD_KINDS } from '../../core/world/world.ts';
 
-const texts = z.array(z.string('expected a text'), 'expected a list of texts');
+const texts = z.array(z.string('expected a string'), 'expected a list of strings');
 const time = z.number('expected a time in ns').nonnegative('expected a time in ns');
 
 const livenessGuarantee = z.union(
@@ -30,7 +30,7 @@ const parameter = z.object(
     type: oneOf(['duration', 'integer', 'number', 'probability', 'boolean', 'text', 'choice', 'choices']),
     default: z.union(
       [z.number(), z.boolean(), z.string(), texts],
-      'expected a number, a text, true, false or a list of texts',
+      'expected a number, a string, true, false or a list of strings',
     ),
   },
   'expected { type, default, about }',
@@ -38,7 +38,7 @@ const parameter = z.object(
 
 const bug = z.object(
   {
-    about: z.string('expected a text'),
+    about: z.string('expected a string'),
     workload: z.string('expected the name of a workload'),
     nemeses: texts,
   },
@@ -50,8 +50,8 @@ const DOCUMENTATION_FIELDS = ['lecture', 'how', 'sources', 'tries'];
 
 /** Schemas of the fields that Momus depends on. A system may have others. */
 const SHAPE = {
-  name: z.string('expected a text').min(1, 'expected a text'),
-  about: z.string('expected a text'),
+  name: z.string('expected a string').min(1, 'expected a string'),
+  about: z.string('expected a string'),
   assumes: z.object(
     {
       network: oneOf(NETWORK_MODELS),
@@ -123,7 +123,7 @@ function unknownWork(
 ): string[] {
   return Object.entries(serves).flatMap(([workload, functions]) => {
     if (!Object.hasOwn(workloads, workload))
-      return `${locate(['serves', workload])}: no workload ${choice(workload, Object.keys(workloads))}`;
+      return `${locate(['serves', workload])}: unknown workload ${choice(workload, Object.keys(workloads))}`;
     // The functions of a workload are those that built-in systems serve in it.
     const known = new Set(Object.values(systems).flatMap(({ serves }) => serves[workload] ?? []));
     return functions

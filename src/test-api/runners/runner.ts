@@ -24,7 +24,7 @@ export async function runnerOf(): Promise<Test> {
 /** Like `runnerOf`, but synchronous, for files that use `require`. */
 export function requiredRunner(): Test {
   if (process.env.VITEST !== undefined)
-    throw new Error("vitest needs its tests as modules: write import { test } from 'momus/test'");
+    throw new Error("under vitest, test files must be ES modules: write import { test } from 'momus/test'");
   if (!isNodeTest()) return testWith(printUsageOnce());
   const require = createRequire(import.meta.url);
   const { addToNode } = require('./add-to-runner.js') as typeof import('./add-to-runner.ts');

@@ -34,7 +34,5 @@ export function askedWorld(): TestWorld | undefined {
   if (asked === undefined || asked === '' || asked === AUTO) return undefined;
   const world = TEST_WORLDS.find((one) => one === asked);
   if (world !== undefined) return world;
-  throw new Error(
-    `MOMUS_WORLD: there is no world "${asked}" for tests; there are ${[AUTO, ...TEST_WORLDS].join(', ')}`,
-  );
+  throw new Error(`MOMUS_WORLD: unknown world "${asked}"; choose from ${[AUTO, ...TEST_WORLDS].join(', ')}`);
 }

@@ -123,7 +123,7 @@ async function resolved(spec: SimulationSpec | string, seed: Seed): Promise<Reso
 
 function simulated(resolved: ResolvedSpec): ResolvedSpec {
   const { world, system } = resolved.spec;
-  if (world !== 'sim') throw new UsageError(`${system}: the ${world} world is no simulation; use momus test`);
+  if (world !== 'sim') throw new UsageError(`${system}: the ${world} world is not simulated; use momus test`);
   return resolved;
 }
 

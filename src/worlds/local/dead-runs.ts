@@ -63,7 +63,7 @@ export async function cleanBefore(): Promise<void> {
   const { cleaned, failures } = await clean({ nameless: false });
   if (cleaned.length > 0) {
     const runs = cleaned.map(({ id }) => id).join(', ');
-    console.error(`cleaned up what killed runs had left on this machine (${runs})`);
+    console.error(`cleaned up the leftovers of killed runs on this machine (${runs})`);
   }
   for (const failure of failures) console.error(`${failure}; momus doctor --clean tries again`);
 }

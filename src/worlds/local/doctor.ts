@@ -34,15 +34,13 @@ export async function examineMachine(): Promise<Finding[]> {
       ok: tools.length === 0,
       detail: tools.length === 0 ? 'ip, nsenter, setpriv' : `missing: ${tools} (iproute2, util-linux)`,
     },
-    finding('clocks', typeof clocks === 'string' ? clocks : true, 'each process has a clock of its own'),
+    finding('clocks', typeof clocks === 'string' ? clocks : true, 'each process has its own clock'),
     finding('disks', disks, 'FUSE'),
     {
       what: 'processes',
       ok: true,
       detail:
-        groups === null
-          ? 'by signals, since there are no control groups of version 2'
-          : `control groups in ${groups}`,
+        groups === null ? 'with signals, because cgroup v2 is not available' : `control groups in ${groups}`,
     },
   ];
 }

@@ -40,7 +40,7 @@ export function namespacesSupport(): true | string {
   for (const [name, permits] of Object.entries(SETTINGS)) {
     const value = settingOf(name);
     if (value !== null && value !== permits)
-      return `this machine gives namespaces to root only: sudo sysctl -w ${name}=${permits}, or run it with sudo`;
+      return `this machine allows only root to create namespaces: sudo sysctl -w ${name}=${permits}, or run it with sudo`;
   }
   const why = error?.message ?? stderr.trim().split('\n').at(-1);
   return `needs root or user namespaces, which this machine does not allow (${why}); run it with sudo`;

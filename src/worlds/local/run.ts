@@ -191,7 +191,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
       this.report({ f: 'clock/proof', node: site.id, value: skewed });
       if (!skewed.sees)
         throw new UsageError(
-          `${site.id} does not see its skewed clock: moved by ${PROBE_STEP / SECOND} s it says it is ${skewed.seen / SECOND} s ahead; a program that asks the kernel itself can't be deceived, so leave clock faults out`,
+          `${site.id} does not see its skewed clock: after a step of ${PROBE_STEP / SECOND} s it reports being ${skewed.seen / SECOND} s ahead; clock faults cannot affect a program that bypasses the vDSO, so leave them out`,
         );
     }
     this.monitors.push(

@@ -22,7 +22,9 @@ export function makeSite(site: NodeSite, sites: readonly NodeSite[], deployment:
   for (const [path, content] of Object.entries(deployment.files?.(site, sites) ?? {})) {
     const file = join(site.home, path);
     if (typeof content !== 'string')
-      throw new UsageError(`files() gives ${typeof content} for "${path}" of ${site.id}; it must be text`);
+      throw new UsageError(
+        `files() returned ${typeof content} for "${path}" of ${site.id}; it must be a string`,
+      );
     makeFolder(dirname(file), owner);
     writeFileSync(file, content, { mode: content.startsWith('#!') ? 0o755 : 0o644 });
     chownTo(file, owner);

@@ -6,7 +6,7 @@ export function linuxSupport(): true | string {
   if (process.platform !== 'linux') return `needs Linux; this is ${process.platform}`;
   if (process.getuid?.() !== 0) {
     const own = namespacesSupport();
-    return own === true ? 'needs root, which the command line gives itself in namespaces of its own' : own;
+    return own === true ? 'needs root; the momus command gets it by running in a user namespace' : own;
   }
   if (!writable('/dev/net/tun'))
     return 'needs /dev/net/tun; load the module (modprobe tun), or give the container that device';

@@ -27,7 +27,7 @@ export function undo(lease: Lease): void {
       return;
     } catch (cause) {
       if (deadline.isOver)
-        throw new Error(`run ${lease.id} can't be taken away: ${(cause as Error).message}`, { cause });
+        throw new Error(`run ${lease.id} could not be cleaned up: ${(cause as Error).message}`, { cause });
     }
   }
 }
@@ -69,7 +69,7 @@ function killAll(lease: Lease): void {
     if (left.length === 0 && !populated) return;
     if (deadline.isOver) {
       const names = left.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
-      throw new Error(`these processes do not end: ${names || `some in ${group}`}`);
+      throw new Error(`these processes did not exit: ${names || `some in ${group}`}`);
     }
   }
 }

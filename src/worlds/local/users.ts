@@ -13,7 +13,7 @@ export function userOf(name: string): Owner {
     .map((entry) => entry.split(':'))
     .find(([user]) => user === name);
   if (line === undefined)
-    throw new UsageError(`there is no user "${name}" on this machine, as whom the servers are to run`);
+    throw new UsageError(`the servers must run as the user "${name}", who does not exist on this machine`);
   return { uid: Number(line[2]), gid: Number(line[3]) };
 }
 

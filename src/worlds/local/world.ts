@@ -46,7 +46,7 @@ function checkMachine({ system, deployment, nodes }: LinuxOptions): void {
   const support = linuxSupport();
   if (support !== true) throw new UsageError(`the linux world: ${support}`);
   if (nodes.length > MAX_NODES)
-    throw new UsageError(`the linux world has room for ${MAX_NODES} nodes, not for ${nodes.length}`);
+    throw new UsageError(`the linux world supports at most ${MAX_NODES} nodes, not ${nodes.length}`);
   refuseMissingPrograms(deployment.requires);
   refuseOutOfReach(deployment.requires, deployment.user);
   refuseMissing(system, deployment.npm);

@@ -127,7 +127,7 @@ export function addressIn(printed: string, { url }: Remote): string {
   const address = printed.trim();
   if (isIP(address) === 0)
     throw new Error(
-      `${url} has no IP address${address === '' ? '' : ` but "${address}"`}; name the one by which other hosts reach it, with ?address=10.0.0.7`,
+      `${url} has no IP address${address === '' ? '' : ` but "${address}"`}; specify the address at which other hosts reach it, with ?address=10.0.0.7`,
     );
   return address;
 }

@@ -119,6 +119,6 @@ function refuseProduction(id: NodeId, { url }: Remote, names: readonly string[])
   const sign = productionSign(names);
   if (sign !== undefined)
     throw new UsageError(
-      `${id}: ${url} may be in production (${sign}), and faults would hit it; if that is meant, add --production`,
+      `${id}: ${url} may be in production (${sign}), and faults would hit it; if that is intended, add --production`,
     );
 }

@@ -113,7 +113,7 @@ function sharedAddress(hosts: readonly RemoteHost[]): UsageError | undefined {
     const other = seen.get(address);
     if (other !== undefined)
       return new UsageError(
-        `${other} and ${id} have the same address, ${address}; name the one by which other hosts reach each, with ?address=10.0.0.7`,
+        `${other} and ${id} have the same address, ${address}; specify the address at which other hosts reach each, with ?address=10.0.0.7`,
       );
     seen.set(address, id);
   }

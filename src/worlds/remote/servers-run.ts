@@ -91,7 +91,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
   private async refuseRunningServers(): Promise<void> {
     const mistakes = (await this.cluster.serving()).map(
       (id) =>
-        `${id}: a server answers at ${this.hosts.host(id).remote.url} before Momus has started one, and the test would write to it; stop it first (or \`ready\` asks no server)`,
+        `${id}: a server already responds at ${this.hosts.host(id).remote.url} although Momus has not started one, and the test would write to it; stop it first, or check that \`ready\` queries the server`,
     );
     if (mistakes.length > 0) throw new UsageError(mistakes);
   }

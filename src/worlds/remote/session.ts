@@ -105,12 +105,10 @@ class ShellSession implements Session {
     const timer = isElsewhere ? setTimeout(() => this.process.kill('SIGKILL'), CLOSE_TIMEOUT_MS) : undefined;
     const { stderr, signal } = await this.process;
     clearTimeout(timer);
-    if (signal === 'SIGKILL') console.error(`${this.remote.url} still undoes what the run has changed there`);
+    if (signal === 'SIGKILL') console.error(`${this.remote.url} is still undoing the changes of the run`);
     const left = [...stderr.matchAll(/^not undone: (\w+)$/gm)].map(([, change]) => change);
     if (left.length > 0)
-      console.error(
-        `${this.remote.url} could not undo all that the run has changed there: ${left.join(', ')}`,
-      );
+      console.error(`${this.remote.url} could not undo all changes of the run: ${left.join(', ')}`);
   }
 
   private answer(): Promise<string> {

@@ -12,6 +12,6 @@ export function refuseOutOfSight(requires: readonly ServerBinary[] = []): void {
     .find(isOwn);
   if (hidden !== undefined)
     throw new UsageError(
-      `${hidden} is out of sight in virtual time, where each node has a /dev/shm and a /tmp of its own: install it in another folder`,
+      `${hidden} is not visible in virtual time, where each node has its own /dev/shm and /tmp: install it in another directory`,
     );
 }

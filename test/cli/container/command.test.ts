@@ -76,7 +76,7 @@ test('a test with PostgreSQL gets an image with it and packages for Linux, once,
 
   withFiles(cwd, { 'package-lock.json': { version: '2' } });
   expect((await momus('test', 'db.test.mjs')).stderr).toBe(
-    `installing the packages of ${cwd} for Linux; later runs use them again`,
+    `installing the packages of ${cwd} for Linux; later runs reuse them`,
   );
 });
 
@@ -170,7 +170,7 @@ test('without an engine servers have stand-ins, and all else is refused with its
 });
 
 test.each<[string, Behaviour, number, string]>([
-  ['dies', { ends: 'engine' }, 70, 'the container ended before the command did'],
+  ['dies', { ends: 'engine' }, 70, 'the container stopped before the command finished'],
   ['runs out of memory', { ends: 137 }, 70, 'has enough memory'],
   ['runs Windows', { info: { OSType: 'windows' } }, 64, 'Switch to Linux containers'],
   ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'share that directory'],
@@ -184,5 +184,5 @@ test('the debugger of a container is offered on the loopback interface only', as
   const { cwd, momus } = project();
   withFiles(cwd, { 'one.yaml': 'system: ./plain.test.mjs\nseed: 1\ntraced: [redis]\n' });
   const { exitCode, stderr } = await momus('replay', 'one.yaml', '--inspect=0.0.0.0:9229');
-  expect([exitCode, stderr]).toEqual([64, expect.stringContaining('at 127.0.0.1 only')]);
+  expect([exitCode, stderr]).toEqual([64, expect.stringContaining('only on 127.0.0.1')]);
 });

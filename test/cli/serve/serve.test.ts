@@ -139,7 +139,10 @@ test('a campaign that cannot be read hides nothing else', async () => {
 test('a port that is taken is named; without one another is found', async () => {
   const { port } = new URL(served.url);
   const { code, err } = await momusWithPages('serve', '--store', store, '--port', port);
-  expect({ code, err }).toEqual({ code: 64, err: `momus: --port: can't listen on ${port}: it is taken` });
+  expect({ code, err }).toEqual({
+    code: 64,
+    err: `momus: --port: can't listen on ${port}: the port is in use`,
+  });
   const other = await serveStore(new Store(store), 'momus');
   expect(other.url).not.toBe(served.url);
   await other.close();

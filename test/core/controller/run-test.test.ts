@@ -306,7 +306,7 @@ test('every event is heard as the history has it', async () => {
 test('a generator that can never go on ends the test with an error, and the world is stopped', async () => {
   const world = new FakeWorld();
   const stuck: Generator = { next: () => ({ pending: {} }) };
-  await expect(runTest({ ...PLAN, world, finale: stuck })).rejects.toThrow('nothing is under way');
+  await expect(runTest({ ...PLAN, world, finale: stuck })).rejects.toThrow('no operation is in progress');
   expect(world.diary.at(-1)).toBe('stop');
 });
 

@@ -166,6 +166,6 @@ test('withRandom makes draws independent of what else draws from the stream at h
 });
 
 test('a generator that waits for ever is an error, not a hang', () => {
-  expect(() => simulateGenerator({ next: () => ({ pending: {} }) })).toThrow('nothing is under way');
+  expect(() => simulateGenerator({ next: () => ({ pending: {} }) })).toThrow('no operation is in progress');
   expect(() => simulateGenerator({ next: () => ({ pending: { until: 0 } }) })).toThrow('has passed');
 });

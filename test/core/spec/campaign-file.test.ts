@@ -95,7 +95,7 @@ test('tests are explored where the file says so, and under the swarm where seeds
 test.each([
   [
     'systems: [eco]\nseeds: 1',
-    'c.yaml:1:11: no system "eco" (did you mean "echo"?); choose from echo, server, patient',
+    'c.yaml:1:11: unknown system "eco" (did you mean "echo"?); choose from echo, server, patient',
   ],
   ['systems: [echo]\nseeds: 9..1', 'c.yaml:2:8: seeds: the range 9..1 is empty; write 1..9'],
   [
@@ -104,16 +104,16 @@ test.each([
   ],
   [
     'systems: [constructor, echo]\nseeds: 1\nworkloads: [talk]',
-    'c.yaml:1:11: no system "constructor"; choose from echo, server, patient',
+    'c.yaml:1:11: unknown system "constructor"; choose from echo, server, patient',
   ],
-  ['systems: [echo]\nseeds: 1\nworkloads: [sing]', 'c.yaml:3:13: none of the systems serves workload sing'],
+  ['systems: [echo]\nseeds: 1\nworkloads: [sing]', 'c.yaml:3:13: none of the systems supports workload sing'],
   [
     'systems: [echo]\nseeds: 1\nnemeses: [none, "swarm,nois"]',
-    'c.yaml:3:17: no nemesis "nois" (did you mean "noise"?); choose from noise, swarm, nap',
+    'c.yaml:3:17: unknown nemesis "nois" (did you mean "noise"?); choose from noise, swarm, nap',
   ],
   [
     'systems: [{ system: echo, bugs: [def] }]\nseeds: 1',
-    'c.yaml:1:34: no bug of echo "def" (did you mean "deaf"?); choose from deaf',
+    'c.yaml:1:34: unknown echo bug "def" (did you mean "deaf"?); choose from deaf',
   ],
   [
     'systems: [echo]\nseeds: 1\nexclude: [{ workload: whisper }]',
@@ -121,12 +121,12 @@ test.each([
   ],
   [
     'systems: [echo]\nseeds: 1\nexclude: [{}]',
-    'c.yaml:3:11: exclude.0: names nothing, so it would exclude everything',
+    'c.yaml:3:11: exclude.0: is empty, so it would exclude everything',
   ],
   ['systems: [echo]\nseeds: 1\ninclude: [{ nodes: 3 }]', 'c.yaml:3:11: include.0.system: names no system'],
   [
     'systems: [echo]\nseeds: 1\nstop: { failure: 3 }',
-    'c.yaml:3:9: no setting "failure" (did you mean "failures"?)',
+    'c.yaml:3:9: unknown setting "failure" (did you mean "failures"?)',
   ],
   [
     'include: [{ system: echo, script: { faults: [] } }]\nseeds: 1..9\nexplore: true',
@@ -134,9 +134,9 @@ test.each([
   ],
   [
     'systems: [echo]\nseeds: 1..9\nexplore: yes please',
-    'c.yaml:3:10: explore: expected true or false, not a text',
+    'c.yaml:3:10: explore: expected true or false, not a string',
   ],
-  ['seeds: 1', 'c.yaml: no test is left; name systems, or exclude less'],
+  ['seeds: 1', 'c.yaml: no test is left; add systems, or remove exclusions'],
   ['systems: [echo]', 'c.yaml:1:1: seeds: specify the seeds, as in 1..100'],
 ])('%j is refused with its place', (text, line) => {
   expect(mistakes(text)).toEqual([line]);

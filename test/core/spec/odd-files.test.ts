@@ -13,9 +13,13 @@ const laughs = Array.from({ length: 12 }, (_, i) => {
 
 /** What stands in the file, and what is said of it: its place, what is wrong, what to do. */
 const ODD: readonly (readonly [name: string, text: string | Buffer, said: string | RegExp])[] = [
-  ['an alias bomb', laughs.join('\n'), /^:6:10: aliases stand for more than 100000 values here; write out/],
+  [
+    'an alias bomb',
+    laughs.join('\n'),
+    /^:6:10: aliases expand to more than 100000 values here; write the values out/,
+  ],
   ['an alias of nothing', 'bugs: *x', ':1:7: undefined anchor &x'],
-  ['an alias within itself', 'bugs: &a [*a]', ':1:11: *a stands within itself'],
+  ['an alias within itself', 'bugs: &a [*a]', ':1:11: *a refers to itself'],
   [
     'binary data',
     'bugs: [!!binary aGk=]',
@@ -23,22 +27,34 @@ const ODD: readonly (readonly [name: string, text: string | Buffer, said: string
   ],
   ['a set', 'bugs: !!set {a, b}', ':1:13: the type "!!set" is not supported; write a plain value'],
   ['a time stamp', 'seed: !!timestamp 2001-01-01', /^:1:19: the type "!!timestamp" is not supported/],
-  ['a merge key', '<<: {nodes: 3}', ':1:1: settings can not be merged (<<); write them out'],
+  ['a merge key', '<<: {nodes: 3}', ':1:1: merge keys (<<) are not supported; write the settings out'],
   ['a setting that stands there twice', 'seed: 1\nseed: 2', /^:2:1: "seed" is a duplicate key/],
-  ['a name that is a list', '? [a]\n: 1', ':1:3: the name of a setting must be a plain text'],
+  ['a name that is a list', '? [a]\n: 1', ':1:3: the name of a setting must be a plain string'],
   ['a number that would be rounded', 'seed: 12345678901234567890', /^:1:7: .* put it in quotes$/],
-  ['brackets in brackets', `bugs: ${'['.repeat(100_000)}`, ':1: nested more than 500 deep'],
-  ['dashes after dashes', `seed: 1\nbugs:\n  ${'- '.repeat(100_000)}`, ':3: nested more than 500 deep'],
-  ['a tab', 'model:\n\ttiming: synchronous', ':2:1: a tab; indent with spaces'],
-  ['two documents', 'seed: 1\n---\nseed: 2', ':2:1: a second document begins here; a file holds one'],
+  ['brackets in brackets', `bugs: ${'['.repeat(100_000)}`, ':1: nested more than 500 levels deep'],
+  [
+    'dashes after dashes',
+    `seed: 1\nbugs:\n  ${'- '.repeat(100_000)}`,
+    ':3: nested more than 500 levels deep',
+  ],
+  ['a tab', 'model:\n\ttiming: synchronous', ':2:1: tabs are not allowed; indent with spaces'],
+  [
+    'two documents',
+    'seed: 1\n---\nseed: 2',
+    ':2:1: a second YAML document begins here; a file may contain only one',
+  ],
   ['a legacy code page', Buffer.from('seed: 1\nsystem: caf\u00e9', 'latin1'), /^:2: is not UTF-8 here/],
-  ['a text', 'hello', ':1:1: expected settings (name: value), not a text'],
-  ['a parameter that every object has', 'systemParameters: {__proto__: 1}', /no parameter "__proto__"$/],
-  ['a setting that every object has', '__proto__: {nodes: 3}', ':1:1: no setting "__proto__"'],
-  ['a name that a terminal obeys', '"x\\n::error::\\e[2J": 1', ':1:1: no setting "x\\n::error::\\u001b[2J"'],
-  ['no number', 'rate: .nan', /^:1:7: rate: expected operations a second, from 0.000001 to 1000000$/],
+  ['a text', 'hello', ':1:1: expected settings (name: value), not a string'],
+  ['a parameter that every object has', 'systemParameters: {__proto__: 1}', /unknown parameter "__proto__"$/],
+  ['a setting that every object has', '__proto__: {nodes: 3}', ':1:1: unknown setting "__proto__"'],
+  [
+    'a name that a terminal obeys',
+    '"x\\n::error::\\e[2J": 1',
+    ':1:1: unknown setting "x\\n::error::\\u001b[2J"',
+  ],
+  ['no number', 'rate: .nan', /^:1:7: rate: expected operations per second, from 0.000001 to 1000000$/],
   ['too many nodes', 'nodes: 1e9', ':1:8: nodes: expected a whole number of nodes from 1 to 1000'],
-  ['a time without end', 'timeLimit: 99999999999999999999s', /^:1:12: .* is too long; at most 2501h$/],
+  ['a time without end', 'timeLimit: 99999999999999999999s', /^:1:12: .* is too long; the maximum is 2501h$/],
   ['a long list', `nemeses: [${'kill, '.repeat(50_000)}]`, ':1:10: nemeses: expected at most 100 nemeses'],
 ];
 
@@ -59,13 +75,15 @@ test.each(ODD)('a spec file with %s is refused in one line', (name, text, said) 
 });
 
 test('a file that is far too large is refused before all of it is read', () => {
-  expect(() => readSpecFile('/dev/zero')).toThrow('/dev/zero: is larger than 16 MB, which no spec file is');
+  expect(() => readSpecFile('/dev/zero')).toThrow(
+    '/dev/zero: is larger than 16 MB, too large for a spec file',
+  );
 });
 
 test('a folder is no spec file', () => {
   const folder = temporary('folder.yaml');
   mkdirSync(folder);
-  expect(() => readSpecFile(folder)).toThrow(`${folder}: is a folder; name a spec file (YAML)`);
+  expect(() => readSpecFile(folder)).toThrow(`${folder}: is a directory; name a spec file (YAML)`);
 });
 
 const SPEC = 'system: abd\nseed: "é"\nnodes: 3\n';
@@ -84,5 +102,5 @@ test.each([
 test('many mistakes are not all told', () => {
   const file = temporary('mistakes.yaml');
   writeFileSync(file, Array.from({ length: 5_000 }, (_, i) => `s${i}: 1`).join('\n'));
-  expect(() => readSpecFile(file)).toThrow(/^(?:.*: no setting "s\d+".*\n){20}and 4980 more$/);
+  expect(() => readSpecFile(file)).toThrow(/^(?:.*: unknown setting "s\d+".*\n){20}and 4980 more$/);
 });

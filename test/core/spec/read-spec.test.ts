@@ -78,9 +78,9 @@ test.each([
     script('kind: disk/slow, node: n1, fsync: -1s'),
     't.yaml:4:51: script.faults.0.fsync: "-1s" is not a duration; write a number and a unit: 500ms, 30s, 2m, 1h',
   ],
-  ['nodez: 5', 't.yaml:1:1: no setting "nodez" (did you mean "nodes"?)'],
+  ['nodez: 5', 't.yaml:1:1: unknown setting "nodez" (did you mean "nodes"?)'],
   ['system: echo\nnodes: 0', 't.yaml:2:8: nodes: expected a whole number of nodes from 1 to 1000'],
-  ['rate: -3', 't.yaml:1:7: rate: expected more than 0 operations a second'],
+  ['rate: -3', 't.yaml:1:7: rate: expected more than 0 operations per second'],
   ['timeLimit: 30', 't.yaml:1:12: timeLimit: expected a time with its unit: 500ms, 30s, 2m, 1h'],
   [
     'timeLimit: 30 sec',
@@ -88,12 +88,15 @@ test.each([
   ],
   [
     'model:\n  timing: sync',
-    't.yaml:2:11: model.timing: no "sync" (did you mean "synchronous"?); choose from synchronous, ' +
+    't.yaml:2:11: model.timing: unknown value "sync" (did you mean "synchronous"?); choose from synchronous, ' +
       'partially-synchronous, asynchronous',
   ],
-  ['nemeses:\n  - nam: kill\n    name: x', 't.yaml:2:5: no setting "nam" (did you mean "name"?)'],
+  ['nemeses:\n  - nam: kill\n    name: x', 't.yaml:2:5: unknown setting "nam" (did you mean "name"?)'],
   ['nemeses: [a=b]', 't.yaml:1:11: nemeses.0: nemesis "a=b": begins with a parameter; write name:a=b'],
-  ['world: mars', 't.yaml:1:8: world: no "mars"; choose from auto, sim, virtual, linux, stdio, running'],
+  [
+    'world: mars',
+    't.yaml:1:8: world: unknown value "mars"; choose from auto, sim, virtual, linux, stdio, running',
+  ],
   ['- a\n- b', 't.yaml:1:1: expected settings (name: value), not a list'],
 ])('%j is refused with its place', (text, line) => {
   expect(mistakes(text)).toEqual([line]);
@@ -106,15 +109,15 @@ test('what is no YAML is refused with its place', () => {
 
 test('two unknown settings are two lines', () => {
   expect(mistakes('nodez: 5\nsystem: echo\nrat: 3')).toEqual([
-    't.yaml:1:1: no setting "nodez" (did you mean "nodes"?)',
-    't.yaml:3:1: no setting "rat" (did you mean "rate"?)',
+    't.yaml:1:1: unknown setting "nodez" (did you mean "nodes"?)',
+    't.yaml:3:1: unknown setting "rat" (did you mean "rate"?)',
   ]);
 });
 
 test('mistakes that only the registry knows have their place too', () => {
   const { data, locate } = read('seed: 1\nsystem: echo\nnemeses:\n  - noise\n  - name: swrm\n');
   expect(() => resolveSpec({ ...data, system: 'echo', seed: 1 }, toyRegistry, locate)).toThrow(
-    't.yaml:5:11: no nemesis "swrm" (did you mean "swarm"?)',
+    't.yaml:5:11: unknown nemesis "swrm" (did you mean "swarm"?)',
   );
 });
 

@@ -39,41 +39,41 @@ test('a bug brings its workload and its nemeses along', () => {
 });
 
 test.each([
-  [{ system: 'eco' }, 'no system "eco" (did you mean "echo"?); choose from echo, server, patient'],
-  [{ bugs: ['daef'] }, 'no bug of echo "daef" (did you mean "deaf"?); choose from deaf'],
-  [{ workload: 'tlak' }, 'no workload "tlak" (did you mean "talk"?); choose from talk, whisper, sing'],
-  [{ workload: 'sing' }, 'echo does not serve workload sing; it serves talk, whisper'],
+  [{ system: 'eco' }, 'unknown system "eco" (did you mean "echo"?); choose from echo, server, patient'],
+  [{ bugs: ['daef'] }, 'unknown echo bug "daef" (did you mean "deaf"?); choose from deaf'],
+  [{ workload: 'tlak' }, 'unknown workload "tlak" (did you mean "talk"?); choose from talk, whisper, sing'],
+  [{ workload: 'sing' }, 'echo does not support workload sing; it supports talk, whisper'],
   [
     { nemeses: [{ name: 'swrm', parameters: {} }] },
-    'no nemesis "swrm" (did you mean "swarm"?); choose from noise, swarm, nap',
+    'unknown nemesis "swrm" (did you mean "swarm"?); choose from noise, swarm, nap',
   ],
   [
     { nemeses: [{ name: 'noise', parameters: { lout: true } }] },
-    'nemesis noise: no parameter "lout" (did you mean "loud"?); it has: loud',
+    'nemesis noise: unknown parameter "lout" (did you mean "loud"?); choose from loud',
   ],
   [{ nemeses: [{ name: 'noise', parameters: {} }], nodes: 1 }, 'nemesis noise: needs at least 2 nodes'],
-  [{ systemParameters: { words: 0 } }, 'echo: words: 0 is below the least, 1'],
-  [{ systemParameters: { delay: 5 } }, 'echo: delay: 5 of what? write 5s, 5ms ...'],
+  [{ systemParameters: { words: 0 } }, 'echo: words: 0 is below the minimum of 1'],
+  [{ systemParameters: { delay: 5 } }, 'echo: delay: 5 needs a unit; write 5s, 5ms ...'],
   [{ systemParameters: { words: 13 } }, 'echo: words=13 brings bad luck'],
   [
     { world: 'linux' },
-    'echo assumes that nothing is ever late (timing synchronous), which no real machine guarantees; test it in the sim world',
+    'echo assumes bounded delays (timing synchronous), which no real machine guarantees; test it in the sim world',
   ],
   [
     { system: 'patient', linux: { transport: 'udp' }, world: 'linux' },
-    'patient assumes that no message is lost (network reliable), and datagrams may be; leave it at tcp',
+    'patient assumes that no message is lost (network reliable), but UDP can lose messages; use tcp',
   ],
   [
     { system: 'server', linux: { transport: 'udp' } },
-    'server is a system of servers, which send messages in their own way',
+    'server runs real servers, which use their own transport',
   ],
   [
     { system: 'server', world: 'sim' },
-    "server can't be deployed in the sim world, which runs only Node programs; it can in linux",
+    "server can't be deployed in the sim world, which runs only Node programs; supported worlds: linux",
   ],
-  [{ linux: { capture: true } }, 'capture: only in the linux world'],
+  [{ linux: { capture: true } }, 'capture: supported only in the linux world'],
   [{ system: 'server', nodes: 5 }, 'server runs on 2 to 3 nodes, not on 5'],
-  [{ workloadParameters: { share: 2 } }, 'workload talk: share: 2 is above the greatest, 1'],
+  [{ workloadParameters: { share: 2 } }, 'workload talk: share: 2 is above the maximum of 1'],
 ] satisfies [SpecInput, string][])('%j is refused with one line', (input, line) => {
   expect(mistakes(input)).toEqual([line]);
 });
@@ -88,7 +88,7 @@ test('every mistake is told, not only the first', () => {
 
 test('names that every object has are no systems', () => {
   expect(mistakes({ system: 'constructor' })).toEqual([
-    'no system "constructor"; choose from echo, server, patient',
+    'unknown system "constructor"; choose from echo, server, patient',
   ]);
 });
 

@@ -33,11 +33,11 @@ test('seeds without end have a position for every number', () => {
 
 test.each([
   ['9..1', 'the range 9..1 is empty; write 1..9'],
-  [['1..5', 3], '1..5 and 3 share seeds'],
-  [['a', 'a'], 'a and a share seeds'],
+  [['1..5', 3], '1..5 and 3 overlap'],
+  [['a', 'a'], 'a and a overlap'],
   [[], 'expected at least one seed'],
-  [[{}], 'expected numbers, ranges like 1..100, or texts'],
-  ['', 'expected numbers, ranges like 1..100, or texts'],
+  [[{}], 'expected numbers, ranges like 1..100, or strings'],
+  ['', 'expected numbers, ranges like 1..100, or strings'],
 ])('%j is refused', (given, message) => {
   expect(() => readSeeds(given)).toThrow(message);
 });

@@ -49,17 +49,20 @@ test('flags and YAML give the same values', () => {
 test.each([
   [
     { intervall: '1s' },
-    'nemesis partition: no parameter "intervall" (did you mean "interval"?); it has: interval, count',
+    'nemesis partition: unknown parameter "intervall" (did you mean "interval"?); choose from interval, count',
   ],
   [{ interval: 'soon' }, 'nemesis partition: interval: "soon" is not a duration'],
-  [{ count: 0 }, 'nemesis partition: count: 0 is below the least, 1'],
-  [{ count: 10 }, 'nemesis partition: count: 10 is above the greatest, 9'],
+  [{ count: 0 }, 'nemesis partition: count: 0 is below the minimum of 1'],
+  [{ count: 10 }, 'nemesis partition: count: 10 is above the maximum of 9'],
   [{ count: 1.5 }, 'nemesis partition: count: "1.5" is not a whole number'],
   [{ count: '' }, 'nemesis partition: count: "" is not a whole number'],
-  [{ loss: 2 }, 'nemesis partition: loss: 2 is above the greatest, 1'],
+  [{ loss: 2 }, 'nemesis partition: loss: 2 is above the maximum of 1'],
   [{ eager: 'maybe' }, 'nemesis partition: eager: "maybe" is neither true nor false'],
-  [{ mode: 'rest' }, 'nemesis partition: mode: no "rest" (did you mean "reset"?); choose from drop, reset'],
-  [{ kinds: 'halfs' }, 'nemesis partition: kinds: no "halfs" (did you mean "halves"?)'],
+  [
+    { mode: 'rest' },
+    'nemesis partition: mode: unknown value "rest" (did you mean "reset"?); choose from drop, reset',
+  ],
+  [{ kinds: 'halfs' }, 'nemesis partition: kinds: unknown value "halfs" (did you mean "halves"?)'],
 ])('%o is refused in one line', (given, message) => {
   expect(() => read(given)).toThrow(UsageError);
   expect(() => read(given)).toThrow(message);

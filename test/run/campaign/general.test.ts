@@ -165,7 +165,7 @@ test('mistakes are rejected before any run', () => {
   expect(() => campaignOf('raft')).toThrow('has no general campaign');
   expect(() => campaignOf('etcd', { settings: 'oops' })).toThrow('settings: expected name=value');
   expect(() => campaignOf('etcd', { version: 'etcd-3.5' })).toThrow('expected the absolute path');
-  expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not serve workload bank');
+  expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not support workload bank');
 });
 
 test('anomalies that the model permits are no failures of a campaign', () => {

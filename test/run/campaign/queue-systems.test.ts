@@ -58,7 +58,7 @@ async function campaignWith(folder: string, url: string, ...flags: readonly stri
   );
   const worker = compiled('worker', '--queue', url, '--threads', '1', ...flags);
   await new Promise<void>((resolve) => {
-    worker.stdout.on('data', (text) => String(text).includes('waits for campaigns') && resolve());
+    worker.stdout.on('data', (text) => String(text).includes('waiting for campaigns') && resolve());
   });
   const ended = await compiled('campaign', file!, '--queue', url, '--store', join(folder, 'store'));
   worker.kill('SIGTERM');

@@ -55,7 +55,7 @@ async function readyWorker(url: string, ...more: readonly string[]): Promise<{ k
   const worker = startWorker(url, more);
   workers.push(worker);
   await new Promise<void>((resolve) => {
-    worker.stdout.on('data', (text) => String(text).includes('waits for campaigns') && resolve());
+    worker.stdout.on('data', (text) => String(text).includes('waiting for campaigns') && resolve());
   });
   return { kill: () => worker.kill('SIGKILL') };
 }
@@ -167,7 +167,7 @@ test.runIf(NO_REDIS === undefined)(
       },
     );
     expect(full.exitCode).toBe(64);
-    expect(full.stderr).toMatch(/the disk of .* failed a run: .*ENOSPC.*its runs were given back/);
+    expect(full.stderr).toMatch(/the disk of .* failed a run: .*ENOSPC.*its runs were returned to the queue/);
     await readyWorker(redis!.url, ...own);
     const [cell] = (await campaign).stdout.split('\n');
     expect(JSON.parse(cell!)).toMatchObject({ runs: 5, crashed: 0 });

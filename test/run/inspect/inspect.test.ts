@@ -129,7 +129,7 @@ test.each([
     /^momus: --inspect: "1\.2\.3\.4:99999" is not an address; write \[host:\]port/,
   ],
   [['--inspect=::1'], /^momus: --inspect: "::1" is not an address/],
-  [['--inspect', '--node', 'n9'], /^momus: --node: no "n9"/],
+  [['--inspect', '--node', 'n9'], /^momus: --node: unknown value "n9"/],
 ])('%s is refused', async (flags, message) => {
   expect((await momus('replay', 'register-1', ...flags, '--store', store)).err).toMatch(message);
 });

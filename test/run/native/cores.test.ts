@@ -84,8 +84,8 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', () => {
 
   test.each([
     [['--core', '--process=db'], /--core: no traced process "db" runs at .*; running: n1 kv \(PID 101\)/],
-    [['--stacks', '--at=1h'], /--stacks: the run was over before 3600/],
-    [['--core', '--node=n9'], /--node: no "n9"/],
+    [['--stacks', '--at=1h'], /--stacks: the run ended before 3600/],
+    [['--core', '--node=n9'], /--node: unknown value "n9"/],
     [['--core', '--inspect'], /--inspect: cannot be combined with --core/],
     [['--process=kv'], /--process: selects a traced process/],
   ])('%s is rejected', async (flags, message) => {

@@ -45,7 +45,7 @@ describe.runIf(CAN_DEBUG)('replay --gdb', () => {
     expect(shown).toMatch(/Breakpoint 1, main .*\$1 = 2\n.*Old value = 0\nNew value = 7\n.*\$2 = 1\n/s);
     expect(shown).toMatch(/^32\t +write\(client.*\n25\t +while/m);
     expect(shown).toContain('Cannot access memory');
-    expect(shown).toMatch(/^0\.\d+ s$.*^The violation shows now.*^The process has ended/ms);
+    expect(shown).toMatch(/^0\.\d+ s$.*^The violation occurs now.*^The process ended/ms);
   });
 
   test('a crash stops gdb at the faulting line', async () => {

@@ -55,15 +55,15 @@ const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>
   ],
   'model.mjs': [
     good.replace('fair-loss', 'fairloss'),
-    'model.mjs:6:14: system.assumes.network: no "fairloss" (did you mean "fair-loss"?)',
+    'model.mjs:6:14: system.assumes.network: unknown value "fairloss" (did you mean "fair-loss"?)',
   ],
   'guarantee.mjs': [
     good.replace('linearizable', 'linearisable'),
-    'guarantee.mjs:7:27: system.guarantees.safety.0: no "linearisable" (did you mean "linearizable"?)',
+    'guarantee.mjs:7:27: system.guarantees.safety.0: unknown value "linearisable" (did you mean "linearizable"?)',
   ],
   'workload.mjs': [
     good.replace('register:', 'registr:'),
-    'workload.mjs:8:13: no workload "registr" (did you mean "register"?)',
+    'workload.mjs:8:13: unknown workload "registr" (did you mean "register"?)',
   ],
   'function.mjs': [
     good.replace("'write'", "'wriet'"),
@@ -71,7 +71,7 @@ const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>
   ],
   'missing.mjs': [
     good.replace(/ {2}about.*\n/, ''),
-    'missing.mjs:3:14: system.about is missing: expected a text',
+    'missing.mjs:3:14: system.about is missing: expected a string',
   ],
   'deploy-throws.mjs': [
     good.replace('() => ({ program:', '() => null.x ?? ({ program:'),

@@ -73,8 +73,8 @@ test('a run that is not the stored one is reported', async () => {
 });
 
 test('a moment after the end, and a host that is not there, are refused', async () => {
-  await expect(enter({ command: ['true'] }, { at: 900 * SECOND })).rejects.toThrow('over before');
-  await expect(enter({ command: ['true'], host: 'shp' })).rejects.toThrow('there is no shp');
+  await expect(enter({ command: ['true'] }, { at: 900 * SECOND })).rejects.toThrow('ended before');
+  await expect(enter({ command: ['true'], host: 'shp' })).rejects.toThrow('shp does not exist');
 });
 
 test('the nodes of an algorithm show their state', async () => {

@@ -85,7 +85,7 @@ script:
     - { at: 1s, kind: process/kil, node: n1 }
 `;
   expect(() => readYaml(specSchema, text, 'spec.yaml')).toThrow(
-    /spec.yaml:8:23: .*no "process\/kil" \(did you mean "process\/kill"\?\)/,
+    /spec.yaml:8:23: .*unknown value "process\/kil" \(did you mean "process\/kill"\?\)/,
   );
   const { data, locate } = readYaml(specSchema, text.replace('kil,', 'kill,'), 'spec.yaml');
   expect(() => resolveSpec({ ...data, system: 'abd', seed: 1 }, registry, locate)).toThrow(

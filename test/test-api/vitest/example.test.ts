@@ -61,5 +61,5 @@ simulation.test.each([6])('mine', { system: mine, bugs: ['stale-leader-read'], t
   expect(own, 'a system that only the test file knows').toContain(
     "kept in  .momus/runs/mine-stale-leader-read-6\n  replay  npx vitest run -t 'mine \\(seed 6\\)'",
   );
-  expect(wrong).toContain('no nemesis "partitoin" (did you mean "partition"?)');
+  expect(wrong).toContain('unknown nemesis "partitoin" (did you mean "partition"?)');
 });

@@ -32,7 +32,7 @@ test.each([
 });
 
 test('a service that has nothing to run is refused', () => {
-  expect(() => containerFor('restart: "no"')).toThrow('neither a nor its image says what to run');
+  expect(() => containerFor('restart: "no"')).toThrow('neither a nor its image specifies a command');
 });
 
 test('the environment is that of the image, then that of the service', () => {
@@ -53,7 +53,7 @@ test.each([
 });
 
 test('a user that the image lacks is refused', () => {
-  expect(() => containerFor('command: x, user: nobody')).toThrow('the image of a knows no user "nobody"');
+  expect(() => containerFor('command: x, user: nobody')).toThrow('the image of a has no user "nobody"');
 });
 
 test('links of an image lead nowhere outside of it', () => {

@@ -179,7 +179,7 @@ networks: { front: , back: }
     expect.stringMatching(
       /^compose.yaml:13:5: network_mode: container:other: only a service of this project can share its network/,
     ),
-    expect.stringMatching(/^compose.yaml:10:9: .*container engine's own socket/),
+    expect.stringMatching(/^compose.yaml:10:9: .*container engine's socket/),
     expect.stringMatching(/^compose.yaml:8:17: unknown network frnt \(did you mean "front"\?\)/),
     expect.stringMatching(/^compose.yaml:8:25: ipv4_address: static addresses are not supported/),
   ]);
@@ -221,7 +221,7 @@ test('mistakes have their place', () => {
       KEY: \${KEY:?from the safe}
 volumes: { data: }
 `),
-  ).toEqual(['compose.yaml:11:12: the variable KEY is needed: from the safe']);
+  ).toEqual(['compose.yaml:11:12: the variable KEY is required: from the safe']);
   expect(
     refusal(`services:
   a:
@@ -240,7 +240,7 @@ volumes: { data: }
       /^compose.yaml:4:5: no shell reads the command, so compose leaves out "&& npm start"/,
     ),
     'compose.yaml:6:5: no.env: no such file; required: false makes it optional',
-    'compose.yaml:7:15: unknown volume dta (did you mean "data"?); name it under volumes:',
+    'compose.yaml:7:15: unknown volume dta (did you mean "data"?); declare it under volumes:',
   ]);
 });
 
@@ -250,7 +250,7 @@ test.each([
   ['services:\n  a:', 'compose.yaml:2:3: the service a is empty; give it an image or a build'],
   [
     'services:\n  a: { image: a, extends: b }',
-    /^compose.yaml:2:\d+: a extends "b", which compose.yaml has not/,
+    /^compose.yaml:2:\d+: a extends "b", which compose.yaml does not define/,
   ],
   [
     'services:\n  a: { image: a, depends_on: [b] }\n  b: { image: b, depends_on: [a] }',

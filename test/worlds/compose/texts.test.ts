@@ -25,7 +25,7 @@ test.each([
 });
 
 test('quotations must end', () => {
-  expect(() => splitWords("echo 'a")).toThrow('never closed');
+  expect(() => splitWords("echo 'a")).toThrow('unclosed');
 });
 
 const SET: Readonly<Record<string, string>> = { A: '1', EMPTY: '' };
@@ -50,8 +50,8 @@ test.each([
 
 test('variables that are needed are named', () => {
   const fill = (text: string) => interpolate(text, (name) => SET[name]);
-  expect(() => fill('${NO:?set it in .env}')).toThrow('the variable NO is needed: set it in .env');
-  expect(() => fill('${EMPTY:?}')).toThrow('the variable EMPTY is needed');
+  expect(() => fill('${NO:?set it in .env}')).toThrow('the variable NO is required: set it in .env');
+  expect(() => fill('${EMPTY:?}')).toThrow('the variable EMPTY is required');
   expect(fill('${EMPTY?}')).toBe('');
   expect(() => fill('${A')).toThrow('no closing brace');
   expect(() => fill('${1}')).toThrow('names no variable');

@@ -126,7 +126,7 @@ test.skipIf(process.getuid?.() !== 0)(
     chmodSync(join(root, 'home'), 0o700);
     expect(() => refuseOutOfReach([STORED])).not.toThrow();
     expect(() => refuseOutOfReach([STORED], 'nobody')).toThrow(
-      `can't be read by the user nobody, as whom the servers run: chmod o+x ${join(root, 'home')} lets others in`,
+      `can't be read by the user nobody, who runs the servers: chmod o+x ${join(root, 'home')} gives other users access`,
     );
   },
 );

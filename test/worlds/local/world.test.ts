@@ -142,7 +142,7 @@ describe.skipIf(support !== true)(`the linux world (${why})`, () => {
       ...['test', EXAMPLE, '--world', 'linux', '--nemesis', 'none', '--time-limit', '10ms', '--settle', '0s'],
       ...['--store', join(folder, 'store')],
     );
-    expect(next.stderr).toContain(`cleaned up what killed runs had left on this machine (${lease.id})`);
+    expect(next.stderr).toContain(`cleaned up the leftovers of killed runs on this machine (${lease.id})`);
     // Its number may be another run's by now.
     expect(leases().filter(({ controller }) => controller.pid === momus.pid)).toEqual([]);
     // They are dead, but there until the machine's first process has taken note of that.

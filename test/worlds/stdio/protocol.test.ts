@@ -64,8 +64,8 @@ test('a node that ends by itself has crashed, with the lines that say why', asyn
 });
 
 test.each([
-  ['missing', 'there is no file'],
-  ['nodes', 'is a folder'],
+  ['missing', 'no such file'],
+  ['nodes', 'is a directory'],
 ])('what can not be run is refused at once: %s', async (program, message) => {
   await expect(runNodes(program === 'nodes' ? folder : program, '-w echo')).rejects.toThrow(message);
 });

@@ -19,12 +19,10 @@ test.skipIf(process.platform !== 'linux')(
     vi.stubEnv('PATH', seen);
     expect(() => refuseOutOfSight(requires)).not.toThrow();
     vi.stubEnv('PATH', hidden);
-    expect(() => refuseOutOfSight(requires)).toThrow(
-      `${hidden}/momus-stored is out of sight in virtual time`,
-    );
+    expect(() => refuseOutOfSight(requires)).toThrow(`${hidden}/momus-stored is not visible in virtual time`);
     rmSync(join(seen, 'momus-stored'));
     symlinkSync(join(hidden, 'momus-stored'), join(seen, 'momus-stored'));
     vi.stubEnv('PATH', seen);
-    expect(() => refuseOutOfSight(requires)).toThrow('out of sight');
+    expect(() => refuseOutOfSight(requires)).toThrow('not visible');
   },
 );

@@ -24,7 +24,7 @@ export async function check(path: string, flags: CheckFlags, terminal: Terminal)
   const files = stream === undefined ? historiesIn(path) : [path];
   if (files.length > 1 && typeof flags.report === 'string')
     throw new UsageError(
-      '--report: there is a history for each key; give no file, and each gets its own report',
+      '--report: each key has its own history; omit the file name to write one report per key',
     );
   const codes: number[] = [];
   try {

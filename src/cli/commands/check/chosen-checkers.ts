@@ -113,7 +113,7 @@ function consistencyModel(name: string): ConsistencyModel {
 function linearizableOf(history: History, file: string, initialValues: InitialValues): Chosen {
   const model = suitedModel(vocabularyOf(history));
   if (model === undefined)
-    throw new UsageError(`${file}: say what the objects are with --model; ${functionsOf(history)}`);
+    throw new UsageError(`${file}: specify the object type with --model; ${functionsOf(history)}`);
   return { checkers: [linearizableWith(model, initialValues)], takenFor: inWords(model) };
 }
 
@@ -121,13 +121,13 @@ function suitedOf(history: History, file: string, initial?: InitialValues): Chos
   const suited = suitedTo(history);
   if (suited !== undefined) {
     const checkers = initial === undefined ? suited.checkers : suited.from?.(initial);
-    if (checkers === undefined) throw unsupported(`what ${file} is taken for (${suited.what})`, initial!);
+    if (checkers === undefined) throw unsupported(`the detected type of ${file} (${suited.what})`, initial!);
     return { checkers: [...checkers, crashes()], takenFor: suited.what };
   }
   if (vocabularyOf(history).functions.size === 0)
     throw new UsageError(`${file}: this history has no client operations`);
   throw new UsageError(
-    `${file}: say what to check it against with --checker or --model; ${functionsOf(history)}`,
+    `${file}: cannot infer a checker; specify --checker or --model; ${functionsOf(history)}`,
   );
 }
 
@@ -144,7 +144,7 @@ export function refuseCompletionsAlone(
   if (blind === undefined || !type.some((code, i) => code === OK && process[i] !== NEMESIS)) return;
   if (type.some((code, i) => code === INVOKE && process[i] !== NEMESIS)) return;
   throw new UsageError(
-    `${file}: holds completions only, and ${blind.name} needs invocations too; only transactions can be checked without them`,
+    `${file}: contains only completions, but ${blind.name} also needs invocations; only transactions can be checked without them`,
   );
 }
 
@@ -156,7 +156,7 @@ export function refuseReadsAlone(checkers: readonly Checker[], history: History,
     if (looksAt.length < 2 || seen.length === called.length || seen.join() !== 'read') continue;
     const changes = looksAt.filter((f) => f !== 'read').join(', ');
     throw new UsageError(
-      `${file}: ${name} judges reads by ${changes}, and there is none; ${functionsOf(history)}`,
+      `${file}: ${name} compares reads with ${changes}, but the history has no such operation; ${functionsOf(history)}`,
     );
   }
 }
@@ -169,7 +169,9 @@ function readJson(flag: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new UsageError(`${flag}: ${inQuotes(text)} is no JSON; write 0, null, "text" ...`, { cause });
+    throw new UsageError(`${flag}: ${inQuotes(text)} is not valid JSON; write 0, null, "text" ...`, {
+      cause,
+    });
   }
 }
 

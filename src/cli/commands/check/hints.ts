@@ -18,7 +18,7 @@ export function withHints(verdict: Verdict, history: History, flags: CheckFlags)
 function hintOf({ checker, anomalies }: Verdict, history: History, flags: CheckFlags): string | undefined {
   const kinds = anomalies.map(({ kind }) => kind);
   if (checker === 'lock' && kinds.includes('mutual-exclusion') && history.fCode('write') < 0)
-    return 'if it is a semaphore, say how many permits it has: --model semaphore --initial 2';
+    return 'if it is a semaphore, specify its number of permits: --model semaphore --initial 2';
   if (kinds.length === 0 || !REGISTER_CHECKERS.includes(checker)) return undefined;
   if (flags.initial !== undefined || flags.initialKeys !== undefined) return undefined;
   const first = firstValues(history);
@@ -30,7 +30,7 @@ function hintOf({ checker, anomalies }: Verdict, history: History, flags: CheckF
     isUniform || checker !== 'rw-register'
       ? `--initial '${JSON.stringify(value)}'`
       : `--initial-keys '${JSON.stringify(Object.fromEntries(first))}'`;
-  return `if that was there before the history begins, say so: ${flag}`;
+  return `if that value existed before the history began, declare it: ${flag}`;
 }
 
 function isAccepted(flags: CheckFlags, history: History): boolean {

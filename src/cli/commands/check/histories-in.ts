@@ -28,7 +28,7 @@ export function historiesIn(path: string): readonly string[] {
   const histories = single.map((key) => historyOf(join(keys, key))).filter((file) => file !== undefined);
   if (histories.length > 0) return histories;
   throw new UsageError(
-    `${path}: holds no ${NAMES[0]}, nor ${NAMES.slice(2).join(', ')}; name the directory of one run, or a file`,
+    `${path}: contains neither ${NAMES[0]} nor ${NAMES.slice(2).join(', ')}; name the directory of one run, or a file`,
   );
 }
 

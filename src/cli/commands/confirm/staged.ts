@@ -51,7 +51,7 @@ export function sentencesOf(
   const answer =
     shown > 0
       ? `${grouped(shown)} of ${counted(runs, 'run')} ${which} ${shown === 1 ? 'shows' : 'show'} the same violation (${kind}).`
-      : `Not seen in ${counted(runs, 'run')} ${which} (${kind}). That proves nothing: the timing may be rare there.`;
+      : `Not seen in ${counted(runs, 'run')} ${which} (${kind}). This does not rule out the bug: its timing may be rare in real time.`;
   return [
     answer,
     ...(others === 0 ? [] : [`${counted(others, 'run')} failed in another way.`]),

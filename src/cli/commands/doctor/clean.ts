@@ -12,7 +12,7 @@ export async function cleanUp(
   const { cleaned, failures } = await clean({ nameless: true });
   if (json) out(jsonOutput({ cleaned, failures }));
   else {
-    if (cleaned.length > 0) out(`${counted(cleaned.length, 'dead run')} cleaned away`);
+    if (cleaned.length > 0) out(`${counted(cleaned.length, 'dead run')} cleaned up`);
     for (const failure of failures) out(`${paint.red('✗')} ${failure}`);
     if (cleaned.length + failures.length === 0) out('nothing to clean up');
   }

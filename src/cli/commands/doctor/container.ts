@@ -127,7 +127,7 @@ async function cleanUp(
   else {
     for (const name of cleaned) out(`removed ${name}`);
     for (const failure of failures) out(`${paint.red('✗')} ${failure}`);
-    if (cleaned.length + failures.length === 0) out(`${runner.name} has no image or volume of Momus's`);
+    if (cleaned.length + failures.length === 0) out(`${runner.name} has no Momus images or volumes`);
   }
   return failures.length === 0 ? EXIT.valid : EXIT.invalid;
 }

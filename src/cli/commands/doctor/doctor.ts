@@ -108,15 +108,16 @@ export async function doctor(
   const still = missingPackages(servers);
   if (still.length > 0)
     terminal.out(
-      `\n  ${terminal.momus} doctor --install${names.map((name) => ` ${name}`).join('')} brings ${still.join(', ')}`,
+      `\n  ${terminal.momus} doctor --install${names.map((name) => ` ${name}`).join('')} installs ${still.join(', ')}`,
     );
   if (conda !== null)
     terminal.out(`\n  ${conda} installs what Debian does not package; then add DIR/bin to the PATH`);
   if (absent.length > 0)
-    terminal.out(`\n  ${npmInstall(absent)} brings ${absent.map(({ name }) => name).join(', ')}`);
+    terminal.out(`\n  ${npmInstall(absent)} installs ${absent.map(({ name }) => name).join(', ')}`);
   if (dead.length > 0) {
     terminal.out(`\n${paint.bold('Left behind by runs whose controller was killed')}`);
-    for (const lease of dead) terminal.out(`  run ${lease.id}: ${remains(lease).join(', ') || 'its mark'}`);
+    for (const lease of dead)
+      terminal.out(`  run ${lease.id}: ${remains(lease).join(', ') || 'its lease file'}`);
     terminal.out(`  ${terminal.momus} doctor --clean removes it`);
   }
   return ok ? EXIT.valid : EXIT.invalid;

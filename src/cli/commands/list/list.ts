@@ -52,7 +52,7 @@ export async function list(
   if (what === RUNS) return listRuns(new Store(store), json, terminal);
   if (what !== undefined && isPath(what)) return listFile(what, json, terminal);
   if (what === undefined)
-    throw new UsageError(`say what to list: ${[...Object.keys(LISTS), RUNS].join(', ')}`);
+    throw new UsageError(`specify what to list: ${[...Object.keys(LISTS), RUNS].join(', ')}`);
   const entries = LISTS[choose(what, [...Object.keys(LISTS), RUNS], 'list')]!;
   if (system !== undefined && what !== 'bugs')
     throw new UsageError(`only bugs are listed by system; write momus list ${what}`);

@@ -53,5 +53,5 @@ function shortened(text: string): string {
   if (text.length <= MAX_TEXT) return text;
   const left = text.length - MAX_TEXT;
   const half = MAX_TEXT / 2;
-  return `${text.slice(0, half)}\n... ${left.toLocaleString('en')} characters left out: ask for less ...\n${text.slice(-half)}`;
+  return `${text.slice(0, half)}\n... ${left.toLocaleString('en')} characters omitted; request less output ...\n${text.slice(-half)}`;
 }

@@ -24,7 +24,7 @@ export function comparisonText(
 ): string {
   const { repeats } = replay;
   if (compared.same && compared.events === 0)
-    return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares all that happens`;
+    return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares the full trace`;
   if (compared.same) {
     const cutShort = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;

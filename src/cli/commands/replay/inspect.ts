@@ -60,7 +60,7 @@ export async function inspector(
     }),
     end() {
       if (last === undefined)
-        missed(`the run was over before ${inSeconds(moment)}, so it waited for no debugger`);
+        missed(`the run ended before ${inSeconds(moment)}, so it did not wait for a debugger`);
       else if (inspection.stops && last === 'attached' && !hasStopped)
         missed(
           `the run didn't stop: none of your code ran on ${node ?? 'any host'} from ${inSeconds(moment)} on`,

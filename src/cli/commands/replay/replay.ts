@@ -97,7 +97,9 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     else if (!repeats) out(`  ${paint.red.bold('✗ not deterministic')}: a second run differs`);
     if (report !== undefined) out(`  ${paint.dim('report')}  ${report}`);
     else if (page !== undefined)
-      terminal.err(terminal.paintErr.yellow('no report: it would show another run'));
+      terminal.err(
+        terminal.paintErr.yellow('no report was written, because the replay differs from the stored run'),
+      );
   }
   // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
   const isInspected =
@@ -174,7 +176,7 @@ async function runAgain(
   if (flags.json || recorded === undefined) return code;
   const before = recorded.valid;
   const was = before === undefined ? 'has no verdict' : `was ${VALIDITY[String(before)]}`;
-  const why = `the ${resolved.spec.world} world has real time and real randomness, so this is another run of the same spec`;
+  const why = `the ${resolved.spec.world} world has real time and real randomness, so this is a new run of the same spec, not a replay`;
   terminal.out(`  ${terminal.paint.dim(`${why}; ${run} ${was}`)}`);
   return code;
 }

@@ -23,7 +23,7 @@ export function nothingSelected(
   at: Nanos,
   running: readonly ProcessName[] | undefined,
 ): string {
-  if (running === undefined) return `the run was over before ${inSeconds(at)}`;
+  if (running === undefined) return `the run ended before ${inSeconds(at)}`;
   const wanted = `no traced process${process === undefined ? '' : ` "${process}"`} runs${node === undefined ? '' : ` on ${node}`}`;
   const others = running.length === 0 ? '' : `; running: ${running.map(processText).join(', ')}`;
   return `${wanted} at ${inSeconds(at)}${others}`;

@@ -28,7 +28,7 @@ export class SmallestFile {
     if (isNamed || !existsSync(file)) return;
     const unfinished = isUnfinished(file) ? `; ${this.goOn} continues from it` : '';
     throw new UsageError(
-      `${file} exists; name another file with --to, or the same to replace it${unfinished}`,
+      `${file} exists; use --to to choose another file, or to overwrite this one${unfinished}`,
     );
   }
 

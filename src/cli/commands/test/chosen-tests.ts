@@ -33,8 +33,7 @@ export function chosenTests(
   const named =
     workload === undefined ? testsToRun(tests) : tests.filter(({ name }) => name === spec.workload);
   const [first, ...more] = test === undefined ? named : byName(tests, named, test);
-  if (first === undefined)
-    throw new UsageError(`${spec.system}: none of its tests runs: they are all skipped`);
+  if (first === undefined) throw new UsageError(`${spec.system}: all of its tests are skipped`);
   const chosen = (one: DeclaredTest): ChosenTest => {
     const all = seedsOf(one, seed === undefined ? undefined : spec.seed, runs);
     // A crash-point search replaces the test's many seeds, which only vary the moment of the crash.

@@ -52,7 +52,7 @@ function printOne(
     const all = result.run === undefined ? replay(result) : `${replay(result)} --log`;
     if (showPrinted(result, MAX_PRINTED, all, terminal)) terminal.err('');
     if (resolved.spec.bugs.length > 0 && result.outcome.valid === true)
-      terminal.out(`${paint.yellow('the bug did not show with this seed; --runs 50 tries more')}\n`);
+      terminal.out(`${paint.yellow('the bug did not occur with this seed; --runs 50 tries more')}\n`);
     terminal.out(wholeRun(record(result), terminal));
     return;
   }

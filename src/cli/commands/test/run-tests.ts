@@ -155,7 +155,7 @@ function refuseModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {
 
 function refuseExploring({ spec }: ResolvedSpec, runs: number): void {
   if (!isSimulated(spec.world)) throw new UsageError('--explore: only runs in virtual time can be steered');
-  if (runs === 1) throw new UsageError('--explore: say how many runs it may take, as in --runs 500');
+  if (runs === 1) throw new UsageError('--explore: specify the maximum number of runs, as in --runs 500');
   if (!canBeExplored(spec))
     throw new UsageError(
       '--explore: this spec describes a single run; leave out its script, branch or steering',

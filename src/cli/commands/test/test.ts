@@ -57,7 +57,7 @@ export async function test(
 /** Rejects `--dry-run` outside the running world, where the tests would ignore it and inject their faults. */
 function refuseDryRun(tests: readonly ResolvedSpec[], { dryRun }: TestFlags): void {
   if (dryRun && tests.some(({ spec }) => spec.world !== 'running'))
-    throw new UsageError('--dry-run: only in the running world');
+    throw new UsageError('--dry-run: applies only to the running world');
 }
 
 /** Runs function tests. A single run is reported in detail; otherwise each test gets one line. Returns the exit code. */

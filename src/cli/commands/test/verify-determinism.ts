@@ -9,9 +9,9 @@ import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Explanations of a difference, depending on which process the differing run used. */
-const HERE = 'both ran in this process: a module may keep state between runs';
+const HERE = 'both runs were in this process: a module may keep state between runs';
 const ELSEWHERE =
-  'the second ran in another process, with another time zone, language and date: the program depends on one of these, or on the process itself';
+  'the second run was in another process, with another time zone, language and date: the program depends on one of these, or on the process itself';
 
 /** How a run differs from the first. */
 interface Difference {
@@ -48,7 +48,7 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
     terminal.out(`${paint.green('✓ deterministic')}: ${agreed} · fingerprint ${outcome.fingerprint}`);
     // A function test sets the time zone and language of its programs itself.
     const elsewhere = resolved.kind === 'function' ? '' : ', with another time zone, language and date';
-    terminal.out(`  ${paint.dim(`one was in another process${elsewhere}`)}`);
+    terminal.out(`  ${paint.dim(`one run was in another process${elsewhere}`)}`);
     if (outcome.valid !== true) {
       const verdict = outcome.valid === false ? `invalid (${anomalyKinds(outcome).join(', ')})` : 'unknown';
       const text = `! the verdict of this run is ${verdict}; run it without --verify-determinism for the details`;

@@ -12,7 +12,7 @@ export function frame(
 <a class="brand" href="/">Momus</a>
 <span class="title">${store}</span>
 <span class="stretch"></span>
-<span class="soft" id="gone" hidden>momus serve has ended</span>
+<span class="soft" id="gone" hidden>momus serve has stopped</span>
 </header>
 <main${live && markup` data-live`}>
 ${content}

@@ -21,7 +21,7 @@ export function runPage(store: string, id: string, record: RunRecord): string {
 ${reason !== undefined && markup`<p class="message">${sentences(reason)}</p>`}
 ${report !== undefined && markup`<p><a class="open" href="/runs/${encodeURIComponent(id)}/report">See what happened</a></p>`}`,
     findings.map(violation),
-    markup`<section><h2>Go on</h2>
+    markup`<section><h2>Next steps</h2>
 ${report === undefined && command('See what happened', `${commands.replay} --report`)}
 ${command('Run it again', commands.replay)}
 ${command('Find the moment at which it became inevitable', commands.why)}

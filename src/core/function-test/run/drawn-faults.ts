@@ -127,11 +127,11 @@ function generatorOf(
   const { name, parameters } = parseNemesis(text);
   const nemesis = own(nemeses, name);
   if (nemesis === undefined)
-    throw new UsageError(`faults: there is no nemesis "${name}"${didYouMean(name, Object.keys(nemeses))}`);
+    throw new UsageError(`faults: unknown nemesis "${name}"${didYouMean(name, Object.keys(nemeses))}`);
   const links = 'but' in hosts ? [] : hosts.filter((host) => host.includes('/'));
   const named = 'but' in hosts ? nodes.filter((node) => !hosts.but.includes(node)) : hosts;
   if (links.length > 0 && links.length < named.length)
-    throw new UsageError(`faults: ${name}: name either hosts or links between two, not both`);
+    throw new UsageError(`faults: ${name}: specify either hosts or the links between them, not both`);
   const aim = links.length > 0 ? nodes : named.flatMap((host) => hostsCalled(host, nodes, 'faults'));
   const given = readNemesisParameters(nemesis, {
     ...parameters,

@@ -119,7 +119,7 @@ export function createModule(
         const name = suites.fullName(title);
         if (typeof act !== 'function') throw new TypeError(`test "${name}" has no function`);
         if (declared.some((other) => other.name === name))
-          throw new Error(`there are two tests "${name}": give each a name of its own`);
+          throw new Error(`duplicate test name "${name}"; give each test a unique name`);
         const all = seedsOf(name, seeds);
         const { running, serialTransactions } = options;
         const read = readOptions(options, name);
@@ -181,20 +181,16 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
   const { world, running, timeZone, date, timeLimit, fileSystem, parameters, strict, fewSuccesses } = options;
   const { crashPoints = false } = options;
   if (typeof crashPoints !== 'boolean' && !(Number.isSafeInteger(crashPoints) && crashPoints >= 1))
-    throw new TypeError(
-      `test "${name}": crashPoints must be true, or a whole number from 1 on; got ${crashPoints}`,
-    );
+    throw new TypeError(`test "${name}": crashPoints must be true or a positive integer; got ${crashPoints}`);
   // Throws if the time zone is unknown.
   if (timeZone !== undefined) Intl.DateTimeFormat('en', { timeZone });
   if (fileSystem !== undefined && !FILE_SYSTEMS.includes(fileSystem))
-    throw new TypeError(`test "${name}": fileSystem is ext4, xfs, btrfs or posix; got ${fileSystem}`);
+    throw new TypeError(`test "${name}": fileSystem must be ext4, xfs, btrfs or posix; got ${fileSystem}`);
   const begins = date === undefined ? undefined : new Date(date).getTime();
-  if (Number.isNaN(begins)) throw new TypeError(`test "${name}": "${date}" is no date`);
+  if (Number.isNaN(begins)) throw new TypeError(`test "${name}": "${date}" is not a valid date`);
   for (const [parameter, value] of Object.entries(parameters ?? {}))
     if (!Number.isSafeInteger(value) || value < 1)
-      throw new TypeError(
-        `test "${name}": parameter ${parameter} must be a whole number from 1 on; got ${value}`,
-      );
+      throw new TypeError(`test "${name}": parameter ${parameter} must be a positive integer; got ${value}`);
   return {
     world: chosenWorld(world) ?? (running === undefined ? undefined : 'running'),
     timeZone,

@@ -113,12 +113,13 @@ function validateOptions(count: number, options: ClientsOptions, act: unknown): 
   if (!Number.isSafeInteger(count) || count < 1 || count > MAX_CLIENTS)
     throw new MisuseError(`clients(count, ...) needs a whole number from 1 to ${MAX_CLIENTS}; got ${count}`);
   if (typeof act !== 'function')
-    throw new MisuseError('clients(count, { rate: 100 }, act) needs a function that does one operation');
+    throw new MisuseError('clients(count, { rate: 100 }, act) needs a function that performs one operation');
   refuseUnknownOptions('clients(...)', options, OPTIONS, SUGGESTIONS);
   const { rate = DEFAULT_RATE, operations = 1, on = ['any'] } = options;
-  if (!(rate > 0)) throw new MisuseError(`clients: rate is operations a second, more than 0; got ${rate}`);
+  if (!(rate > 0))
+    throw new MisuseError(`clients: rate must be a positive number of operations per second; got ${rate}`);
   if (!Number.isSafeInteger(operations) || operations < 1)
-    throw new MisuseError(`clients: operations is a whole number from 1 on; got ${operations}`);
-  if (on.length === 0) throw new MisuseError('clients: on names no host');
+    throw new MisuseError(`clients: operations must be a positive integer; got ${operations}`);
+  if (on.length === 0) throw new MisuseError('clients: on must list at least one host');
   return options;
 }

@@ -75,7 +75,7 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
   );
   const cells = deduplicate(specs.filter(({ spec }) => isKept(spec)));
   refuseUselessPatterns(data.exclude, used, registry, locate);
-  if (cells.length === 0) throw new UsageError(`${file}: no test is left; name systems, or exclude less`);
+  if (cells.length === 0) throw new UsageError(`${file}: no test is left; add systems, or remove exclusions`);
   if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
     throw new UsageError(
       `${locate(['explore'])}: explore: no test runs in virtual time without a script, so none can be steered`,
@@ -128,7 +128,7 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
     const system = mistakes.named('system', entry.system, registry.systems, ['systems', i]);
     if (system === undefined) continue;
     if (entry.eachBug && entry.bugs !== undefined)
-      mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug exclude each other; use two entries');
+      mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug are mutually exclusive; use two entries');
     for (const bugs of entry.eachBug ? Object.keys(system.bugs).map((bug) => [bug]) : [entry.bugs])
       for (const combination of combinations(data, system, i, bugs)) {
         out.push(combination);
@@ -144,7 +144,7 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
 function refuseTooMany(tests: number, where: string): void {
   if (tests > MAX_TESTS)
     throw new UsageError(
-      `${where}: makes more than ${MAX_TESTS} tests; name fewer, or make several campaigns`,
+      `${where}: expands to more than ${MAX_TESTS} tests; shorten its lists, or split it into several campaigns`,
     );
 }
 
@@ -250,7 +250,7 @@ function refuseUnserved(
     own(registry.functionTests, system)?.tests.some(({ name }) => name === workload);
   if (systems.some(serves)) return;
   if (mistakes.named('workload', workload, registry.workloads, path) !== undefined && systems.length > 0)
-    mistakes.add(path, `none of the systems serves workload ${workload}`);
+    mistakes.add(path, `none of the systems supports workload ${workload}`);
 }
 
 /** Pairs items with their indices. An omitted dimension has one undefined entry, so that the system's default applies. */

@@ -59,7 +59,7 @@ const seeds = z
     },
     settings({
       plan: z.custom<SeedPlan>().optional(),
-      from: z.int('expected a whole number').min(0, 'expected a whole number from 0 on').default(1),
+      from: z.int('expected a whole number').min(0, 'expected a non-negative integer').default(1),
       until: z
         .union([z.literal('forever'), duration], 'expected a time with its unit, 10m, or forever')
         .optional(),
@@ -67,7 +67,7 @@ const seeds = z
   )
   .transform(({ plan, from, until }) => plan ?? endless(from, until === 'forever' ? undefined : until))
   .meta({
-    description: '1..100, a list of ranges and texts, forever, or { from: 1, until: 10m }',
+    description: '1..100, a list of ranges and strings, forever, or { from: 1, until: 10m }',
     anyOf: [
       { type: ['string', 'number'] },
       { type: 'array', items: { type: ['string', 'number'] }, minItems: 1 },
@@ -100,7 +100,7 @@ const pattern = settings({
   workload: z.string().optional(),
   nemesis: z.string().optional(),
   model: model.optional(),
-}).refine((given) => Object.keys(given).length > 0, 'names nothing, so it would exclude everything');
+}).refine((given) => Object.keys(given).length > 0, 'is empty, so it would exclude everything');
 
 const {
   seed: _seed,

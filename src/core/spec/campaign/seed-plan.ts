@@ -82,7 +82,7 @@ export function formatSeeds({ ranges, until }: SeedPlan): string {
 function readSeedRange(given: unknown): SeedRange {
   if (typeof given === 'number') return singleNumber(given);
   if (typeof given !== 'string' || given.trim() === '')
-    refuse('expected numbers, ranges like 1..100, or texts');
+    refuse('expected numbers, ranges like 1..100, or strings');
   const match = /^(\d+)\.\.(\d+)$/.exec(given.trim());
   if (match === null) return { text: given };
   const [from, to] = [Number(match[1]), Number(match[2])];
@@ -98,7 +98,7 @@ function refuseRepeated(ranges: readonly SeedRange[]): void {
         'text' in a || 'text' in b
           ? 'text' in a && 'text' in b && a.text === b.text
           : a.from <= b.to && b.from <= a.to;
-      if (overlap) refuse(`${formatSeeds({ ranges: [a] })} and ${formatSeeds({ ranges: [b] })} share seeds`);
+      if (overlap) refuse(`${formatSeeds({ ranges: [a] })} and ${formatSeeds({ ranges: [b] })} overlap`);
     }
 }
 

@@ -28,10 +28,10 @@ const PLAIN_TAGS = new Set(
 );
 
 const MESSAGES: Readonly<Partial<Record<YAMLError['code'], string>>> = {
-  MULTIPLE_DOCS: 'a second document begins here; a file holds one',
-  TAB_AS_INDENT: 'a tab; indent with spaces',
+  MULTIPLE_DOCS: 'a second YAML document begins here; a file may contain only one',
+  TAB_AS_INDENT: 'tabs are not allowed; indent with spaces',
   BLOCK_AS_IMPLICIT_KEY:
-    'a second setting in one line; begin a new line, or put a text with a colon in quotes',
+    'two settings on one line; start a new line, or quote a string that contains a colon',
 };
 
 /** Converts the parser's errors, replacing its jargon with plain messages. */
@@ -43,7 +43,7 @@ export function syntaxOddities(errors: readonly YAMLError[]): Oddity[] {
 export function tooDeep(text: string): Oddity | undefined {
   const indented = new RegExp(`^(?:[ \\t]|[-?][ \\t]){${MAX_DEPTH}}`, 'm').exec(text);
   const offset = indented?.index ?? (manyBrackets(text) ? deepBracket(text) : undefined);
-  return offset === undefined ? undefined : { offset, message: `nested more than ${MAX_DEPTH} deep` };
+  return offset === undefined ? undefined : { offset, message: `nested more than ${MAX_DEPTH} levels deep` };
 }
 
 function manyBrackets(text: string): boolean {
@@ -99,10 +99,10 @@ export function oddities(document: Document): Oddity[] {
   const aliasSize = (alias: Node & { readonly source: string }): number => {
     const size = anchors.get(alias.source);
     if (size === undefined) add(alias, `undefined anchor &${alias.source}`);
-    else if (size === 'open') add(alias, `*${alias.source} stands within itself`);
+    else if (size === 'open') add(alias, `*${alias.source} refers to itself`);
     else {
       if (repeated <= MAX_REPEATED && repeated + size > MAX_REPEATED)
-        add(alias, `aliases stand for more than ${MAX_REPEATED} values here; write out what you mean`);
+        add(alias, `aliases expand to more than ${MAX_REPEATED} values here; write the values out instead`);
       repeated += size;
       return size;
     }
@@ -112,7 +112,7 @@ export function oddities(document: Document): Oddity[] {
     if (isSeq(node)) return node.items.reduce<number>((sum, item) => sum + sizeOf(item), 0);
     if (isScalar(node)) {
       if (isRounded(node.value, node.source))
-        add(node, `${node.source} has more digits than a number holds; put it in quotes`);
+        add(node, `${node.source} has too many digits for a number; put it in quotes`);
       return 0;
     }
     return isMap(node) ? mapSize(node.items) : 0;
@@ -121,10 +121,10 @@ export function oddities(document: Document): Oddity[] {
     const names = new Set<string>();
     let size = 0;
     for (const { key, value } of pairs) {
-      if (!isScalar(key)) add(key, 'the name of a setting must be a plain text');
+      if (!isScalar(key)) add(key, 'the name of a setting must be a plain string');
       else {
         const name = String(key.value);
-        if (name === '<<') add(key, 'settings can not be merged (<<); write them out');
+        if (name === '<<') add(key, 'merge keys (<<) are not supported; write the settings out');
         else if (names.has(name)) add(key, `${inQuotes(name)} is a duplicate key; delete one of the two`);
         names.add(name);
       }

@@ -14,12 +14,12 @@ export function readText(file: string, what: string): string {
   } catch (cause) {
     const code = (cause as NodeJS.ErrnoException).code;
     const why =
-      code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'is a folder' : (cause as Error).message;
+      code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'is a directory' : (cause as Error).message;
     throw new UsageError(`${file}: ${why}; name a ${what} (YAML)`, { cause });
   }
   if (bytes.length > MAX_SIZE)
     throw new UsageError(
-      `${file}: is larger than ${MAX_SIZE / 2 ** 20} MB, which no ${what} is; name another`,
+      `${file}: is larger than ${MAX_SIZE / 2 ** 20} MB, too large for a ${what}; check the file name`,
     );
   return textOf(bytes, file);
 }

@@ -62,7 +62,7 @@ const TYPES: Readonly<Record<string, string>> = {
   object: 'settings (name: value)',
   record: 'settings (name: value)',
   array: 'a list',
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
   int: 'a whole number',
   boolean: 'true or false',

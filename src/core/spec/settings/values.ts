@@ -14,7 +14,7 @@ export function settings<S extends z.core.$ZodShape>(shape: S) {
     error: (issue) => {
       if (issue.code !== 'unrecognized_keys') return undefined;
       const known = Object.keys(shape);
-      return issue.keys.map((key) => `no setting ${inQuotes(key)}${didYouMean(key, known)}`).join('\n');
+      return issue.keys.map((key) => `unknown setting ${inQuotes(key)}${didYouMean(key, known)}`).join('\n');
     },
   });
 }
@@ -29,7 +29,7 @@ export function count(what: string, most: number) {
 export function oneOf<const T extends readonly string[]>(names: T) {
   return z.enum(names, {
     error: ({ input }) =>
-      `no ${inQuotes(input)}${didYouMean(String(input), names)}; choose from ${names.join(', ')}`,
+      `unknown value ${inQuotes(input)}${didYouMean(String(input), names)}; choose from ${names.join(', ')}`,
   });
 }
 
@@ -46,19 +46,19 @@ export const duration = z.union([z.string(), z.literal(0)], A_TIME).transform((g
 });
 
 export const seed = z
-  .union([z.string(), z.number()], 'expected a number or a text')
-  .refine((given) => given !== '', 'expected a number or a text, and not an empty one');
+  .union([z.string(), z.number()], 'expected a number or a string')
+  .refine((given) => given !== '', 'expected a number or a non-empty string');
 
 const parameter = z.union(
   [z.string(), z.number(), z.boolean(), z.array(z.string()).readonly()],
-  'expected a text, a number, true, false or a list of texts',
+  'expected a string, a number, true, false or a list of strings',
 );
 
 /** Schema of parameters by name. `__proto__` is rejected first, since `z.record` would silently drop it. */
 export const parameters = z.preprocess(
   (given, context) => {
     if (typeof given === 'object' && given !== null && Object.hasOwn(given, '__proto__'))
-      context.addIssue({ code: 'custom', message: 'no parameter "__proto__"', path: ['__proto__'] });
+      context.addIssue({ code: 'custom', message: 'unknown parameter "__proto__"', path: ['__proto__'] });
     return given;
   },
   z.record(z.string(), parameter),
@@ -108,10 +108,10 @@ export function noted(error: unknown, context: z.core.$RefinementCtx, path: read
 const MAX_RATE = 1_000_000;
 /** One operation in about twelve days. At a lower rate, even the longest run would have almost no operations. */
 const MIN_RATE = 1e-6;
-const RATE_MESSAGE = `expected operations a second, from ${MIN_RATE} to ${MAX_RATE}`;
+const RATE_MESSAGE = `expected operations per second, from ${MIN_RATE} to ${MAX_RATE}`;
 
 export const rate = z
   .number(RATE_MESSAGE)
-  .positive({ error: 'expected more than 0 operations a second', abort: true })
+  .positive({ error: 'expected more than 0 operations per second', abort: true })
   .min(MIN_RATE, RATE_MESSAGE)
   .max(MAX_RATE, RATE_MESSAGE);

@@ -84,9 +84,7 @@ export function faultsText(
         isCut = false;
         break;
       default:
-        refuseScript(
-          REASONS[fault.kind] ?? `it needs ${fault.kind}, which plain code can't do in a few lines`,
-        );
+        refuseScript(REASONS[fault.kind] ?? `it needs ${fault.kind}, which a short script cannot inject`);
     }
   }
   const rest = Math.round((end - since) / MILLISECOND);

@@ -101,9 +101,9 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
 /** The simplified form of a checker. Throws if it could disagree with the real checker on this test or history. */
 export function plainChecker(name: string, test: string, history: History): PlainChecker {
   const checker = Object.hasOwn(PLAIN_CHECKERS, name) ? PLAIN_CHECKERS[name] : undefined;
-  if (checker === undefined) return refuseScript(`the checker ${name}() takes more than a few lines`);
+  if (checker === undefined) return refuseScript(`the checker ${name}() is too complex to inline`);
   if (new RegExp(`\\b${name}\\(\\s*[^)\\s]`).test(test))
-    refuseScript(`the checker ${name}() takes more than a few lines with options`);
+    refuseScript(`the checker ${name}() is too complex to inline with options`);
   for (let i = 0; i < history.length; i++) {
     const { f, key, value } = history.op(i);
     if (history.process[i] === NEMESIS || !Object.hasOwn(checker.operations, f)) continue;
@@ -117,7 +117,7 @@ export function plainChecker(name: string, test: string, history: History): Plai
           : checker.operations[f] === 'unsupported'
             ? f
             : undefined;
-    if (what !== undefined) refuseScript(`the checker ${name}() takes more than a few lines for ${what}`);
+    if (what !== undefined) refuseScript(`the checker ${name}() is too complex to inline for ${what}`);
   }
   return checker;
 }

@@ -35,9 +35,9 @@ export function scriptableTest({ file: { file: path }, spec }: FunctionTest) {
     findTest(file, spec.workload) ??
     refuseScript('its test is not an async function at the top level of a formatted file');
   const unknown = found.tools.find((tool) => !KNOWN_TOOLS.includes(tool));
-  if (unknown !== undefined) refuseScript(`its test uses ${unknown}(), which takes more than a few lines`);
+  if (unknown !== undefined) refuseScript(`its test uses ${unknown}(), which is too complex to inline`);
   const runner = file.imports.find(({ from }) => from === 'vitest');
-  if (runner !== undefined) refuseScript(`its test imports ${runner.from}; node:assert would do`);
+  if (runner !== undefined) refuseScript(`its test imports ${runner.from}; use node:assert instead`);
   return { file, found };
 }
 
@@ -133,7 +133,7 @@ function withoutPlan(body: string, injects: boolean): string {
 
 function sourceOf(path: string): string {
   if (/tsx?$/.test(path))
-    refuseScript(`${basename(path)} is TypeScript, and a script for others is plain JavaScript`);
+    refuseScript(`${basename(path)} is TypeScript, but the script must be plain JavaScript`);
   return readFileSync(path, 'utf8');
 }
 
@@ -286,7 +286,7 @@ export const FIRST_LINE = '// A failure that Momus has found, without Momus: ';
 
 function header(test: FunctionTest, name: string, packages: readonly string[]): string {
   const install = packages.length === 0 ? '' : `npm install ${packages.join(' ')} && `;
-  return `${FIRST_LINE}${test.spec.workload}.\n// ${install}node ${name}     ends with 1 where it happens\n`;
+  return `${FIRST_LINE}${test.spec.workload}.\n// ${install}node ${name}     exits with 1 if the failure occurs\n`;
 }
 
 /** The packages that the import lines name, with the versions installed for the test. */

@@ -2,5 +2,5 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 
 /** Throws a `UsageError` that explains why a run cannot become a script. */
 export function refuseScript(why: string): never {
-  throw new UsageError(`no script can be made of this run: ${why}`);
+  throw new UsageError(`cannot generate a script for this run: ${why}`);
 }

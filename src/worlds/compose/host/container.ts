@@ -58,7 +58,7 @@ export function containerOf(
   // As in Docker, overriding the entrypoint discards the image's command.
   const command = service.command ?? (service.entrypoint === null ? (config.Cmd ?? []) : []);
   if (entrypoint.length + command.length === 0)
-    refuse(`neither ${service.name} nor its image says what to run; add a command`);
+    refuse(`neither ${service.name} nor its image specifies a command; add a command`);
   // An empty string, as from an unset variable, falls back to the image's value.
   const user = service.user || config.User || '';
   const workingDir = service.workingDir || config.WorkingDir || '/';
@@ -66,12 +66,12 @@ export function containerOf(
   const found = accountBy(user, (path) => textIn(root, path));
   const account =
     typeof found === 'string'
-      ? refuse(`the image of ${service.name} knows no user ${JSON.stringify(user)}`)
+      ? refuse(`the image of ${service.name} has no user ${JSON.stringify(user)}`)
       : found;
   const groups = service.groups.map((group) => {
     const member = accountBy(`0:${group}`, (path) => textIn(root, path));
     return typeof member === 'string'
-      ? refuse(`the image of ${service.name} knows no group ${group}`)
+      ? refuse(`the image of ${service.name} has no group ${group}`)
       : member.gid;
   });
   const declared = Object.keys(config.Volumes ?? {}).map((target): Mount => {

@@ -115,7 +115,7 @@ function knownTo({ name: project, services }: ComposeProject, self: ComposeServi
     if (/^[\d.]+$|:/.test(to)) return [{ to: { address: to }, names: [name] }];
     const why = services.some((one) => one.name === to)
       ? 'with which it shares no network'
-      : 'which is no service';
+      : 'which is not a service';
     throw new UsageError(`${self.place}: ${self.name} links to ${to}, ${why}`);
   });
   return [...known, ...links];

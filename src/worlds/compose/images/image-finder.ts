@@ -47,13 +47,14 @@ export class ImageFinder {
   async pull(name: string): Promise<ServiceImage> {
     if (process.env.MOMUS_PULL === 'never')
       throw new UsageError(
-        'MOMUS_PULL=never: nothing is pulled; momus images load FILE takes it from an archive',
+        'MOMUS_PULL=never: nothing is pulled; momus images load FILE loads it from an archive',
       );
     // Imported lazily: the HTTP client is slow to load, and most commands pull nothing.
     if (this.engine === null) return (await import('./pull.ts')).pullImage(this.cache, name);
     await this.engine.pull(name);
     const held = await this.engine.find(name);
-    if (held === undefined) throw new EngineError(`${this.engine.client} has pulled it, and doesn't have it`);
+    if (held === undefined)
+      throw new EngineError(`${this.engine.client} pulled it, but the image is still missing`);
     return this.unpack(held);
   }
 

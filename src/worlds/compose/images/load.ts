@@ -17,13 +17,13 @@ export async function loadImages(
     return await cache.addAll(async (scratch) => {
       const images = await readArchive(path, join(scratch, 'decompressed.tar'));
       if (name !== undefined && images.length !== 1)
-        throw new UsageError(`${path}: has ${images.length} images, and a name is for one`);
+        throw new UsageError(`${path}: has ${images.length} images, but --name applies to only one`);
       return images.map((image) => {
         // Podman prefixes the images that it builds with `localhost/`.
         const names = name === undefined ? image.names.map((one) => one.replace(/^localhost\//, '')) : [name];
         if (names.length === 0)
           throw new UsageError(
-            `${path}: an image in it has no name; say how compose files call it, with --name`,
+            `${path}: an image in it has no name; use --name to set the name that compose files use`,
           );
         const id = createHash('sha256').update(image.config).digest('hex');
         return { id, names, bring: async () => image };

@@ -55,7 +55,7 @@ export function readManifest(text: Buffer): Manifest | ManifestList {
     return { manifests: data.manifests };
   if (isDescriptor(data?.config) && Array.isArray(data?.layers) && data.layers.every(isDescriptor))
     return { config: data.config, layers: data.layers };
-  throw new Error('its manifest is of a kind that Momus does not know, such as those before 2016');
+  throw new Error('its manifest has an unsupported format, such as a format from before 2016');
 }
 
 function isDescriptor(value: unknown): value is Descriptor {
@@ -84,6 +84,6 @@ export function chooseManifest({ manifests }: ManifestList, architecture = ARCHI
     [platform.os, platform.architecture, platform.variant].filter(Boolean).join('/'),
   );
   throw new Error(
-    `it is there for ${available.join(', ') || 'no platform'}, and this machine is linux/${architecture}`,
+    `it is available for ${available.join(', ') || 'no platform'}, but this machine is linux/${architecture}`,
   );
 }

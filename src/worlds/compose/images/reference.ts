@@ -41,7 +41,7 @@ export function parseReference(name: string): ImageReference {
   if (tag !== null && !TAG.test(tag)) refuse('its tag may have letters, digits, _, . and -');
   const [first = '', ...rest] = (hasTag ? named.slice(0, colon) : named).split('/');
   const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost' || /[A-Z]/.test(first));
-  if (hasRegistry && !HOST.test(first)) refuse(`${first} is no host`);
+  if (hasRegistry && !HOST.test(first)) refuse(`${first} is not a valid host name`);
   const path = hasRegistry ? rest : [first, ...rest];
   if (!path.every((part) => PATH.test(part)))
     refuse('it may have lower-case letters and digits, and between them ., _ and -');

@@ -26,7 +26,7 @@ export async function prepareForHosts(project: ComposeProject, asked?: UsedImage
   const onMachine = project.services.find(({ isOnMachine }) => isOnMachine);
   if (onMachine !== undefined)
     throw new UsageError(
-      `${onMachine.place}: network_mode: host is this machine's own network in real time, in which no fault can hit a service alone; run it in virtual time, or leave it out`,
+      `${onMachine.place}: network_mode: host uses this machine's network in real time, where a fault cannot target one service; run the test in virtual time, or remove the setting`,
     );
   const stack = await prepareStack(project, asked);
   const ready = [...stack.services].map(

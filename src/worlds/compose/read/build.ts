@@ -35,7 +35,7 @@ export function buildOf(
   if (dockerfile !== null && inline !== null)
     options.findings.refuseInNewRuns(
       placeOf(build.map, 'dockerfile'),
-      'dockerfile and dockerfile_inline exclude each other',
+      'dockerfile and dockerfile_inline are mutually exclusive',
     );
   const args = [...resolvedVariables(build, 'args', options)];
   return {

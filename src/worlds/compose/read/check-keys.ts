@@ -32,7 +32,7 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
       if (isMap(value)) checkMap(value, usage, path);
       else if (isList(value) && !('*' in usage))
         for (const [item, at] of itemsOf(value)) check(item, usage, path, at);
-      else findings.refuseInNewRuns(place, `${path} holds settings (name: value)`);
+      else findings.refuseInNewRuns(place, `${path} must be a mapping (name: value)`);
     } else if (usage === 'texts' && isList(value)) {
       for (const [item, at] of itemsOf(value)) check(item, 'value', path, at);
     } else if (typeof value === 'object') {

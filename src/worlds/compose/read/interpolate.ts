@@ -31,7 +31,7 @@ export function interpolate(
       const end = isLoose ? matchingBrace(rest) : closingBrace(rest);
       if (end === -1)
         throw new InterpolationError(
-          `$${rest.split('\n', 1)[0]} has no closing brace; for a dollar write $$`,
+          `$${rest.split('\n', 1)[0]} has no closing brace; for a literal dollar sign, write $$`,
         );
       result += braced(rest.slice(1, end), lookup, unset, isLoose);
       rest = rest.slice(end + 1);
@@ -47,7 +47,7 @@ export function interpolate(
 function braced(text: string, lookup: Lookup, unset: (name: string) => void, isLoose: boolean): string {
   const [, name, operator, operand = ''] = BRACED.exec(text) ?? [];
   if (name === undefined)
-    throw new InterpolationError(`\${${text}} names no variable; for a dollar write $$`);
+    throw new InterpolationError(`\${${text}} names no variable; for a literal dollar sign, write $$`);
   const value = lookup(name);
   const isSet = value !== undefined && !(operator?.startsWith(':') && value === '');
   const instead = () => interpolate(operand, lookup, unset, isLoose);
@@ -59,7 +59,7 @@ function braced(text: string, lookup: Lookup, unset: (name: string) => void, isL
     case '?':
       if (!isSet)
         throw new InterpolationError(
-          `the variable ${name} is needed${operand === '' ? '' : `: ${instead()}`}`,
+          `the variable ${name} is required${operand === '' ? '' : `: ${instead()}`}`,
         );
       return value;
     default:

@@ -184,7 +184,7 @@ function extend(
     typeof other === 'string' ? otherFile(other, place, around) : [file, services, around];
   if (typeof base !== 'string' || !isMap(all[base]))
     throw new UsageError(
-      `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(from)} has not${didYouMean(String(base), Object.keys(all))}`,
+      `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(from)} does not define${didYouMean(String(base), Object.keys(all))}`,
     );
   const inherited = withoutResets(extend(base, all, from, within, [...trail, step]));
   const isRebased = typeof other === 'string' && !around.findings.isLoose;
@@ -231,7 +231,7 @@ function textOf(file: string, place?: Place): string {
     return readFileSync(file, 'utf8');
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
-    const why = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'is a folder' : message;
+    const why = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'is a directory' : message;
     throw new UsageError(`${place === undefined ? '' : `${place.text}: `}${shownFile(file)}: ${why}`, {
       cause,
     });

@@ -110,7 +110,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   if (!Object.hasOwn(volumes, source))
     return void findings.refuse(
       place,
-      `unknown volume ${source}${didYouMean(source, Object.keys(volumes))}; name it under volumes:`,
+      `unknown volume ${source}${didYouMean(source, Object.keys(volumes))}; declare it under volumes:`,
     );
   const { external = false } = mapAt(volumes, source);
   if (isMap(external) || isTrue(external))
@@ -167,7 +167,7 @@ function configMount(part: 'configs' | 'secrets', one: Settings, options: MountO
     return void findings.refuse(
       placeOf(all, source),
       variable === null
-        ? `${source} is kept outside of this file; give it a file: or content:`
+        ? `${source} is external, which is not supported; give it a file: or content:`
         : `the variable ${variable} is not set`,
     );
   const mode = findings.isLegacy

@@ -32,7 +32,7 @@ export function networksOf(
   if (mode === 'none') return {};
   if (mode !== null && own.length === 0) return { [mode]: [] };
   if (mode !== null)
-    service.refuse('network_mode', `network_mode: ${mode} and networks exclude each other; leave one out`);
+    service.refuse('network_mode', `network_mode: ${mode} and networks are mutually exclusive; remove one`);
   const declared = mapAt(project, 'networks');
   const all = own.length === 0 ? [['default', null] as const] : own;
   return Object.fromEntries(
@@ -40,7 +40,7 @@ export function networksOf(
       if (key !== 'default' && !Object.hasOwn(declared, key))
         findings.refuse(
           place,
-          `unknown network ${key}${didYouMean(key, Object.keys(declared))}; name it under networks:`,
+          `unknown network ${key}${didYouMean(key, Object.keys(declared))}; declare it under networks:`,
         );
       const settings = networks.within(key);
       const address = settings.text('ipv4_address');

@@ -18,7 +18,7 @@ const joins =
   (what: string): Refusal =>
   (value) =>
     /^(service:|container:)/.test(String(value))
-      ? `${what} shared with ${value}: each service has its own here; leave it out`
+      ? `${what} shared with ${value}: not supported in a test; remove the setting`
       : undefined;
 
 /** The sysctls that are scoped to a network or IPC namespace. */
@@ -38,14 +38,14 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
       ? 'privileged: it would get full control of this machine; leave it out, or leave the service out of the test'
       : undefined,
   devices: (value) =>
-    isEmpty(value) ? undefined : "devices of this machine can't be given to a host of a test",
-  gpus: () => "gpus: devices of this machine can't be given to a host of a test",
+    isEmpty(value) ? undefined : 'devices of this machine are not available to the hosts of a test',
+  gpus: () => 'gpus: devices of this machine are not available to the hosts of a test',
   cgroup: joins('cgroup: control groups'),
   ipc: joins('ipc: memory'),
   pid: joins('pid: processes'),
   uts: joins('uts: the hostname'),
   runtime: (value) =>
-    /^(runc|crun)?$/.test(String(value ?? '')) ? undefined : `the runtime ${value} is not used here`,
+    /^(runc|crun)?$/.test(String(value ?? '')) ? undefined : `the runtime ${value} is not supported`,
   platform: (value) =>
     runsHere(String(value))
       ? undefined
@@ -59,19 +59,22 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
   post_start: hook('post_start'),
   pre_start: hook('pre_start'),
   pre_stop: hook('pre_stop'),
-  volumes_from: (value) => (isEmpty(value) ? undefined : 'volumes_from: name the volumes themselves'),
+  volumes_from: (value) =>
+    isEmpty(value) ? undefined : 'volumes_from is not supported; list the volumes under volumes:',
   external_links: (value) =>
-    isEmpty(value) ? undefined : 'external_links: what runs outside is out of reach',
-  credential_spec: () => 'credential_spec is for Windows',
-  isolation: (value) => (value === 'default' ? undefined : 'isolation is for Windows'),
-  models: () => 'models are run by Docker alone',
+    isEmpty(value)
+      ? undefined
+      : 'external_links is not supported: services cannot reach containers outside the test',
+  credential_spec: () => 'credential_spec applies only to Windows containers',
+  isolation: (value) => (value === 'default' ? undefined : 'isolation applies only to Windows containers'),
+  models: () => 'models is not supported: only Docker can run them',
   provider: () => 'provider: services that a plugin provides are not supported',
   use_api_socket: (value) => (isTrue(value) ? `use_api_socket: ${SOCKET}` : undefined),
 };
 
 /** The message that explains why no service gets an engine's socket. */
 export const SOCKET =
-  "it asks for the container engine's own socket: what it starts there would run outside of the test; leave the service out";
+  "it needs the container engine's socket, and containers started through it would run outside the test; leave the service out";
 
 /** Reports the unsupported settings of a service in long form. */
 export function refuse(service: DataMap, all: DataMap, findings: Findings): void {

@@ -16,14 +16,14 @@ export class Settings {
   text(name: string): string | null {
     const value = this.map[name] ?? null;
     if (value === null || typeof value !== 'object') return value === null ? null : textOf(value);
-    this.refuse(name, `${name} is one text`);
+    this.refuse(name, `${name} must be a string`);
     return null;
   }
 
   number(name: string): number | null {
     const text = this.text(name);
     if (text === null || Number.isFinite(Number(text))) return text === null ? null : Number(text);
-    this.refuse(name, `${name}: ${JSON.stringify(text)} is no number`);
+    this.refuse(name, `${name}: ${JSON.stringify(text)} is not a number`);
     return null;
   }
 
@@ -53,7 +53,7 @@ export class Settings {
 
   within(name: string): Settings {
     const value = this.map[name] ?? null;
-    if (value !== null && !isMap(value)) this.refuse(name, `${name} holds settings (name: value)`);
+    if (value !== null && !isMap(value)) this.refuse(name, `${name} must be a mapping (name: value)`);
     return new Settings(value, this.findings);
   }
 

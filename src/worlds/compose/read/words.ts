@@ -29,7 +29,7 @@ export function splitWords(text: string): Words {
       word = null;
     } else if (letter in CLOSES) {
       if (letter === '(' && !String(word ?? '').endsWith('$'))
-        throw new Error('a bracket that no shell will read');
+        throw new Error('unexpected parenthesis; no shell interprets this command');
       word = (word ?? '') + (letter === '`' || letter === '(' ? letter : '');
       open = letter;
     } else if (/[;&|<>]/.test(letter)) {
@@ -39,7 +39,7 @@ export function splitWords(text: string): Words {
       return { words, dropped: text.slice(i).trim() };
     } else word = (word ?? '') + letter;
   }
-  if (open !== null) throw new Error(`a ${open} that is never closed`);
+  if (open !== null) throw new Error(`unclosed ${open}`);
   if (word !== null) words.push(word);
   return { words, dropped: '' };
 }

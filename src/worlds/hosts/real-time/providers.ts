@@ -31,6 +31,6 @@ export function isReal(world: WorldKind | undefined): world is RealWorld {
 /** Returns the opener of a world's provider. `started` records the programs that the hosts start. */
 export function providerFor(world: RealWorld, test: Declared, started = new StartedPrograms()): OpenProvider {
   if (test.date !== undefined)
-    throw new UsageError(`test "${test.name}" has a date of its own, and in the ${world} world time is real`);
+    throw new UsageError(`test "${test.name}" sets its own date, but the ${world} world runs in real time`);
   return PROVIDERS[world](test, started);
 }

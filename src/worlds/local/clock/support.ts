@@ -24,7 +24,7 @@ export async function clockSupport(): Promise<{ readonly ptrace: Ptrace | null }
   }
   const ptrace = await detectWriteMethod(mapping.address + mapping.length - 1);
   if (ptrace !== null && ptraceScope() === 3)
-    return 'this kernel lets nobody write to another process (kernel.yama.ptrace_scope is 3 until the next boot)';
+    return 'this kernel forbids writing to the memory of another process (kernel.yama.ptrace_scope is 3 until the next boot)';
   return { ptrace };
 }
 

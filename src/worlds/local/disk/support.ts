@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 
 /** Returns true if this machine can mount FUSE disks, or else a message that explains why not. */
 export function diskSupport(): true | string {
-  if (process.platform !== 'linux') return 'disks are FUSE file systems of Linux';
+  if (process.platform !== 'linux') return 'disk faults need FUSE on Linux';
   if (process.getuid?.() !== 0) return 'to mount disks, run as root';
   if (!existsSync('/dev/fuse'))
     return readFileSync('/proc/filesystems', 'utf8').includes('fuse')
@@ -11,7 +11,7 @@ export function diskSupport(): true | string {
   try {
     accessSync('/dev/fuse', constants.R_OK | constants.W_OK);
   } catch {
-    return '/dev/fuse may not be opened';
+    return '/dev/fuse cannot be opened: permission denied';
   }
   return true;
 }

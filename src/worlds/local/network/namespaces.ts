@@ -66,7 +66,7 @@ function openTun(name: string, libc: Libc): number {
   new DataView(request.buffer).setUint16(16, IFF_TUN_NO_PI, true);
   if (libc.ioctl(device, TUNSETIFF, request) === 0) return device;
   closeSync(device);
-  throw new Error(`can't make the network device ${name}: /dev/net/tun refuses`);
+  throw new Error(`cannot create the network device ${name}: /dev/net/tun rejected the request`);
 }
 
 function nodeScript(lease: Lease, number: number): string[] {

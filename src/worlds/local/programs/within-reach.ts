@@ -23,8 +23,9 @@ export function whyOutOfReach(place: string, user = 'root'): string | null {
   const [program, ...args] = asUser(userOf(user), ['test', '-r', place]);
   if (spawnSync(program!, args).status === 0) return null;
   const closed = closedAbove(place);
-  const advice = closed === null ? 'let others read it' : `chmod o+x ${closed} lets others in`;
-  return `${place} can't be read by the user ${user}, as whom the servers run: ${advice}, or run Momus as an ordinary user who can read it`;
+  const advice =
+    closed === null ? 'make it readable by other users' : `chmod o+x ${closed} gives other users access`;
+  return `${place} can't be read by the user ${user}, who runs the servers: ${advice}, or run Momus as an ordinary user who can read it`;
 }
 
 /** Returns the outermost ancestor directory that lacks `o+x`, or null. */

@@ -38,7 +38,7 @@ export function remoteAt(url: string): Remote {
   try {
     parts = new URL(url);
   } catch (cause) {
-    throw new UsageError(`${inQuotes(url)} is no address of a host`, { cause });
+    throw new UsageError(`${inQuotes(url)} is not a valid host address`, { cause });
   }
   const { hostname, username, port, pathname, searchParams, password } = parts;
   // A name that starts with a dash would be parsed as a command-line option.
@@ -48,7 +48,7 @@ export function remoteAt(url: string): Remote {
   const known = ['address', 'clients', ...(remote.takes ?? [])];
   for (const name of searchParams.keys())
     if (!known.includes(name))
-      throw new UsageError(`${inQuotes(url)}: there is no "${name}"${didYouMean(name, known)}`);
+      throw new UsageError(`${inQuotes(url)}: unknown parameter "${name}"${didYouMean(name, known)}`);
   const parameters: Place['parameters'] = Object.fromEntries(searchParams);
   const { clients, data } = parameters;
   if (data !== undefined && !data.startsWith('/'))

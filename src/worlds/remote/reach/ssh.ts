@@ -39,11 +39,11 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
     !/^([\w:.@\\][\w:.@\\-]*)?$/.test(path) ||
     /\.(slice|scope|target|mount|automount|swap|device)$/.test(path)
   )
-    throw new UsageError(`${inQuotes(url)}: ${inQuotes(path)} is no name of a service`);
+    throw new UsageError(`${inQuotes(url)}: ${inQuotes(path)} is not a valid service name`);
   const target = user === '' ? host : `${user}@${host}`;
   const systemctl = (...actions: string[]) =>
     path === ''
-      ? { why: `name the service of systemd that it hits, as in ${url}/etcd` }
+      ? { why: `specify the systemd service to target, as in ${url}/etcd` }
       : actions.map((action) => `systemctl ${action} ${quoted(path)}`).join('; ');
   const options = ['BatchMode=yes', `ServerAliveInterval=${KEEP_ALIVE_S}`, 'ServerAliveCountMax=3'];
   return {

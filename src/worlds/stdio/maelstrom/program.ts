@@ -16,21 +16,20 @@ const SHEBANGS: Readonly<Record<string, string>> = {
 
 /** The absolute path of a node's executable. Throws a `UsageError` with advice if it cannot be run. */
 export function programAt(path: string): string {
-  if (path === '') throw new UsageError('maelstrom: name the program of a node: --param bin=./my-node');
+  if (path === '') throw new UsageError('maelstrom: specify the executable of a node: --param bin=./my-node');
   const file = resolve(path);
   const shown = shownFile(file);
   const found = statsAt(file);
-  if (found === undefined) throw new UsageError(`maelstrom: bin: there is no file ${shown}`);
-  if (!found.isFile()) throw new UsageError(`maelstrom: bin: ${shown} is a folder; name the program in it`);
+  if (found === undefined) throw new UsageError(`maelstrom: bin: no such file: ${shown}`);
+  if (!found.isFile())
+    throw new UsageError(`maelstrom: bin: ${shown} is a directory; specify an executable file`);
   const firstLine = SHEBANGS[extname(file)];
   if (firstLine !== undefined && !hasInterpreter(file))
-    throw new UsageError(
-      `maelstrom: bin: ${shown} does not say what runs it; let it begin with ${firstLine}`,
-    );
+    throw new UsageError(`maelstrom: bin: ${shown} has no shebang line; start it with ${firstLine}`);
   try {
     accessSync(file, constants.X_OK);
   } catch {
-    throw new UsageError(`maelstrom: bin: ${shown} must not be run; chmod +x ${shown} permits it`);
+    throw new UsageError(`maelstrom: bin: ${shown} is not executable; run chmod +x ${shown}`);
   }
   return file;
 }

@@ -13,30 +13,31 @@ import { MAELSTROM_WORKLOADS, type MaelstromName, type MaelstromWorkload } from 
 const BY_WORKLOAD = 'by-workload';
 
 const PARAMETERS = {
-  bin: { type: 'text', default: '', about: 'the program of a node: a file that can be run' },
-  args: { type: 'text', default: '', about: 'its arguments; what has spaces stands in quotes' },
+  bin: { type: 'text', default: '', about: 'the executable that implements a node' },
+  args: { type: 'text', default: '', about: 'arguments for the executable; quote those that contain spaces' },
   messages: {
     type: 'choice',
     of: [BY_WORKLOAD, ...Object.keys(MAELSTROM_WORKLOADS)],
     default: BY_WORKLOAD,
-    about: "which of Maelstrom's workloads it serves; else the first that is judged by the test's",
+    about:
+      "the Maelstrom workload that the program implements; default: the first that maps to the test's workload",
   },
   topology: {
     type: 'choice',
     of: TOPOLOGIES,
     default: 'grid',
-    about: 'the neighbours that each node of a broadcast gets',
+    about: 'the topology that is offered to the nodes of a broadcast',
   },
   latency: {
     type: 'duration',
     default: 0,
-    about: 'how long a message between nodes is under way, on the average',
+    about: 'mean latency of messages between nodes',
   },
   'latency-dist': {
     type: 'choice',
     of: ['constant', 'uniform', 'exponential'],
     default: 'constant',
-    about: 'how that varies; messages overtake each other where it does',
+    about: 'distribution of the latency; unless it is constant, messages can be reordered',
   },
   consistency: {
     type: 'choice',
@@ -50,18 +51,18 @@ const PARAMETERS = {
       'read-uncommitted',
     ],
     default: 'strict-serializable',
-    about: 'what its transactions must keep',
+    about: 'the consistency model that transactions must satisfy',
   },
   availability: {
     type: 'choice',
     of: ['any', 'total'],
     default: 'any',
-    about: 'total: every request to a node that lives must succeed, whatever the network does',
+    about: 'total: every request to a live node must succeed, even under network faults',
   },
   journal: {
     type: 'boolean',
     default: false,
-    about: 'whether all messages are kept, in messages.jsonl in the folder of the run',
+    about: "whether to record all messages in messages.jsonl in the run's directory",
   },
 } as const satisfies Parameters;
 
@@ -81,9 +82,9 @@ export const maelstrom: System = {
     "nodes in any language that speak Maelstrom's protocol: messages as lines of JSON on stdin and stdout",
   lecture: 'case studies',
   how: [
-    'Each node is a process of its own; Momus carries the lines from one to the other, and is the only network that they have. So it can cut, delay, lose, double and reorder what they say, kill, pause and start them, without being root.',
-    "Maelstrom's workloads are ours by other names: a broadcast is a set that must come to be the same everywhere, lin-kv is keyed registers. momus maelstrom test takes Maelstrom's own flags.",
-    'The services lin-kv, seq-kv, lww-kv and lin-tso answer as they do in Maelstrom. Each stands beside one of the nodes, drawn from the seed, so a partition that cuts off that node cuts off the service too.',
+    'Each node is a separate process, and Momus routes all messages between the nodes. It can therefore partition the network, delay, drop, duplicate and reorder messages, and kill, pause and restart nodes, all without root.',
+    "Maelstrom's workloads map to Momus's workloads: broadcast is checked as a set that must converge on all nodes, and lin-kv as one register per key. momus maelstrom test takes Maelstrom's own flags.",
+    'The services lin-kv, seq-kv, lww-kv and lin-tso behave as they do in Maelstrom. Each service is colocated with a node that the seed selects, so a partition that cuts off that node cuts off the service too.',
   ],
   sources: [
     'Kingsbury, Maelstrom: a workbench for learning distributed systems, github.com/jepsen-io/maelstrom',
@@ -103,7 +104,7 @@ export const maelstrom: System = {
       : [],
   bugs: {},
   tries: [
-    ['--param bin=./my-node --workload set --nemesis partition', 'a broadcast in the messages of Maelstrom'],
+    ['--param bin=./my-node --workload set --nemesis partition', 'the broadcast workload of Maelstrom'],
   ],
   serves: served(),
   parameters: PARAMETERS,
@@ -129,7 +130,7 @@ function deploy({ workload, parameters }: DeployOptions): MessageDeployment {
   const dialect: MaelstromWorkload = MAELSTROM_WORKLOADS[messages];
   if (workload !== dialect.workload)
     throw new UsageError(
-      `maelstrom: --param messages=${messages} goes with --workload ${dialect.workload}, not with ${workload}`,
+      `maelstrom: --param messages=${messages} requires --workload ${dialect.workload}, not ${workload}`,
     );
   return {
     requires: [],

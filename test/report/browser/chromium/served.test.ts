@@ -57,7 +57,7 @@ test('a campaign is followed while it goes on, and commands can be copied', {
 
   await page.goto(`${served.url}campaigns/nightly`);
   await served.close();
-  await page.getByText('momus serve has ended').waitFor();
+  await page.getByText('momus serve has stopped').waitFor();
 });
 
 test('however long names are, every column of a table has room for words', {

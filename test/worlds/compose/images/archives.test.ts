@@ -74,7 +74,7 @@ test.each<[what: string, name: string, make: () => string, asked?: string]>([
 test('the files of a system are an image without settings', async () => {
   const cache = new ImageCache(join(project({}), 'images'), false);
   const files = join(folderWith({ 'files.tar': LAYERS[0]! }), 'files.tar');
-  await expect(loadImages(cache, files)).rejects.toThrow('has no name; say how compose files call it');
+  await expect(loadImages(cache, files)).rejects.toThrow('has no name; use --name to set the name');
   const [image] = await loadImages(cache, files, 'mine:1');
   expect([readdirSync(image!.root), image!.config]).toEqual([['one'], {}]);
 });
@@ -82,9 +82,11 @@ test('the files of a system are an image without settings', async () => {
 test('what is no image, or has no name, is refused', async () => {
   const cache = new ImageCache(join(project({}), 'images'), false);
   await expect(loadImages(cache, ociLayout('latest'))).rejects.toThrow(
-    'has no name; say how compose files call it',
+    'has no name; use --name to set the name',
   );
   const notes = join(project({ 'notes.txt': 'x'.repeat(2000) }), 'notes.txt');
-  await expect(loadImages(cache, notes)).rejects.toThrow("notes.txt: can't be loaded: it is no tar archive");
+  await expect(loadImages(cache, notes)).rejects.toThrow(
+    "notes.txt: can't be loaded: it is not a tar archive",
+  );
   await expect(loadImages(cache, project({}))).rejects.toThrow('it has neither manifest.json');
 });

@@ -72,7 +72,7 @@ test('a layer that is not what its digest says is refused, and nothing of it sta
   blobs.set(sha256(layer!), other!);
   const cache = newCache();
   await expect(pullImage(cache, `${host}/shop/api:1`)).rejects.toThrow(
-    'the registry sent something else than',
+    'the registry sent data that does not match',
   );
   expect(readdirSync(cache.folder).sort()).toEqual(['blobs', 'lock', 'names']);
   expect(readdirSync(join(cache.folder, 'blobs'))).toEqual([]);

@@ -119,10 +119,10 @@ test.each<[name: string, files: readonly File[]]>([
   ],
   ['"../outside/file" leads out of the image', [{ name: 'x', type: 'link', target: '../outside/file' }]],
   [
-    '"x" is a link to "up/outside/file", which is no file',
+    '"x" is a link to "up/outside/file", which is not a file',
     [{ name: 'x', type: 'link', target: 'up/outside/file' }],
   ],
-  ['"/.wh..." deletes no file', [{ name: '.wh...' }]],
+  ['"/.wh..." is a whiteout that names no file', [{ name: '.wh...' }]],
   [
     '"0/file" would be written through a link',
     [...Array(50).keys()]

@@ -122,6 +122,6 @@ test("a failure that plain Node can't stage has no script, and the reason is giv
     '--store',
     store,
   );
-  expect(err).toContain('no script can be made of this run: a power loss');
+  expect(err).toContain('cannot generate a script for this run: a power loss');
   expect(code).toBe(64);
 });

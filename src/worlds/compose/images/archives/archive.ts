@@ -38,9 +38,7 @@ export async function readArchive(path: string, scratch: string): Promise<readon
   const index = files.find('index.json');
   if (index === undefined && files.whole !== null) return [await imageOf(files.whole)];
   if (index === undefined)
-    throw new Error(
-      'it has neither manifest.json, as docker save writes it, nor index.json, as OCI layouts have it',
-    );
+    throw new Error('it has neither manifest.json (docker save) nor index.json (OCI layout)');
   const list = readManifest(readBlob(index));
   if (!('manifests' in list)) throw new Error('its index.json names no images');
   // Group by name: a multi-platform image may be listed once per platform.
@@ -90,6 +88,6 @@ function pathOf(digest: string): string {
 
 function fileIn(files: ArchivedFiles, name: string) {
   const found = files.find(name);
-  if (found === undefined) throw new Error(`${name} is missing in it`);
+  if (found === undefined) throw new Error(`${name} is missing from the archive`);
   return found;
 }

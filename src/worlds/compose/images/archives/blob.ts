@@ -40,7 +40,7 @@ export function limitBytes(maxBytes = MAX_BYTES): (parts: AsyncIterable<Buffer>)
     for await (const part of parts) {
       bytes += part.length;
       if (bytes > maxBytes)
-        throw new Error(`it unpacks to more than ${maxBytes / 2 ** 30} GiB, the most that Momus takes`);
+        throw new Error(`it unpacks to more than ${maxBytes / 2 ** 30} GiB, the maximum that Momus supports`);
       yield part;
     }
   };
@@ -48,7 +48,7 @@ export function limitBytes(maxBytes = MAX_BYTES): (parts: AsyncIterable<Buffer>)
 
 /** Reads a small blob into memory. */
 export function readBlob({ file, at, size }: Blob): Buffer {
-  if (size > MAX_MANIFEST_BYTES) throw new Error(`a description of ${size} bytes is too long`);
+  if (size > MAX_MANIFEST_BYTES) throw new Error(`a metadata file of ${size} bytes is too large`);
   const bytes = Buffer.alloc(size);
   const descriptor = openSync(file, 'r');
   try {
@@ -90,7 +90,7 @@ async function* zstdProgram(stream: Readable): AsyncGenerator<Buffer> {
     program.once('error', (cause) =>
       reject(
         new UsageError(
-          'a layer is compressed with zstd: install that (apt-get install zstd), or take Node 22.15 or newer',
+          'a layer is compressed with zstd: install zstd (apt-get install zstd), or use Node 22.15 or newer',
           { cause },
         ),
       ),
@@ -103,7 +103,7 @@ async function* zstdProgram(stream: Readable): AsyncGenerator<Buffer> {
   stream.pipe(program.stdin);
   try {
     yield* program.stdout as AsyncIterable<Buffer>;
-    if ((await ended) !== 0) throw new Error('a layer is damaged, as zstd says');
+    if ((await ended) !== 0) throw new Error('a layer is damaged: zstd cannot decompress it');
   } finally {
     program.kill();
     stream.destroy();

@@ -29,7 +29,7 @@ export class ByteQueue {
       const part = await this.some(missing);
       if (part.length === 0) {
         if (parts.length === 0) return undefined;
-        throw new Error('it ends amid an entry');
+        throw new Error('it ends in the middle of an entry');
       }
       parts.push(part);
       missing -= part.length;
@@ -41,7 +41,7 @@ export class ByteQueue {
   async *pass(length: number): AsyncGenerator<Buffer> {
     for (let missing = length; missing > 0; ) {
       const part = await this.some(missing);
-      if (part.length === 0) throw new Error('it ends amid an entry');
+      if (part.length === 0) throw new Error('it ends in the middle of an entry');
       missing -= part.length;
       yield part;
     }

@@ -92,7 +92,9 @@ function entryOf(header: Buffer, flag: string, records: Records) {
   const type = TYPES[flag];
   const isSparse = [...records.keys()].some((key) => key.startsWith('GNU.sparse.'));
   if (type === undefined || isSparse)
-    throw new Error(`${name} is an entry of a kind that images don't have (${isSparse ? 'sparse' : flag})`);
+    throw new Error(
+      `${name} has an entry type that is not supported in images (${isSparse ? 'sparse' : flag})`,
+    );
   const numberOf = (key: string, at: number, length: number) =>
     Number(records.get(key) ?? numberAt(header, at, length));
   return {
@@ -127,7 +129,7 @@ function readRecords(text: Buffer, into: Records): void {
     const length = Number(text.toString('latin1', at, space));
     const equals = text.indexOf('=', space);
     if (!(space > at && length > 0 && equals > space && equals < at + length && at + length <= text.length))
-      throw new Error('a header of it is damaged');
+      throw new Error('one of its headers is damaged');
     into.set(text.toString('utf8', space + 1, equals), text.subarray(equals + 1, at + length - 1));
     at += length;
   }
@@ -155,5 +157,5 @@ function endOf(text: Buffer): number {
 function checkSum(header: Buffer): void {
   // The checksum field itself counts as spaces.
   const sum = header.reduce((total, byte, i) => total + (i >= 148 && i < 156 ? 0x20 : byte), 0);
-  if (sum !== numberAt(header, 148, 8)) throw new Error('it is no tar archive, or damaged');
+  if (sum !== numberAt(header, 148, 8)) throw new Error('it is not a tar archive, or it is damaged');
 }

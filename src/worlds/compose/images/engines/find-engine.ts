@@ -59,5 +59,5 @@ export async function findEngine(): Promise<Engine | string> {
       if (!isMissing) reasons.push(`${client}: ${message.split('\n').at(-1)!.trim()}`);
     }
   }
-  return reasons.length === 0 ? 'no container engine is on this machine' : reasons.join('; ');
+  return reasons.length === 0 ? 'no container engine is installed' : reasons.join('; ');
 }

@@ -155,7 +155,7 @@ export class ImageFolder {
       const found = this.find(target);
       if (found === undefined || found.isDirectory())
         throw new Error(
-          `${JSON.stringify(entry.name)} is a link to ${JSON.stringify(entry.target)}, which is no file`,
+          `${JSON.stringify(entry.name)} is a link to ${JSON.stringify(entry.target)}, which is not a file`,
         );
       this.remove(path);
       linkSync(join(this.root, target), file);
@@ -211,7 +211,7 @@ export class ImageFolder {
     }
     const name = mark.slice(WHITEOUT_PREFIX.length);
     if (['', '.', '..'].includes(name))
-      throw new Error(`${JSON.stringify(posix.join(folder, mark))} deletes no file`);
+      throw new Error(`${JSON.stringify(posix.join(folder, mark))} is a whiteout that names no file`);
     const path = posix.join(folder, name);
     if (this.fresh.has(path)) this.removeOlder(path);
     else this.remove(path);

@@ -55,7 +55,7 @@ export async function unpackImage(
   };
   const digests = rootfs?.diff_ids ?? [];
   if (digests.length !== layers.length)
-    throw new Error(`it has ${layers.length} layers, and its settings name ${digests.length}`);
+    throw new Error(`it has ${layers.length} layers, but its configuration lists ${digests.length}`);
   const folder = new ImageFolder(root, setAttribute);
   const limited = limitBytes(mostBytes);
   for (const [i, layer] of layers.entries()) {

@@ -64,7 +64,8 @@ export class Repository {
   /** Fetches a small blob, such as a configuration, and verifies its digest. */
   async text({ digest }: Descriptor): Promise<Buffer> {
     const text = await this.withRetries(async () => readAll(await this.get(`blobs/${digest}`)));
-    if (digestOf(text) !== digest) throw new RegistryError(`the registry sent something else than ${digest}`);
+    if (digestOf(text) !== digest)
+      throw new RegistryError(`the registry sent data that does not match ${digest}`);
     return text;
   }
 
@@ -101,9 +102,9 @@ export class Repository {
     };
     await pipeline(body, checked, createWriteStream(file));
     // The connection may have ended early.
-    if (bytes < size) throw new Error(`${bytes} of ${size} bytes of ${digest} came`);
+    if (bytes < size) throw new Error(`only ${bytes} of ${size} bytes of ${digest} were received`);
     if (`sha256:${hash.digest('hex')}` !== digest)
-      throw new RegistryError(`the registry sent something else than ${digest}`);
+      throw new RegistryError(`the registry sent data that does not match ${digest}`);
   }
 
   /** Sends a request, and authenticates if the server requires it. */
@@ -159,7 +160,7 @@ export class Repository {
       await response.body.dump();
       const next = new URL(location, url);
       if (next.protocol !== 'https:' && first.protocol === 'https:')
-        throw new RegistryError(`${first.host} leads to ${next.origin}, which is not encrypted`);
+        throw new RegistryError(`${first.host} redirects to ${next.origin}, which is not encrypted`);
       url = next;
     }
     throw new RegistryError(`${first.host} redirects more than ${MAX_REDIRECTS} times`);
@@ -171,8 +172,7 @@ async function readAll({ body }: Reply): Promise<Buffer> {
   let size = 0;
   for await (const part of body as AsyncIterable<Uint8Array>) {
     size += part.length;
-    if (size > MAX_MANIFEST_BYTES)
-      throw new RegistryError('the registry sent a description that is too long');
+    if (size > MAX_MANIFEST_BYTES) throw new RegistryError('the registry sent a manifest that is too large');
     parts.push(part);
   }
   return Buffer.concat(parts);

@@ -27,7 +27,7 @@ export async function authorize(
   const credentials = await credentialsFor(reference);
   if (scheme === 'basic') {
     if (credentials === undefined || !('user' in credentials))
-      throw new RegistryError(`${registry} wants a password: docker login ${registry}`);
+      throw new RegistryError(`${registry} requires a password: docker login ${registry}`);
     return basic(credentials);
   }
   if (scheme !== 'bearer' || parameters.realm === undefined)
@@ -35,7 +35,7 @@ export async function authorize(
   const realm = new URL(parameters.realm);
   const allowsHttp = addresses.some((address) => address.startsWith('http:'));
   if (realm.protocol !== 'https:' && !allowsHttp)
-    throw new RegistryError(`${registry} gives tokens at ${realm.origin}, which is not encrypted`);
+    throw new RegistryError(`${registry} issues tokens at ${realm.origin}, which is not encrypted`);
   const { service = registry, scope = `repository:${repository}:pull` } = parameters;
   const response = await getToken(realm, { service, scope }, credentials, client).catch((error) => {
     throw asRegistryError(error, realm.host);
@@ -46,7 +46,7 @@ export async function authorize(
   };
   if (response.statusCode !== 200 || access_token === undefined)
     throw new RegistryError(
-      `${realm.host} gives no token for ${repository} (${response.statusCode}): docker login ${registry}`,
+      `${realm.host} issued no token for ${repository} (${response.statusCode}): docker login ${registry}`,
     );
   return `Bearer ${access_token}`;
 }

@@ -158,7 +158,7 @@ export class RunningProvider implements HostProvider {
   async start(host: NodeId): Promise<void> {
     if (!this.places.has(host))
       throw new Error(
-        `the running world starts nothing: say where ${host} runs, as in running: { hosts: { ${host}: 'localhost:3000' } }`,
+        `the running world does not start programs; specify where ${host} runs, as in running: { hosts: { ${host}: 'localhost:3000' } }`,
       );
     await this.ready(host);
   }
@@ -225,7 +225,7 @@ interface Known {
 function placesIn(options: RunningOptions): Map<NodeId, Place> {
   for (const name of Object.keys(options)) {
     if (name === 'hosts' || COMMANDS.some((command) => command === name)) continue;
-    throw new UsageError(`running: there is no "${name}"${didYouMean(name, ['hosts', ...COMMANDS])}`);
+    throw new UsageError(`running: unknown setting "${name}"${didYouMean(name, ['hosts', ...COMMANDS])}`);
   }
   return new Map(
     Object.entries(options.hosts ?? {})
