@@ -1,11 +1,11 @@
 import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import { logScale } from '../src/core/world/log-scale.ts';
 import { HOUR, MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
-import { logScale } from './shared/log-scale.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { drawTargets, feasible, nodesForTarget, TARGETS } from './shared/targets.ts';
 

@@ -1,12 +1,12 @@
 import type { Aim } from '../src/core/faults/aim.ts';
 import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import { logScale } from '../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { type Episodes, episodic } from './shared/episodes.ts';
 import { isolate } from './shared/grudges.ts';
-import { logScale } from './shared/log-scale.ts';
 import { around, lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { untilAcknowledged } from './shared/progress.ts';

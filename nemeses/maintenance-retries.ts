@@ -1,9 +1,9 @@
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../histories/maintenance-events.ts';
 import type { Op } from '../histories/op.ts';
 import type { NodeId } from '../src/core/faults/fault.ts';
+import { logScale } from '../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import { logScale } from './shared/log-scale.ts';
 import type { Processes } from './shared/processes.ts';
 import type { Move, Script } from './shared/script.ts';
 

@@ -1,6 +1,7 @@
 import { USUAL_WAIT } from '../src/core/faults/aim.ts';
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
+import { logScale } from '../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { SITES_NEMESIS, type Site, type SiteFault, type SiteWatcher } from '../src/core/world/sites.ts';
@@ -8,7 +9,6 @@ import { BENIGN } from '../src/core/world/system-model.ts';
 import type { Nemesis, NemesisOptions } from './nemesis.ts';
 import { aimed } from './shared/aim.ts';
 import { isolate } from './shared/grudges.ts';
-import { logScale } from './shared/log-scale.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { untilAcknowledged } from './shared/progress.ts';
 import { type Script, scripted } from './shared/script.ts';

@@ -1,4 +1,5 @@
 import { LIES } from '../src/core/faults/lie.ts';
+import { logScale } from '../src/core/world/log-scale.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import { type AnyParameterValues, readParameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
@@ -12,7 +13,6 @@ import { canBeAimed, nodesForCut, partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { reconnect } from './reconnect.ts';
 import type { EpisodicNemesis } from './shared/episodes.ts';
-import { logScale } from './shared/log-scale.ts';
 import { nodesForTarget, TARGETS } from './shared/targets.ts';
 
 /** The swarm for one seed: its nemeses, their intensity, and the lengths of the faulty and quiet periods. */

@@ -1,8 +1,8 @@
 import type { Bursts } from '../../src/core/generator/bursts.ts';
 import type { Generator } from '../../src/core/generator/generator.ts';
+import { logScale } from '../../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../../src/core/world/nanos.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
-import { logScale } from './log-scale.ts';
 
 /** The share of faults and repairs that wait for a burst. The others mostly hit an idle system. */
 const SHARE = 3 / 4;

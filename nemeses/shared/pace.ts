@@ -1,8 +1,8 @@
 import { UsageError } from '../../src/core/errors/usage-error.ts';
+import { logScale } from '../../src/core/world/log-scale.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
-import { logScale } from './log-scale.ts';
 
 /** Parameters of every nemesis: healthy time between faults, duration of a fault, and how much that varies. */
 export const PACE = {

@@ -1,8 +1,8 @@
 // @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { logScale } from '../../nemeses/shared/log-scale.ts';
 import { cutLinks } from '../../src/core/faults/grudge.ts';
+import { logScale } from '../../src/core/world/log-scale.ts';
 import { HOUR, MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import { RandomStream } from '../../src/core/world/random.ts';
 import { fuzz } from '../effort.ts';

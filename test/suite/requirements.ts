@@ -51,6 +51,7 @@ export const PID_NAMESPACES = provided('the right to create PID namespaces', () 
 export const GCC = program('gcc');
 export const GDB = program('gdb');
 export const PYTHON = program('python3');
+export const SQLITE = program('sqlite3');
 export const ETCD = program('etcd', 'etcd-server');
 export const REDIS = program('redis-server');
 export const POSTGRES = program('/usr/lib/postgresql/*/bin/postgres', 'postgresql');
@@ -73,6 +74,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
     GCC,
     GDB,
     PYTHON,
+    SQLITE,
     ETCD,
     REDIS,
     POSTGRES,
@@ -80,7 +82,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
     COMPOSE_ORACLE,
   ],
   ...[program('/usr/share/zookeeper/bin/zkServer.sh', 'zookeeper'), program('/usr/bin/chromium', 'chromium')],
-  ...['nats-server', 'sqlite3', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),
+  ...['nats-server', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),
   ...[program('go', 'golang-go'), program('javac', 'default-jdk-headless')],
   program('aarch64-linux-gnu-as', 'binutils-aarch64-linux-gnu'),
   ...[CHECKOUT, TUN, excused('/dev/fuse', () => existsSync('/dev/fuse'))],

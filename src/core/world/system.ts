@@ -76,7 +76,8 @@ export interface System {
   readonly parameters: Parameters;
   /**
    * The server's own settings, each with values that the general campaign may draw into the parameter `settings`. They
-   * must not weaken a guarantee, and every supported version must accept them.
+   * must not weaken a guarantee, and every supported version must accept them. A name such as `param.padding` draws the
+   * system's parameter `padding` instead.
    */
   readonly tunables?: Readonly<Record<string, readonly (string | number)[]>>;
   /** Sets of parameters that the general campaign cycles through, such as topologies. All keep the checked guarantees. The first gets most runs. */

@@ -178,3 +178,15 @@ test('anomalies that the model permits are no failures of a campaign', () => {
   const line = withAllKinds({ line: { valid: false }, whole: { outcome: { verdicts } } } as never);
   expect(line.kinds).toEqual(['G1a', 'lost-append']);
 });
+
+test('tunables draw parameters too, with the operations that they enable, unless the user has set them', () => {
+  const long = (parameters: Readonly<Record<string, string>>) =>
+    drawn('sqlite', parameters, 10).map(({ spec }) => ({
+      isEnabled: spec.systemParameters['long-transactions'] === true,
+      runs: JSON.stringify(spec.nemeses).includes('long-transaction'),
+    }));
+  expect(long({})).toContainEqual({ isEnabled: true, runs: true });
+  expect(long({})).toContainEqual({ isEnabled: false, runs: false });
+  expect(long({})).not.toContainEqual({ isEnabled: false, runs: true });
+  expect(long({ 'long-transactions': 'false' }).filter(({ isEnabled }) => isEnabled)).toEqual([]);
+});

@@ -175,7 +175,9 @@ function withPartialLosses(spec: Scripted): Scripted {
 
 function drawnSettings({ systemParameters }: TestSpec, test: ResolvedSpec): string[] {
   const given = ownSettings(test.spec.systemParameters).map(([name]) => name);
-  return ownSettings(systemParameters).flatMap(([name, value]) =>
-    given.includes(name) ? [] : [`${name}=${value}`],
+  const settings = ownSettings(systemParameters).filter(([name]) => !given.includes(name));
+  const parameters = Object.entries(systemParameters).filter(
+    ([name]) => name !== 'settings' && !Object.hasOwn(test.spec.systemParameters, name),
   );
+  return [...parameters, ...settings].map(([name, value]) => `${name}=${value}`);
 }

@@ -1,6 +1,5 @@
 import { lag } from '../../../../nemeses/lag.ts';
 import { maintenance } from '../../../../nemeses/maintenance.ts';
-import { logScale } from '../../../../nemeses/shared/log-scale.ts';
 import { TARGETS } from '../../../../nemeses/shared/targets.ts';
 import { SITE_KINDS, sites } from '../../../../nemeses/sites.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
@@ -10,6 +9,7 @@ import {
   plainParameters,
   readPlainParameters,
 } from '../../../core/spec/plain-parameters.ts';
+import { logScale } from '../../../core/world/log-scale.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
 import type { Trouble } from './factors.ts';

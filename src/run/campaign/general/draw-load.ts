@@ -1,6 +1,6 @@
-import { logScale } from '../../../../nemeses/shared/log-scale.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { SPEC_DEFAULTS, type TestSpec } from '../../../core/spec/test-spec.ts';
+import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { FaultSetting } from './draw-faults.ts';

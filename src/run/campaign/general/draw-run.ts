@@ -15,8 +15,19 @@ import { type Choices, choicesOf } from './factors.ts';
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
 const TRIES = 8;
 
-/** The test of one seed in a cell of a general campaign. It is an ordinary spec, which replays without the campaign. */
-export function drawRun(cell: SystemTest, seed: Seed, registry: Registry): SystemTest {
+/** The prefix of a tunable that sets a parameter of the system. */
+const OF_PARAMETERS = 'param.';
+
+/**
+ * The test of one seed in a cell of a general campaign. It is an ordinary spec, which replays without the campaign.
+ * `given`: the user's parameters, of which the cell omits those that equal their defaults.
+ */
+export function drawRun(
+  cell: SystemTest,
+  seed: Seed,
+  registry: Registry,
+  given: PlainParameters = {},
+): SystemTest {
   const { workload, systemParameters } = cell.spec;
   // Versions and the user's settings do not change the draw, so that two versions meet the same tests.
   const { version: _, settings: __, ...variant } = systemParameters;
@@ -29,12 +40,14 @@ export function drawRun(cell: SystemTest, seed: Seed, registry: Registry): Syste
   const deployment = deploy(cell.system, options).deployment as ProcessDeployment;
   for (let attempt = 1; ; attempt++) {
     try {
+      const choices = choicesOf(cell, deployment.nodes, { name: `${name}/${attempt}`, seed, bootSeed });
+      // Drawn parameters may enable further maintenance operations.
+      const tuned = resolveSpec(
+        { ...cell.spec, systemParameters: parametersWith(cell, choices.tunables, Object.keys(given)) },
+        registry,
+      ) as SystemTest;
       const input = drawInput(
-        {
-          cell,
-          deployment,
-          ...choicesOf(cell, deployment.nodes, { name: `${name}/${attempt}`, seed, bootSeed }),
-        },
+        { cell: tuned, deployment, ...choices },
         random.fork(`${attempt}`),
         boot.fork(`${attempt}`),
       );
@@ -52,7 +65,7 @@ interface Subject extends Choices {
 
 /** `boot` draws what must be known before the servers start. */
 function drawInput(
-  { cell, deployment, troubles, isCluster, tunables, shape }: Subject,
+  { cell, deployment, troubles, isCluster, shape }: Subject,
   random: RandomStream,
   boot: RandomStream,
 ) {
@@ -65,7 +78,7 @@ function drawInput(
   const machine = boot.fork('machine');
   return {
     system: spec.system,
-    systemParameters: { ...spec.systemParameters, ...settingsWith(cell, tunables) },
+    systemParameters: spec.systemParameters,
     workload: spec.workload,
     workloadParameters: shape,
     nemeses: drawFaults({
@@ -95,10 +108,24 @@ function drawNodes({ nodes }: ProcessDeployment, isCluster: boolean, random: Ran
   return Math.max(3, random.chance(1 / 16) ? nodes.default : nodes.min);
 }
 
-/** The parameter `settings`, with the tunables that it does not set yet. */
-function settingsWith({ system, systemParameters }: SystemTest, tunables: PlainParameters): PlainParameters {
-  if (system.tunables === undefined || !Object.hasOwn(system.parameters, 'settings')) return {};
-  const given = ownSettings(systemParameters);
-  const drawn = Object.entries(tunables).filter(([name]) => given.every(([other]) => other !== name));
-  return { settings: [...drawn, ...given].map(([name, value]) => `${name}=${value}`).join(';') };
+/** The parameters of the cell, with the tunables that they do not set yet. */
+function parametersWith(
+  { system, spec }: SystemTest,
+  tunables: PlainParameters,
+  fixed: readonly string[],
+): PlainParameters {
+  const drawn = Object.entries(tunables);
+  const parameters = drawn.flatMap(([name, value]) =>
+    name.startsWith(OF_PARAMETERS) ? [[name.slice(OF_PARAMETERS.length), value] as const] : [],
+  );
+  const all = {
+    ...Object.fromEntries(parameters.filter(([name]) => !fixed.includes(name))),
+    ...spec.systemParameters,
+  };
+  if (system.tunables === undefined || !Object.hasOwn(system.parameters, 'settings')) return all;
+  const given = ownSettings(spec.systemParameters);
+  const settings = drawn.filter(
+    ([name]) => !name.startsWith(OF_PARAMETERS) && given.every(([other]) => other !== name),
+  );
+  return { ...all, settings: [...settings, ...given].map(([name, value]) => `${name}=${value}`).join(';') };
 }

@@ -61,7 +61,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
           resolved,
           seeds,
           weight,
-          draw: (seed) => drawRun(resolved, seed, registry),
+          draw: (seed) => drawRun(resolved, seed, registry, systemParameters),
         });
         served.add(workload);
       } catch (error) {

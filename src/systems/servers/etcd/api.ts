@@ -1,4 +1,5 @@
 import { ask as askHttp, type Question } from '../shared/http.ts';
+import { paddedJson } from '../shared/padding.ts';
 import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
 import { CONNECTION_ERRORS, type NodeSite } from '../toolkit.ts';
 
@@ -72,8 +73,8 @@ export function revisionOf(answer: RangeAnswer | undefined): string {
 }
 
 /** Parts of a transaction. */
-export const put = (key: string, value: unknown, lease?: string) => ({
-  request_put: { key: base64(key), value: base64(JSON.stringify(value)), ...(lease && { lease }) },
+export const put = (key: string, value: unknown, lease?: string, padding = 0) => ({
+  request_put: { key: base64(key), value: base64(paddedJson(value, padding)), ...(lease && { lease }) },
 });
 export const range = (key: string, serializable = false) => ({
   request_range: { key: base64(key), serializable },
@@ -84,9 +85,9 @@ export const unchangedSince = (key: string, revision: string) => ({
   result: 'EQUAL',
   mod_revision: revision,
 });
-export const holds = (key: string, value: unknown) => ({
+export const holds = (key: string, value: unknown, padding = 0) => ({
   key: base64(key),
   target: 'VALUE',
   result: 'EQUAL',
-  value: base64(JSON.stringify(value)),
+  value: base64(paddedJson(value, padding)),
 });

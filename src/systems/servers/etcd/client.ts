@@ -26,11 +26,13 @@ type MicroOperation = readonly [f: 'r' | 'append', key: string, value: unknown];
 /** A client for registers, lists, a set and locks, connected to one etcd node. */
 export class EtcdClient extends HttpClient {
   private readonly serializable: boolean;
+  private readonly padding: number;
   private readonly locks: LeasedLocks<number>;
 
   constructor(context: ServerClientContext, settings: Settings) {
     super(context, ERRORS);
     this.serializable = settings.reads === 'serializable';
+    this.padding = settings.padding;
     const store = etcdLocks(settings.lease, (method, request) => this.ask(method, request));
     this.locks = new LeasedLocks(store, settings.lease);
   }
@@ -43,12 +45,12 @@ export class EtcdClient extends HttpClient {
         return { type: 'ok', value: key === undefined ? await this.readSet() : await this.read(register) };
       case 'write':
         if (isTokened(value)) return this.locks.write(String(key), value);
-        await this.txn([], [put(register, value)]);
+        await this.txn([], [this.put(register, value)]);
         return { type: 'ok' };
       case 'cas': {
         const [from, to] = value as readonly [unknown, unknown];
-        const expected = from === null ? unchangedSince(register, '0') : holds(register, from);
-        const { succeeded } = await this.txn([expected], [put(register, to)]);
+        const expected = from === null ? unchangedSince(register, '0') : holds(register, from, this.padding);
+        const { succeeded } = await this.txn([expected], [this.put(register, to)]);
         return succeeded ? { type: 'ok' } : { type: 'fail', error: 'mismatch' };
       }
       case 'add':
@@ -95,9 +97,13 @@ export class EtcdClient extends HttpClient {
     if (written.length === 0) return { type: 'ok', value: done };
     const { succeeded } = await this.txn(
       keys.map((key) => unchangedSince(`list/${key}`, revisionOf(answers.get(key)))),
-      written.map((key) => put(`list/${key}`, lists.get(key))),
+      written.map((key) => this.put(`list/${key}`, lists.get(key))),
     );
     return succeeded ? { type: 'ok', value: done } : { type: 'fail', error: 'conflict' };
+  }
+
+  private put(key: string, value: unknown): object {
+    return put(key, value, undefined, this.padding);
   }
 
   private txn(compare: readonly object[], success: readonly object[]): Promise<TxnAnswer> {

@@ -1,3 +1,4 @@
+import { PADDING_TUNABLE } from '../shared/padding.ts';
 import type { System } from '../toolkit.ts';
 import { etcdDeployment } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
@@ -40,6 +41,7 @@ export const etcd: System = {
     // The minimum that the default heartbeat interval allows, so that a run has time for more elections.
     'election-timeout': [500],
     'pre-vote': ['true', 'false'],
+    ...PADDING_TUNABLE,
   },
   // Otherwise a member needs a snapshot only once it is 5,000 entries behind. Version 3.4 ignores the variable.
   variants: [{ settings: 'ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES=10' }],

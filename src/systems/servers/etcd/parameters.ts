@@ -1,3 +1,4 @@
+import { PADDING } from '../shared/padding.ts';
 import { type Parameters, type ParameterValues, SECOND, SERVER_PARAMETERS } from '../toolkit.ts';
 
 export const PARAMETERS = {
@@ -8,6 +9,7 @@ export const PARAMETERS = {
     about: 'whether a read goes through the leader or is served by the local node',
   },
   lease: { type: 'duration', default: 3 * SECOND, about: "duration of a lock's lease" },
+  ...PADDING,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkTables, maintenanceOf } from '../shared/mysql/administration.ts';
+import { checkTables, longTransactionsOf, maintenanceOf } from '../shared/mysql/administration.ts';
 import { tablesOf } from '../shared/mysql/session.ts';
 import { SqlClient } from '../shared/sql/client.ts';
+import { withLongTransactions } from '../shared/sql/long-transactions.ts';
 import { equalReplicas } from '../shared/sql/replicas.ts';
 import { SQL_SCHEMA } from '../shared/sql/schema.ts';
 import {
@@ -37,7 +38,7 @@ const POLL_EVERY = 500;
 export function galeraDeployment({ workload, parameters, legacyClients }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
-  return {
+  const deployment: ProcessDeployment = {
     requires: [
       {
         binary: 'mariadbd',
@@ -75,6 +76,7 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
         ? new SqlClient(context, galeraDriver(settings))
         : new GaleraClient(context, { settings, workload }),
   };
+  return withLongTransactions(deployment, parameters, longTransactionsOf(openSession));
 }
 
 function folderOf({ data }: NodeSite): string {

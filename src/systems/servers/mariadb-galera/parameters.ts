@@ -1,3 +1,4 @@
+import { LONG_TRANSACTIONS } from '../shared/sql/long-transactions.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
 const JUDGED = ['snapshot-isolation', 'strict-serializable', 'read-committed'] as const;
@@ -21,6 +22,7 @@ export const PARAMETERS = {
     default: 'snapshot-isolation',
     about: 'the consistency model to check; strict-serializable forbids stale reads too',
   },
+  ...LONG_TRANSACTIONS,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { CLIENT_PORT, MARIADB } from '../mariadb-galera/connection.ts';
-import { checkTables, maintenanceOf } from '../shared/mysql/administration.ts';
+import { checkTables, longTransactionsOf, maintenanceOf } from '../shared/mysql/administration.ts';
 import { ERRORS } from '../shared/mysql/errors.ts';
 import { setIsolation } from '../shared/mysql/session.ts';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
+import { withLongTransactions } from '../shared/sql/long-transactions.ts';
 import { SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { column, runAll, withSession } from '../shared/sql/session.ts';
 import {
@@ -51,7 +52,7 @@ export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeploymen
   const { isolation } = parameters as Settings;
   const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
   const driver = mysqlDriver((node) => openSession(node, [setIsolation(isolation)]));
-  return {
+  const deployment: ProcessDeployment = {
     requires: [MYSQLD],
     npm: [MARIADB],
     nodes: { default: 1, min: 1, max: 1 },
@@ -66,6 +67,7 @@ export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeploymen
     integrity: { 'check-table': checkTables(openSession) },
     newClient: (context) => new SqlClient(context, driver),
   };
+  return withLongTransactions(deployment, parameters, longTransactionsOf(openSession));
 }
 
 function folderOf({ data }: NodeSite): string {

@@ -1,3 +1,4 @@
+import { LONG_TRANSACTIONS } from '../shared/sql/long-transactions.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
 const LEVELS = ['serializable', 'repeatable-read', 'read-committed'] as const;
@@ -15,6 +16,7 @@ export const PARAMETERS = {
     default: 'same',
     about: 'consistency model to check; same: the model that has the name of the isolation level',
   },
+  ...LONG_TRANSACTIONS,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

@@ -39,10 +39,12 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
   private readonly timeout: number;
 
   private readonly confirms: boolean;
+  private readonly padding: number;
 
-  constructor(context: ServerClientContext, { reads }: Pick<Settings, 'reads'>) {
+  constructor(context: ServerClientContext, { reads, padding }: Pick<Settings, 'reads' | 'padding'>) {
     super(context, ERRORS);
     this.confirms = reads === 'confirmed';
+    this.padding = padding;
     this.timeout = context.timeout / 1e6;
   }
 
@@ -151,7 +153,7 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     value: unknown,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<unknown> {
-    return ask(connection, subject, value, { timeout: this.timeout, headers });
+    return ask(connection, subject, value, { timeout: this.timeout, headers, padding: this.padding });
   }
 
   private ask<T>(connection: NatsConnection, subject: string, request: unknown): Promise<T> {

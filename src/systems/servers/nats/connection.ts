@@ -1,4 +1,5 @@
 import type { NatsConnection } from 'nats';
+import { paddedJson } from '../shared/padding.ts';
 import type { NodeSite, NpmPackage } from '../toolkit.ts';
 
 export const NATS: NpmPackage = { name: 'nats', version: '2.29.3', oldest: '2.15.0' };
@@ -47,12 +48,17 @@ export async function ask<T>(
   {
     timeout,
     headers = {},
-  }: { readonly timeout: number; readonly headers?: Readonly<Record<string, string>> },
+    padding = 0,
+  }: {
+    readonly timeout: number;
+    readonly headers?: Readonly<Record<string, string>>;
+    readonly padding?: number;
+  },
 ): Promise<T> {
   const nats = await import('nats');
   const sent = nats.headers();
   for (const [name, value] of Object.entries(headers)) sent.set(name, value);
-  const answer = await connection.request(subject, JSON.stringify(request), { timeout, headers: sent });
+  const answer = await connection.request(subject, paddedJson(request, padding), { timeout, headers: sent });
   const result = answer.json<T & { readonly error?: ErrorAnswer }>();
   if (result.error !== undefined) throw new JetStreamError(result.error);
   return result;

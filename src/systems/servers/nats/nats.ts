@@ -1,3 +1,4 @@
+import { PADDING_TUNABLE } from '../shared/padding.ts';
 import { ownSettings, type System, type Weakness } from '../toolkit.ts';
 import { natsDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
@@ -40,6 +41,7 @@ export const nats: System = {
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'], queue: ['enqueue', 'dequeue'] },
   parameters: PARAMETERS,
+  tunables: PADDING_TUNABLE,
   variants: [{ reads: 'confirmed' }, { reads: 'confirmed', sync: 'always' }],
   weaknesses: (parameters) =>
     (new Map(ownSettings(parameters)).get('jetstream.sync_interval') ?? parameters.sync) === 'always'

@@ -1,3 +1,4 @@
+import { PADDING } from '../shared/padding.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
 const JUDGED = ['linearizable', 'eventual'] as const;
@@ -24,6 +25,7 @@ export const PARAMETERS = {
     omitsDefault: true,
     about: 'when JetStream syncs its files; always sets sync_interval: always, and needs version 2.10',
   },
+  ...PADDING,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

@@ -1,8 +1,11 @@
+import { withLongTransactions } from '../shared/sql/long-transactions.ts';
 import { type DeployOptions, ownSettings, type ProcessDeployment, UsageError } from '../toolkit.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
-import { patroniDeployment } from './patroni.ts';
-import { singleDeployment } from './single.ts';
+import { patroniDeployment, primaryBy } from './patroni.ts';
+import { tablesUsedBy } from './server.ts';
+import { openSession } from './session.ts';
+import { firstNode, singleDeployment } from './single.ts';
 import { streamingDeployment } from './streaming.ts';
 
 /** The prefix of settings that are storage parameters of the workload's tables. */
@@ -36,8 +39,16 @@ export function postgresDeployment({
     readsStandbys,
     failsOver: replication === 'async' || replication === 'sync',
   };
-  if (options.failsOver) return patroniDeployment(options, replication === 'sync');
-  return replication === 'streaming'
-    ? streamingDeployment(options)
-    : singleDeployment(options, legacyClients);
+  const deployment = options.failsOver
+    ? patroniDeployment(options, replication === 'sync')
+    : replication === 'streaming'
+      ? streamingDeployment(options)
+      : singleDeployment(options, legacyClients);
+  const primary = options.failsOver ? primaryBy : firstNode;
+  return withLongTransactions(deployment, parameters, {
+    connect: async (node, nodes) => openSession(await primary(node, nodes)),
+    connectTo: ({ address }) => openSession(address),
+    begins: ['REPEATABLE READ', 'SERIALIZABLE'].map((level) => [`BEGIN ISOLATION LEVEL ${level}`]),
+    tables: () => tablesUsedBy(workload),
+  });
 }

@@ -1,3 +1,4 @@
+import { LONG_TRANSACTIONS } from '../shared/sql/long-transactions.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
 const LEVELS = ['serializable', 'repeatable-read', 'read-committed'] as const;
@@ -28,6 +29,7 @@ export const PARAMETERS = {
     omitsDefault: true,
     about: 'whether read-only transactions of the workload sql run on standbys too',
   },
+  ...LONG_TRANSACTIONS,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

@@ -65,7 +65,7 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
 }
 
 /** The address of the primary, as Patroni on this node knows it. */
-async function primaryBy({ address }: NodeSite): Promise<string> {
+export async function primaryBy({ address }: NodeSite): Promise<string> {
   const { text } = await ask(`http://${address}:${REST_PORT}/cluster`, {
     signal: AbortSignal.timeout(2_000),
   });

@@ -17,7 +17,7 @@ import { maintenanceOf } from './maintenance.ts';
 import type { ClusterOptions, PrimaryOf } from './options.ts';
 import { answers, schemaFor, serverTime } from './server.ts';
 
-const firstNode: PrimaryOf = async (_node, nodes) => nodes[0]!.address;
+export const firstNode: PrimaryOf = async (_node, nodes) => nodes[0]!.address;
 
 /** One PostgreSQL server. */
 export function singleDeployment(options: ClusterOptions, legacyClients = false): ProcessDeployment {

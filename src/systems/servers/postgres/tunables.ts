@@ -1,3 +1,4 @@
+import { LONG_TRANSACTIONS_TUNABLE } from '../shared/sql/long-transactions.ts';
 import type { System } from '../toolkit.ts';
 
 /** Settings of versions 10 to 18 that make eviction, checkpoints, vacuum and lock promotion happen in a short run. */
@@ -15,4 +16,5 @@ export const TUNABLES: NonNullable<System['tunables']> = {
   max_pred_locks_per_page: [2, 64],
   // A small table then spans many pages, which are pruned as often as the full pages of a large one.
   'table.fillfactor': [10, 10, 50],
+  ...LONG_TRANSACTIONS_TUNABLE,
 };

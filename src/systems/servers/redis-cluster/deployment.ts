@@ -24,7 +24,7 @@ const SUSPECTED_AFTER = 2_000;
 const SET_PARTS = 12;
 
 export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDeployment {
-  const { wait } = parameters as Settings;
+  const { wait, padding } = parameters as Settings;
   const own = ownSettings(parameters).flatMap(([name, value]) => [`--${name}`, value]);
   return {
     requires: [REDIS_SERVER],
@@ -39,7 +39,7 @@ export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDe
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) =>
-      new RedisClient(context, new ClusterLocator(context.nodes), { wait, parts: SET_PARTS }),
+      new RedisClient(context, new ClusterLocator(context.nodes), { wait, padding, parts: SET_PARTS }),
   };
 }
 

@@ -30,7 +30,7 @@ export const SENTINEL_PARAMETERS = {
 } as const satisfies Parameters;
 
 export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessDeployment {
-  const { wait, standalone } = parameters as ParameterValues<typeof SENTINEL_PARAMETERS>;
+  const { wait, standalone, padding } = parameters as ParameterValues<typeof SENTINEL_PARAMETERS>;
   if (standalone && wait > 0)
     throw new UsageError('redis-sentinel: a standalone server has no replica to wait for');
   const bootstrap = standalone ? startAlone : watchTogether;
@@ -69,7 +69,12 @@ export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessD
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) =>
-      new RedisClient(context, new PrimaryLocator(standalone), { wait, parts: 1, waitsForSync: standalone }),
+      new RedisClient(context, new PrimaryLocator(standalone), {
+        wait,
+        padding,
+        parts: 1,
+        waitsForSync: standalone,
+      }),
   };
 }
 

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { SQLITE_DIALECT } from '../shared/sql/dialects.ts';
-import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { withLongTransactions } from '../shared/sql/long-transactions.ts';
+import { MEMBERS, SQL_SCHEMA, SQL_TABLES } from '../shared/sql/schema.ts';
 import { runAll, withSession } from '../shared/sql/session.ts';
 import {
   type Cluster,
@@ -34,7 +35,7 @@ export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployme
     begin: (access) => (access === 'write' ? [...beforeWrite, `BEGIN ${begin.toUpperCase()}`] : ['BEGIN']),
   };
   const args = (node: NodeSite) => [node.address, String(PORT), join(node.data, 'momus.db'), ...setup];
-  return {
+  const deployment: ProcessDeployment = {
     requires: [
       { binary: PYTHON, package: 'python3' },
       // The shell only identifies the installation. The library that comes with it does the work.
@@ -55,6 +56,12 @@ export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployme
     integrity: { 'integrity-check': INTEGRITY_CHECK },
     newClient: (context) => new SqlClient(context, driver),
   };
+  return withLongTransactions(deployment, parameters, {
+    connect: openSession,
+    connectTo: openSession,
+    begins: [['BEGIN']],
+    tables: () => [...SQL_TABLES, MEMBERS],
+  });
 }
 
 async function bootstrap(cluster: Cluster): Promise<void> {

@@ -1,3 +1,4 @@
+import { LONG_TRANSACTIONS } from '../shared/sql/long-transactions.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
 export const PARAMETERS = {
@@ -20,6 +21,7 @@ export const PARAMETERS = {
     omitsDefault: true,
     about: 'whether clients also checkpoint the write-ahead log, before each transaction that writes',
   },
+  ...LONG_TRANSACTIONS,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

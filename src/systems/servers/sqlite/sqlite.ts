@@ -1,3 +1,4 @@
+import { LONG_TRANSACTIONS_TUNABLE } from '../shared/sql/long-transactions.ts';
 import type { System } from '../toolkit.ts';
 import { sqliteDeployment } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
@@ -27,6 +28,7 @@ export const sqlite: System = {
     mmap_size: [65_536, 16_777_216],
     journal_size_limit: [-1, 0, 65_536],
     secure_delete: ['ON', 'OFF'],
+    ...LONG_TRANSACTIONS_TUNABLE,
   },
   variants: [
     { journal: 'wal', checkpoints: 'clients' },

@@ -34,12 +34,14 @@ const ELEMENT = 'element-';
 /** Registers, a set, a queue and locks in ZooKeeper: nodes below the root. */
 export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
   private readonly syncs: boolean;
+  private readonly padding: number;
   private readonly locks: LeasedLocks<ZooKeeperConnection>;
   private readonly lockSessions = new Set<ZooKeeperConnection>();
 
-  constructor(context: ServerClientContext, { sync, lease }: Settings) {
+  constructor(context: ServerClientContext, { sync, lease, padding }: Settings) {
     super(context, ERRORS);
     this.syncs = sync;
+    this.padding = padding;
     const store = zookeeperLocks({
       openSession: async () => {
         const session = await ZooKeeperConnection.open(this.node.address, lease / 1e6);
@@ -87,10 +89,16 @@ export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
       case 'write':
         attempt.changes = true;
         if (isTokened(value)) return this.locks.write(String(key), value);
-        await writeRegister(connection, register, value);
+        await writeRegister(connection, register, value, this.padding);
         return { type: 'ok' };
       case 'cas':
-        return compareAndSet(connection, register, value as readonly [unknown, unknown], attempt);
+        return compareAndSet(
+          connection,
+          register,
+          value as readonly [unknown, unknown],
+          attempt,
+          this.padding,
+        );
       case 'add':
         attempt.changes = true;
         await connection.create(`/${ELEMENT}${value}`, '');

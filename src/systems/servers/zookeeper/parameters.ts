@@ -1,3 +1,4 @@
+import { PADDING } from '../shared/padding.ts';
 import { type Parameters, type ParameterValues, SECOND, SERVER_PARAMETERS } from '../toolkit.ts';
 
 export const PARAMETERS = {
@@ -18,6 +19,7 @@ export const PARAMETERS = {
     about: 'enables dynamic reconfiguration, and the maintenance operation reconfig',
   },
   lease: { type: 'duration', default: 3 * SECOND, about: "duration of a lock's lease" },
+  ...PADDING,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

@@ -1,3 +1,4 @@
+import { paddedJson } from '../shared/padding.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import type { Completion } from '../toolkit.ts';
 import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
@@ -18,8 +19,9 @@ export async function writeRegister(
   connection: ZooKeeperConnection,
   path: string,
   value: unknown,
+  padding = 0,
 ): Promise<void> {
-  const data = JSON.stringify(value);
+  const data = paddedJson(value, padding);
   try {
     await connection.setData(path, data);
   } catch (error) {
@@ -37,6 +39,7 @@ export async function compareAndSet(
   path: string,
   [from, to]: readonly [from: unknown, to: unknown],
   attempt: Attempt,
+  padding = 0,
 ): Promise<Completion> {
   for (;;) {
     await connection.catchUp();
@@ -44,8 +47,8 @@ export async function compareAndSet(
     if (value !== from) return { type: 'fail', error: 'mismatch' };
     attempt.changes = true;
     try {
-      if (version === null) await connection.create(path, JSON.stringify(to));
-      else await connection.setData(path, JSON.stringify(to), version);
+      if (version === null) await connection.create(path, paddedJson(to, padding));
+      else await connection.setData(path, paddedJson(to, padding), version);
       return { type: 'ok' };
     } catch (error) {
       if (!(error instanceof ZooKeeperError && CHANGED.has(error.code))) throw error;

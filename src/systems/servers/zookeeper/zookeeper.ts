@@ -1,3 +1,4 @@
+import { PADDING_TUNABLE } from '../shared/padding.ts';
 import type { System } from '../toolkit.ts';
 import { zookeeperDeployment } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
@@ -38,6 +39,7 @@ export const zookeeper: System = {
     maxBatchSize: [1, 10],
     // Old snapshots and logs are also purged at each start.
     'autopurge.purgeInterval': [0, 1],
+    ...PADDING_TUNABLE,
   },
   // Neither the admin server nor the JVM's optimizing compiler pays off in a short run.
   variants: [{ settings: 'admin.enableServer=false;-XX:TieredStopAtLevel=1' }],

@@ -1,6 +1,7 @@
 import type { IntegrityCheck, MaintenanceOperation, NodeSite } from '../../toolkit.ts';
+import type { LongTransactionDriver } from '../sql/long-transactions.ts';
 import { type SqlSession, withSession } from '../sql/session.ts';
-import { tablesOf } from './session.ts';
+import { setIsolation, tablesOf } from './session.ts';
 
 type Open = (node: NodeSite) => Promise<SqlSession>;
 
@@ -27,6 +28,13 @@ export function maintenanceOf(open: Open): Readonly<Record<string, MaintenanceOp
     'flush-logs': operation('flushes and reopens the logs', (session) => session.query('FLUSH LOGS')),
     'flush-tables': operation('closes all open tables', (session) => session.query('FLUSH TABLES')),
   };
+}
+
+/** SERIALIZABLE would lock every row that a long transaction reads. */
+export function longTransactionsOf(open: Open): LongTransactionDriver {
+  const connect = (node: NodeSite) => open(node);
+  const begins = [[setIsolation('repeatable-read'), 'START TRANSACTION']];
+  return { connect, connectTo: connect, begins, tables: tablesOf };
 }
 
 async function toggleIndex(session: SqlSession, table: string): Promise<void> {

@@ -1,4 +1,5 @@
 import type { System } from '../../toolkit.ts';
+import { LONG_TRANSACTIONS_TUNABLE } from '../sql/long-transactions.ts';
 
 /** No detector sees a deadlock between a row lock and a table's metadata lock. With the default of 50 s, it would outlast the run. */
 export const SHORT_LOCK_WAITS = 'innodb_lock_wait_timeout=1';
@@ -10,4 +11,5 @@ export const INNODB_TUNABLES: NonNullable<System['tunables']> = {
   innodb_max_dirty_pages_pct: [10, 90],
   innodb_purge_batch_size: [1, 300],
   table_open_cache: [64, 2000],
+  ...LONG_TRANSACTIONS_TUNABLE,
 };

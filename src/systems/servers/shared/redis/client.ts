@@ -1,5 +1,6 @@
 import type { Redis } from 'ioredis';
 import type { Completion, Invocation, NodeSite, ServerClientContext } from '../../toolkit.ts';
+import { paddedJson } from '../padding.ts';
 import { type Attempt, ServerClient } from '../server-client.ts';
 import { REDIS_ERRORS } from './errors.ts';
 
@@ -26,6 +27,8 @@ export interface RedisClientOptions {
   readonly parts: number;
   /** Whether a write counts only once `WAITAOF` has confirmed its sync. Servers before 7.2 lack that command. */
   readonly waitsForSync?: boolean;
+  /** The parameter `padding`, for registers. */
+  readonly padding?: number;
 }
 
 /** Registers and a set in Redis. A command is sent once, to the server that the node at hand names. */
@@ -46,13 +49,15 @@ export class RedisClient extends ServerClient {
 
   protected async perform({ f, key, value }: Invocation, attempt: Attempt): Promise<Completion> {
     const register = `register/${key}`;
+    // The script compares an unwritten register with `null`.
+    const textOf = (one: unknown) => paddedJson(one, one === null ? 0 : this.options.padding);
     switch (f) {
       case 'read':
         return { type: 'ok', value: key === undefined ? await this.readSet() : await this.read(register) };
       case 'write':
-        return this.change(register, attempt, (redis) => redis.set(register, JSON.stringify(value)));
+        return this.change(register, attempt, (redis) => redis.set(register, textOf(value)));
       case 'cas': {
-        const [from, to] = (value as readonly unknown[]).map((each) => JSON.stringify(each));
+        const [from, to] = (value as readonly unknown[]).map(textOf);
         return this.change(register, attempt, async (redis) => {
           const done = await redis.eval(COMPARE_AND_SET, 1, register, from!, to!);
           return done === 1 ? 'done' : 'mismatch';

@@ -1,4 +1,5 @@
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../../toolkit.ts';
+import { PADDING, PADDING_TUNABLE } from '../padding.ts';
 
 /** Parameters that both ways to run Redis share. */
 export const PARAMETERS = {
@@ -8,6 +9,7 @@ export const PARAMETERS = {
     min: 0,
     about: 'replicas that must acknowledge a write before the client reports success (WAIT)',
   },
+  ...PADDING,
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
@@ -19,4 +21,5 @@ export const TUNABLES = {
   'aof-use-rdb-preamble': ['no'],
   'repl-backlog-size': ['16kb'],
   'repl-diskless-sync': ['no', 'yes'],
+  ...PADDING_TUNABLE,
 } as const;

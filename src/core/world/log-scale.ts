@@ -1,4 +1,4 @@
-import type { RandomStream } from '../../src/core/world/random.ts';
+import type { RandomStream } from './random.ts';
 
 /**
  * Draws an integer in [from, to], for 0 < from, on a logarithmic scale: each doubling of `from` is equally likely. It avoids
