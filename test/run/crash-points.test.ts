@@ -27,8 +27,12 @@ function pointsOf(
 }
 
 /** Searches a test whose assertion fails after the steps that `fails` names. `losePower()` counts as the step after the last. */
-async function search(fails: (step: number) => boolean) {
-  const points = pointsOf(STEPS, () => 'a write to log', false);
+async function search(
+  fails: (step: number) => boolean,
+  whatOf = (_: number) => 'a write to log',
+  limit = 1_000,
+) {
+  const points = pointsOf(STEPS, whatOf, false);
   let runs = 0;
   const perform = async ({ crash }: TestSpec): Promise<Trial> => {
     runs++;
@@ -37,7 +41,7 @@ async function search(fails: (step: number) => boolean) {
     return { outcome, crash: { points, isCut: false } };
   };
   const spec = { written: true } as TestSpec;
-  const result = await searchCrashPoints(spec, { perform, limit: 1_000, drawsFileSystem: false });
+  const result = await searchCrashPoints(spec, { perform, limit, drawsFileSystem: false });
   return { ...result, runs };
 }
 
@@ -47,6 +51,14 @@ test('a long search finds a late failure in a few runs', async () => {
     expect(failure?.trial?.outcome.valid).toBe(false);
     expect(runs).toBeLessThanOrEqual(10);
   }
+});
+
+test.each([1_000, 20])('a rare site is tried early, with a limit of %i states', async (limit) => {
+  const whatOf = (step: number) =>
+    step === 251 ? 'the rename of snap.tmp to snap' : `a write to log-${step}`;
+  const { failure, runs } = await search((step) => step === 251, whatOf, limit);
+  expect(failure?.point?.time).toBe(251);
+  expect(runs).toBeLessThanOrEqual(20);
 });
 
 test('a long search still tries every state', async () => {

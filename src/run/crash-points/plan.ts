@@ -1,6 +1,7 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashPoint } from '../../core/world/crash-points.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+import { filePattern } from '../../core/world/sites.ts';
 
 /** How long a host stays down after a scripted crash. */
 const DOWNTIME: Nanos = 100 * MILLISECOND;
@@ -10,6 +11,9 @@ const SHORT_SEARCH = 100;
 
 /** Points after an acknowledgement that a longer search tries early. */
 const PROMISING_POINTS = 8;
+
+/** A site with less than this share of all points is rare. */
+const RARE_SHARE = 1 / 20;
 
 /** A run that has listed its crash points. */
 export interface Surveyed {
@@ -61,12 +65,12 @@ export function countStates(points: readonly PlannedPoint[]): number {
   return new Set(points.flatMap(({ states }) => states.map(({ key }) => key))).size;
 }
 
-/** Chooses points with at most `limit` distinct states, in their order: the ends of each round, then others that are spread evenly. */
+/** Chooses points with at most `limit` distinct states, in their order: the ends of each round, then each site in turn. */
 export function withinLimit(points: readonly PlannedPoint[], limit: number): PlannedPoint[] {
   if (countStates(points) <= limit) return [...points];
   const chosen = new Map<PlannedPoint, PlannedPoint>();
   const keys = new Set<string>();
-  for (const planned of new Set([...points.filter(isEnd).reverse(), ...spread(points)])) {
+  for (const planned of new Set([...points.filter(isEnd).reverse(), ...rarestFirst(sitesOf(points))])) {
     const states = planned.states.filter(({ key }) => keys.has(key) || (keys.size < limit && keys.add(key)));
     const isWhole = states.length === planned.states.length;
     if (states.length > 0)
@@ -81,14 +85,42 @@ export function withinLimit(points: readonly PlannedPoint[], limit: number): Pla
 
 /**
  * The points that a long search tries ahead of their turn, because lost data shows there most often: the calls of `losePower()`, the latest first,
- * and then a few points just after an acknowledgement.
+ * a few points just after an acknowledgement, and then one point of each rare site.
  */
 export function mostPromising(points: readonly PlannedPoint[]): PlannedPoint[] {
   if (countStates(points) <= SHORT_SEARCH) return [];
   const isPowerLoss = ({ point }: PlannedPoint) => 'powerLoss' in point.address;
   const acknowledged = points.filter((planned) => !planned.point.usesDisk && !isPowerLoss(planned));
   const sample = new Set(spread(acknowledged).slice(0, PROMISING_POINTS));
-  return [...points.filter(isPowerLoss).reverse(), ...acknowledged.filter((planned) => sample.has(planned))];
+  const rare = sitesOf(points).flatMap((site) => (site.length < RARE_SHARE * points.length ? site[0]! : []));
+  const early = [
+    ...points.filter(isPowerLoss).reverse(),
+    ...acknowledged.filter((planned) => sample.has(planned)),
+    ...rare,
+  ];
+  return [...new Set(early)];
+}
+
+/** Groups the points by their fault site, rarest first. As in the `sites` nemesis, a site is a call, its file pattern and the host's previous call. */
+function sitesOf(points: readonly PlannedPoint[]): PlannedPoint[][] {
+  const sites = new Map<string, PlannedPoint[]>();
+  const previous = new Map<string, string>();
+  for (const planned of points) {
+    const { host, when } = planned.point;
+    const call = when.split(' ').map(filePattern).join(' ');
+    const key = `${previous.get(host)}, ${call}`;
+    previous.set(host, call);
+    if (!sites.get(key)?.push(planned)) sites.set(key, [planned]);
+  }
+  return [...sites.values()].sort((a, b) => a.length - b.length);
+}
+
+/** One point of each site, then a second one of each, and so on. The points of a site are spread over the run. */
+function rarestFirst(sites: readonly (readonly PlannedPoint[])[]): PlannedPoint[] {
+  return sites
+    .flatMap((site) => spread(site).map((planned, turn) => ({ planned, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ planned }) => planned);
 }
 
 function isEnd({ point }: PlannedPoint): boolean {
