@@ -19,7 +19,7 @@ import { logLevelOf } from '../../servers/log-level.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { inputsOf } from '../../servers/run-inputs.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
-import { performAimed } from '../../sim/faults/aimed-faults.ts';
+import { performAimed, performAtSite } from '../../sim/faults/aimed-faults.ts';
 import { healAll } from '../../sim/faults/inject.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
@@ -178,7 +178,8 @@ class ServersRun {
   private async maintain(fault: MaintenanceFault & Aim): Promise<unknown> {
     const { sim, control } = this;
     if (sim.isSpared) return 'left out';
-    if (fault.on !== undefined) await performAimed(sim, fault, fault.on, () => {});
+    if (fault.site !== undefined) await performAtSite(sim, fault, fault.site, () => {});
+    else if (fault.on !== undefined) await performAimed(sim, fault, fault.on, () => {});
     const outcome = await control.ask((remote, done) => remote.maintain(JSON.stringify(fault), done));
     sim.tracer?.injected(fault, outcome);
     return outcome;
