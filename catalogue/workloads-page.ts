@@ -34,7 +34,7 @@ export function workloadsPage(): string {
   );
   return [
     INTRODUCTION,
-    table(['workload', 'what clients do', 'functions', 'checked by', 'served by'], rows),
+    table(['workload', 'what clients do', 'functions', 'checked by', 'supported by'], rows),
     '## Parameters',
     table(['parameter', 'default', 'meaning'], parameters),
     OPERATIONS,

@@ -41,13 +41,12 @@ const parameters = {
   bump: {
     type: 'duration',
     default: 60 * SECOND,
-    about:
-      'the largest jump, forward or back; jumps start at 1ms, and small jumps are as likely as large ones',
+    about: 'the largest jump, forward or back; sizes are log-uniform from 1ms',
   },
   strobe: {
     type: 'duration',
     default: 1 * SECOND,
-    about: 'the largest jump of a strobe; these jumps also start at 1ms',
+    about: 'the largest jump of a strobe; also log-uniform',
   },
   drift: {
     type: 'integer',

@@ -9,7 +9,7 @@ const parameters = {
     type: 'choices',
     of: ['one', 'leader', 'minority'],
     default: ['one', 'leader', 'minority'],
-    about: 'who leaves',
+    about: 'which nodes to remove',
   },
   ...PACE,
 } as const satisfies Parameters;

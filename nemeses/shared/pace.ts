@@ -13,9 +13,7 @@ export const PACE = {
     default: 1 as number,
     min: 1,
     max: 1_000,
-    about:
-      'how much the duration varies; 1: from 0.5 to 1.5 times; 20: from 1/20 to 20 times, short times ' +
-      'as likely as long',
+    about: 'how much the duration varies; 1: from 0.5 to 1.5 times; 20: log-uniformly from 1/20 to 20 times',
   },
 } as const satisfies Parameters;
 

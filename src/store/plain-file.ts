@@ -50,7 +50,7 @@ function tryStat(path: string): Stats | undefined {
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   ELOOP: 'it is a symbolic link loop',
-  EIO: 'the disk fails',
+  EIO: 'I/O error',
 };
 
 function unreadable(path: string, cause: unknown): UsageError {

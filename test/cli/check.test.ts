@@ -106,7 +106,7 @@ test('the folder of a Jepsen run stands for its history, or else for those of it
   writeFileSync(join(run, 'history.edn'), lines.join('\n'));
   const whole = await momus('check', run);
   expect(whole.code).toBe(1);
-  expect(whole.out).toMatch(/run\/history.edn: 8 events, taken for registers\n\n✗ stale-read/);
+  expect(whole.out).toMatch(/run\/history.edn: 8 events, detected as registers\n\n✗ stale-read/);
   const empty = await momus('check', join(run, 'independent'));
   expect(empty).toMatchObject({ code: 64, err: expect.stringContaining('contains neither history.edn') });
 });

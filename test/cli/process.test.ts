@@ -71,7 +71,7 @@ test('Ctrl-C ends shrink with the smallest test so far, from which it can go on'
   const file = temporary('small.yaml');
   const shrink = ['shrink', 'raft-stale-leader-read-1', '--store', store, '--to', file, '--threads', '1'];
   const { code, out } = await momusWatched(shrink, (line) => {
-    if (line.startsWith('the proof')) process.emit('SIGINT');
+    if (line.startsWith('the counterexample')) process.emit('SIGINT');
   });
   expect(code).toBe(130);
   expect(out).toContain(`momus shrink ${file}`);

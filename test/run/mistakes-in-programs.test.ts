@@ -127,5 +127,7 @@ test('a request whose answer nobody awaits may be lost with the node', async () 
 });
 
 test('a program that sets a timer again and again without any delay ends the run, and hears why', async () => {
-  await expect(run((context) => context.setTimer('again', 0))).rejects.toThrow('time has stood still');
+  await expect(run((context) => context.setTimer('again', 0))).rejects.toThrow(
+    'virtual time has not advanced',
+  );
 });

@@ -26,7 +26,7 @@ export function outcomeOf(completion: Completion, origin: Origin): Completion {
   if (type !== 'ok' && type !== 'fail' && type !== 'info') {
     const given = typeof type === 'string' ? `with the type "${type}"` : 'without a type';
     throw new UsageError(
-      `${nameOf(origin)} ended ${given}; invoke of a client must give { type: "ok" }, "fail" or "info"`,
+      `${nameOf(origin)} ended ${given}; a client's invoke must return { type: "ok" }, "fail" or "info"`,
     );
   }
   const { value, error } = completion;
@@ -41,7 +41,7 @@ function toPlain(value: unknown, origin: Origin, how: string): unknown {
     return plainValue(value, MAX_STRING_LENGTH);
   } catch (error) {
     if (!(error instanceof NotPlain)) throw error;
-    const problem = `${nameOf(origin)} ${how} with what no history can hold: ${error.message}`;
+    const problem = `${nameOf(origin)} ${how} with a value that cannot be stored in a history: ${error.message}`;
     throw new UsageError(`${problem}; make it plain JSON data`, { cause: error });
   }
 }

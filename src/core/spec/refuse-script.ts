@@ -66,7 +66,7 @@ export function refuseScript(
   mistakes: Mistakes,
 ): void {
   const refuseNode = (name: string, path: DataPath) => {
-    if (names?.includes(name) === false) mistakes.add(path, `no node ${inQuotes(name)}`);
+    if (names?.includes(name) === false) mistakes.add(path, `unknown node ${inQuotes(name)}`);
   };
   if (names !== null && until !== undefined)
     mistakes.add(

@@ -52,7 +52,7 @@ export function explainTransactionModel(name: ConsistencyModel): Explanation {
         (other) => TRANSACTION_MODELS[other as ConsistencyModel],
       ),
       ...terms(
-        'Broken by',
+        'Violated by',
         anomalies.map(([anomaly]) => [anomaly, ANOMALIES[anomaly as AnomalyName]] as const),
       ),
       ...(aliases.length === 0 ? [] : [{ heading: 'Also called', blocks: [{ text: aliases.join(', ') }] }]),

@@ -68,7 +68,7 @@ function explainGuarantee(
     kind: 'guarantee',
     about: GUARANTEES[guarantee],
     sections:
-      providers.length === 0 ? [] : [{ heading: 'Given by', blocks: [{ terms: providers.map(termOf) }] }],
+      providers.length === 0 ? [] : [{ heading: 'Provided by', blocks: [{ terms: providers.map(termOf) }] }],
   };
 }
 
@@ -79,15 +79,15 @@ function explainLiveness(
   const providers = systems.flatMap(({ name, guarantees }) =>
     promisesInTime(guarantees.liveness)
       .filter((promise) => promise.property === property)
-      .map(({ within, given }) => [name, `${bound(within)}while ${given}`] as const),
+      .map(({ within, given }) => [name, `${bound(within)}provided that ${given}`] as const),
   );
   return {
     name: property,
-    kind: 'guarantee of liveness',
+    kind: 'liveness guarantee',
     about: LIVENESS[property].about,
     sections: [
       { blocks: [{ text: BOUNDS }] },
-      ...(providers.length === 0 ? [] : [{ heading: 'Given by', blocks: [{ terms: providers }] }]),
+      ...(providers.length === 0 ? [] : [{ heading: 'Provided by', blocks: [{ terms: providers }] }]),
     ],
   };
 }

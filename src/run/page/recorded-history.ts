@@ -24,7 +24,7 @@ export async function recordedHistory(request: RecordedHistory, momus: string): 
   const shown = {
     title,
     facts,
-    commands: [['Judge it again', `${momus} check ${quoted(name)}`]] as const,
+    commands: [['Check it again', `${momus} check ${quoted(name)}`]] as const,
     valid: together(verdicts.map(({ valid }) => valid)),
     verdicts,
     history,

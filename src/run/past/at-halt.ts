@@ -79,7 +79,7 @@ function chooseHost(main: readonly NodeId[], all: readonly NodeId[], asked: Node
     return all.includes(asked)
       ? asked
       : refuse(`--host: ${asked} does not exist at that moment; choose from ${known}`);
-  return main.length === 1 ? main[0]! : refuse(`which host? --host: ${known}`);
+  return main.length === 1 ? main[0]! : refuse(`choose a host with --host: ${known}`);
 }
 
 /** The hosts that run programs, or all hosts if none does. */

@@ -77,7 +77,7 @@ export async function shrink(
     await attempt(withoutRecovery(spec));
     await attempt(settledLess(spec));
   }
-  onStep('the proof', spec);
+  onStep('the counterexample', spec);
   await fewer('faults');
   if (isSlow) await fewerOutside(violation.operations);
   await fewer('operations');

@@ -98,7 +98,7 @@ function runMainLoop(sim: Simulation, watch: Watch): Promise<void> {
           if (sim.queue.firstTime >= sim.halts.next) sim.halts.reach(sim);
           else if (!sim.step())
             throw new Error(
-              'the simulation has stalled: nothing is left to happen, yet the test is not done',
+              'the simulation has stalled: no events are pending, but the test has not finished',
             );
           THREAD.signs[EVENTS]!++;
           const mustYield = ++events === EVENTS_PER_YIELD;
@@ -142,8 +142,8 @@ function currentNode({ queue: { kind, a }, nodeIds }: Simulation): NodeId | null
 
 /** The error message for a program that keeps producing events without virtual time advancing. */
 function timeStandsStill(now: Nanos): string {
-  const since = `time has stood still at ${now / SECOND} s for ${EVENTS_PER_YIELD} events`;
-  return `${since}: does a program set a timer again and again that goes off at once?`;
+  const since = `virtual time has not advanced past ${now / SECOND} s for ${EVENTS_PER_YIELD} events`;
+  return `${since}: does a program keep setting a timer that fires immediately?`;
 }
 
 /**

@@ -13,12 +13,12 @@ export function readMessage(line: string): Message | string {
   try {
     message = JSON.parse(line);
   } catch {
-    return 'it is no JSON; what is meant for people belongs to stderr';
+    return 'invalid JSON; write log output to stderr';
   }
   if (typeof message !== 'object' || message === null)
-    return 'a message is an object with src, dest and body';
+    return 'a message must be an object with src, dest and body';
   for (const name of ['src', 'dest'] as const)
-    if (typeof message[name] !== 'string') return `"${name}" must name a node, as a text`;
+    if (typeof message[name] !== 'string') return `"${name}" must be a string that names a node`;
   if (typeof message.body !== 'object' || message.body === null) return '"body" must be an object';
   return message as Message;
 }

@@ -51,7 +51,7 @@ interface PendingRequest {
 const SHOWN = 400;
 
 function stormOf(messages: string): ProtocolError {
-  return new ProtocolError(`a storm of messages: ${messages}`);
+  return new ProtocolError(`message storm: ${messages}`);
 }
 
 /** Router of all messages between nodes, clients and services. */
@@ -103,7 +103,11 @@ export class Post {
       network.carryForClient(from, 'client', () => this.answer(dest, body));
     } else {
       const known = [...this.numbers.keys(), ...this.services.keys()].join(', ');
-      this.refuse(sender, line, `there is nobody called "${dest}"; there are ${known} and clients`);
+      this.refuse(
+        sender,
+        line,
+        `unknown destination "${dest}"; the destinations are ${known} and the clients`,
+      );
     }
   }
 
@@ -130,7 +134,7 @@ export class Post {
       request: (node, body) => this.request(address, ++lastId, node, body),
       refuse: (node, request, answer, rule) => {
         const error = this.protocolError(
-          `${node} answered ${JSON.stringify(request.type)} with this: ${rule}`,
+          `${node} answered ${JSON.stringify(request.type)} with an invalid response: ${rule}`,
           JSON.stringify(answer),
           node,
         );
@@ -179,7 +183,7 @@ export class Post {
 
   private refuse(node: NodeId, line: string, rule: string): void {
     this.options.fail(
-      this.protocolError(`${node} wrote a line to stdout that is no message: ${rule}`, line, node),
+      this.protocolError(`${node} wrote a line to stdout that is not a valid message: ${rule}`, line, node),
     );
   }
 

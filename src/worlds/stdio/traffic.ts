@@ -69,10 +69,10 @@ export class Traffic {
     return this.describe();
   }
 
-  /** `200,704 for 12 operations of clients, 99 % of them "broadcast", from 5 nodes`. */
+  /** `200,704 messages for 12 client operations, 99 % of them "broadcast", from 5 nodes`. */
   describe(): string {
     const { messages, operations } = this;
-    return `${messages.toLocaleString('en')} for ${operations} operations of clients, ${this.shape()}`;
+    return `${messages.toLocaleString('en')} messages for ${operations} client operations, ${this.shape()}`;
   }
 
   /** `99 % of them "broadcast", from 5 nodes`. */
@@ -81,6 +81,6 @@ export class Traffic {
     const [name, { count, senders }] = most!;
     const share = Math.round((100 * count) / this.messages);
     const who = senders.size === 1 ? 'one node' : `${senders.size} nodes`;
-    return `${share} % of them "${name}", from ${who}: does a node send on what it has seen before?`;
+    return `${share} % of them "${name}", from ${who}: does a node forward messages that it has already seen?`;
   }
 }

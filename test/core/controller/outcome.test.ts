@@ -26,7 +26,7 @@ const WHO = 'read of key x by process 0 at n1';
 test.each([
   [
     { type: 'ok', value: { rows: [new Map()] } },
-    `${WHO} was answered with what no history can hold: value.rows[0]`,
+    `${WHO} was answered with a value that cannot be stored in a history: value.rows[0]`,
   ],
   [undefined, `${WHO} ended without a type`],
   [{ type: 'okay' }, `${WHO} ended with the type "okay"`],
@@ -39,7 +39,9 @@ test.each([
 );
 
 test('so does what a workload asks for', async () => {
-  await expect(runRead({ type: 'ok' }, () => 1)).rejects.toThrow(`${WHO} was called with what no history`);
+  await expect(runRead({ type: 'ok' }, () => 1)).rejects.toThrow(
+    `${WHO} was called with a value that cannot be stored`,
+  );
 });
 
 test('the history has what its file will have', async () => {

@@ -89,6 +89,6 @@ script:
   );
   const { data, locate } = readYaml(specSchema, text.replace('kil,', 'kill,'), 'spec.yaml');
   expect(() => resolveSpec({ ...data, system: 'abd', seed: 1 }, registry, locate)).toThrow(
-    /spec.yaml:6:25: .*no thread 2: the 2 clients are numbered from 0\nspec.yaml:6:65: .*no node "n9"/,
+    /spec.yaml:6:25: .*no thread 2: the 2 clients are numbered from 0\nspec.yaml:6:65: .*unknown node "n9"/,
   );
 });

@@ -43,13 +43,13 @@ for (const [program, line, kind] of WRONG)
 
 test('a storm of messages ends the run, and its shape is told', async () => {
   await expect(runNodes('broadcast.mjs', '-w broadcast --time-limit 30 -- storm')).rejects.toThrow(
-    /^a storm of messages: [\d,]+ for \d+ operations of clients, \d+ % of them "(gossip|known)", from 5 nodes/,
+    /^message storm: [\d,]+ messages for \d+ client operations, \d+ % of them "(gossip|known)", from 5 nodes/,
   );
 });
 
 test('a storm is found on a slow machine, too, and not where nodes send by the clock or pass a token on', async () => {
   const line = '-w broadcast --rate 3 --time-limit 8';
-  await expect(runNodes('broadcast.mjs', `${line} -- storm 0.2`)).rejects.toThrow('a storm of messages');
+  await expect(runNodes('broadcast.mjs', `${line} -- storm 0.2`)).rejects.toThrow('message storm');
   expect((await runNodes('broadcast.mjs', `${line} -- beat`)).found).toEqual([]);
   expect((await runNodes('broadcast.mjs', `${line} -- token`)).found).toEqual([]);
 });

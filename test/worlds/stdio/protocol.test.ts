@@ -31,20 +31,23 @@ createInterface({ input: process.stdin }).on('line', (line) => {
 test.each([
   [
     'console.log("here")',
-    'n0 wrote a line to stdout that is no message: it is no JSON; what is meant for people belongs to stderr\n  here\n  its log: asked for echo',
+    'n0 wrote a line to stdout that is not a valid message: invalid JSON; write log output to stderr\n  here\n  its log: asked for echo',
   ],
   [
     'console.log(\'{"dest":"c1","body":{}}\')',
-    'n0 wrote a line to stdout that is no message: "src" must name a node, as a text',
+    'n0 wrote a line to stdout that is not a valid message: "src" must be a string that names a node',
   ],
   [
     'console.log(\'{"src":"n0","dest":"n7","body":{}}\')',
-    'there is nobody called "n7"; there are n0, lin-kv, seq-kv, lww-kv, lin-tso and clients',
+    'unknown destination "n7"; the destinations are n0, lin-kv, seq-kv, lww-kv, lin-tso and the clients',
   ],
-  ['reply({ type: "echo" })', 'n0 answered "echo" with this: its type must be "echo_ok" or "error"'],
+  [
+    'reply({ type: "echo" })',
+    'n0 answered "echo" with an invalid response: its type must be "echo_ok" or "error"',
+  ],
   [
     'reply({ type: "echo_ok" })',
-    'n0 answered "echo" with this: it lacks "echo", what was sent\n  {"in_reply_to":1,"type":"echo_ok"}',
+    'n0 answered "echo" with an invalid response: it lacks "echo", what was sent\n  {"in_reply_to":1,"type":"echo_ok"}',
   ],
 ])('a message that breaks a rule is shown with the rule: %s', async (answer, message) => {
   await expect(runNodes(node(answer), '-w echo --node-count 1')).rejects.toThrow(message);

@@ -29,7 +29,7 @@ export function checkPage(
   return async ({ events, takenFor, verdicts }) => {
     const facts = [
       ['events', counted(events, 'event')],
-      ...(takenFor === undefined ? [] : [['taken for', takenFor]]),
+      ...(takenFor === undefined ? [] : [['detected as', takenFor]]),
       ['momus', VERSION],
     ] as [string, string][];
     const run = { history, name, format, tuples, concurrentProcesses, verdicts, facts };

@@ -58,7 +58,7 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
   if (flags.json) {
     terminal.out(jsonOutput({ file, ...found, verdicts }));
   } else {
-    const taken = takenFor === undefined ? '' : `, taken for ${takenFor}`;
+    const taken = takenFor === undefined ? '' : `, detected as ${takenFor}`;
     terminal.out(terminal.paint.dim(`${printable(file)}: ${counted(events, 'event')}${taken}\n`));
     terminal.out(judgement(found, terminal));
   }

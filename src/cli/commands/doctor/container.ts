@@ -70,7 +70,7 @@ async function examine(
     return [
       ...found,
       {
-        what: 'image of Node',
+        what: 'Node.js image',
         ok: false,
         isOptional: true,
         detail: `${name}: the first run pulls it, or doctor --install`,
@@ -78,7 +78,7 @@ async function examine(
     ];
   return [
     ...found,
-    finding('image of Node', true, name),
+    finding('Node.js image', true, name),
     finding('virtual time', await tracingSupport(runner, computer, name), 'its CPU supports tracing'),
     ...(install === undefined ? [] : await examineNodes(runner, computer, install.packages, install.note)),
   ];

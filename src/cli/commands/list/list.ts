@@ -25,7 +25,7 @@ const LISTS: Readonly<Record<string, (system: string | undefined) => Entry[]>> =
     Object.values(registry.workloads).map(({ name, about, parameters }) => ({
       name,
       about,
-      details: [`served by ${servers(name).join(', ')}`, ...parameterLines(parameters)],
+      details: [`supported by ${servers(name).join(', ')}`, ...parameterLines(parameters)],
     })),
   nemeses: () =>
     Object.values(registry.nemeses).map(({ name, about, parameters }) => ({
@@ -98,7 +98,7 @@ function systemEntry({ name, about, lecture, serves, bugs, guarantees }: System)
     group: lecture,
     details: [
       `workloads ${Object.keys(serves).join(', ')} · ${bugCount}`,
-      ...(promises === '' ? [] : [`promises ${promises}`]),
+      ...(promises === '' ? [] : [`guarantees ${promises}`]),
     ],
   };
 }

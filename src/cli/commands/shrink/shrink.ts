@@ -74,7 +74,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
     out(`  ${paint.dim('replay')}  ${replay}`);
     if (isLate)
       out(`  ${paint.yellow(`the budget of ${flags.budget} is spent, so a smaller test may exist`)}`);
-    if (interrupted || isLate) out(`  ${paint.dim('go on')}   ${smallest.goOn}`);
+    if (interrupted || isLate) out(`  ${paint.dim('resume')}  ${smallest.goOn}`);
   }
   if (interrupted) return EXIT.interrupted;
   if (page !== undefined) await reportPage(page, withAndWithout(spec), flags, terminal);

@@ -49,7 +49,7 @@ export const poll: Exchange = {
 
 function validateMessages(key: string, messages: unknown, offsets: Readonly<Record<string, number>>): void {
   if (!Object.hasOwn(offsets, toLog(key)))
-    throw new BrokenRule(`its "msgs" have key "${key}", which was not asked for`);
+    throw new BrokenRule(`its "msgs" have key "${key}", which was not requested`);
   if (!isList(messages) || !messages.every((pair) => isList(pair) && pair.length === 2 && isInteger(pair[0])))
     throw new BrokenRule(`its "msgs" of key "${key}" must be a list of [offset, message]`);
 }

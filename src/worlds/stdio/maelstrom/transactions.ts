@@ -13,10 +13,10 @@ export const transaction: Exchange = {
   }),
   result(answer, { value }) {
     const requested = value as readonly MicroOperation[];
-    const parts = field(answer, 'txn', isList, 'the transaction with what it read');
+    const parts = field(answer, 'txn', isList, 'the transaction with the results of its reads');
     if (parts.length !== requested.length)
       throw new BrokenRule(
-        `its "txn" has ${parts.length} operations, where ${requested.length} were asked for`,
+        `its "txn" has ${parts.length} operations, but the request had ${requested.length}`,
       );
     return parts.map((part, i) => completed(part, requested[i]!, i));
   },
@@ -27,9 +27,9 @@ function completed(part: unknown, [f, key, argument]: MicroOperation, i: number)
     throw new BrokenRule(`operation ${i + 1} of its "txn" must be [${JSON.stringify(f)}, key, value]`);
   const [answered, number, value] = part;
   if (answered !== f || keyOf(number) !== key)
-    throw new BrokenRule(`operation ${i + 1} of its "txn" is another than was asked for`);
+    throw new BrokenRule(`operation ${i + 1} of its "txn" differs from the requested operation`);
   if (f !== 'r' && !isDeepStrictEqual(value, argument))
-    throw new BrokenRule(`operation ${i + 1} of its "txn" must give back the value that was to be written`);
+    throw new BrokenRule(`operation ${i + 1} of its "txn" must repeat the value that the request wrote`);
   // Written values start at 1, so a read of 0 means an unwritten register in languages without nullable numbers.
   return [f, key, f === 'r' && value === 0 ? null : value];
 }
