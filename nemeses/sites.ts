@@ -1,6 +1,6 @@
 import { USUAL_WAIT } from '../src/core/faults/aim.ts';
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
-import type { Generator } from '../src/core/generator/generator.ts';
+import type { Generator, GeneratorContext, Step } from '../src/core/generator/generator.ts';
 import { logScale } from '../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
@@ -51,6 +51,9 @@ type Values = ParameterValues<typeof parameters>;
 
 /** The shortest stall or partition. Shorter stalls come from the `stalls` schedule. */
 const SHORTEST: Nanos = MILLISECOND / 2;
+
+/** The share of searches that take a frequent site at once. Only they reach the first sites after a restart. */
+const IMPATIENT = 1 / 4;
 
 /** After this many trials without an acknowledged change, the system gets time to recover. */
 const MAX_IN_A_ROW = 2;
@@ -149,15 +152,16 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
     }
   }
 
-  let [inARow, changes] = [0, 0];
-  function* recover(): Script {
+  /** Searched and urgent trials each count how many have followed each other without progress. */
+  const streaks = { searched: { inARow: 0, changes: 0 }, urgent: { inARow: 0, changes: 0 } };
+  function* recover(streak = streaks.searched): Script {
     if (acknowledged === undefined) {
       yield { wait: random.chance(1 / 2) ? 0 : interval };
       return;
     }
-    inARow = acknowledged() >= changes + PROGRESS_CHANGES ? 1 : inARow + 1;
-    if (inARow >= MAX_IN_A_ROW) yield* untilAcknowledged(acknowledged, PROGRESS_CHANGES, longest);
-    changes = acknowledged();
+    streak.inARow = acknowledged() >= streak.changes + PROGRESS_CHANGES ? 1 : streak.inARow + 1;
+    if (streak.inARow >= MAX_IN_A_ROW) yield* untilAcknowledged(acknowledged, PROGRESS_CHANGES, longest);
+    streak.changes = acknowledged();
   }
 
   const observe: Generator['observe'] = (event) => {
@@ -166,34 +170,58 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
   };
   const onSite: SiteWatcher = (site, node, now) => {
     // The run stops polling this generator when its faults end.
-    const isSearching = search !== undefined && now <= search.until;
-    const mayStrike = isSearching && !isBusy && mayFail.includes(node) && processes.isUp(node);
-    const chosen = chooser.visit(site, node, now, mayStrike);
+    const mayStrike =
+      now <= nextPoll && !isBusy && trial === undefined && mayFail.includes(node) && processes.isUp(node);
+    const chosen = chooser.visit(site, node, now, {
+      searched: mayStrike && search !== undefined,
+      urgent: mayStrike && urgent === undefined,
+    });
     trial ??= chosen;
     return chosen !== undefined;
   };
   let isWatching = false;
   let current: Generator = scripted(recover());
   let search: { readonly round: number; readonly until: Nanos } | undefined;
+  /** A trial at a rare site, which overlaps the current one. */
+  let urgent: Generator | undefined;
+  let nextPoll: Nanos = -1;
+
+  function nextOfSearches(context: GeneratorContext): Exclude<Step, 'done'> {
+    const { time } = context;
+    const step = search === undefined ? current.next(context) : 'done';
+    if (step !== 'done') return step;
+    if (search === undefined || time >= search.until) {
+      const round = search === undefined ? 0 : search.round + 1;
+      const wait = Math.max(MILLISECOND, interval);
+      const patience = random.chance(IMPATIENT) ? 0 : Math.floor(random.float() * wait);
+      chooser.arm({ round, frequentFrom: time + patience });
+      search = { round, until: time + wait };
+    }
+    return { pending: { until: search.until } };
+  }
+
   return {
     observe,
     next(context) {
-      const { time } = context;
       if (!isWatching) options.sites?.watch(onSite);
       isWatching = true;
-      if (trial !== undefined) {
-        current = scripted(concat(perform(trial), recover()));
-        [trial, search] = [undefined, undefined];
+      const chosen = trial;
+      trial = undefined;
+      if (chosen?.isUrgent) urgent = scripted(concat(perform(chosen), recover(streaks.urgent)));
+      else if (chosen !== undefined) {
+        [current, search] = [scripted(concat(perform(chosen), recover())), undefined];
+        // The thread is held only until this call returns.
+        return current.next(context);
       }
-      const step = search === undefined ? current.next(context) : 'done';
-      if (step !== 'done') return step;
-      if (search === undefined || time >= search.until) {
-        const round = search === undefined ? 0 : search.round + 1;
-        const wait = Math.max(MILLISECOND, interval);
-        chooser.arm({ round, frequentFrom: time + Math.floor(random.float() * wait) });
-        search = { round, until: time + wait };
-      }
-      return { pending: { until: search.until } };
+      const first = urgent?.next(context) ?? 'done';
+      if (first === 'done') urgent = undefined;
+      else if ('op' in first) return first;
+      const second = nextOfSearches(context);
+      if ('op' in second) return second;
+      const times = [second, first].flatMap((step) => (step === 'done' ? [] : (step.pending.until ?? [])));
+      if (times.length === 0) return second;
+      nextPoll = Math.min(...times);
+      return { pending: { until: nextPoll } };
     },
   };
 }

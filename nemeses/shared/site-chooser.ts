@@ -18,12 +18,22 @@ export interface Trial {
   readonly kind: SiteFault;
   /** The node has not been at the site during this time before. */
   readonly lead: Nanos;
+  /** Whether the site is so rare that the trial did not wait for a search. */
+  readonly isUrgent: boolean;
 }
 
 interface Entry {
   readonly trials: number[];
+  /** Whether earlier runs reached it seldom or never; undefined if there were none. */
+  readonly isRare: boolean | undefined;
   hits: number;
   readonly lastHits: Map<NodeId, Nanos>;
+}
+
+/** The kinds of trial that may begin at a visit. */
+export interface Allowed {
+  readonly searched: boolean;
+  readonly urgent: boolean;
 }
 
 /** The current wait for a site. */
@@ -37,6 +47,9 @@ export interface Search {
 /**
  * Chooses the sites at which to inject faults: rare ones before frequent ones, and those with the fewest trials first. The choice is random,
  * because always taking the first eligible site of a sequence would starve the later ones.
+ *
+ * A site that few runs reach, such as the receipt of a snapshot, usually comes while the system recovers from another trial. So it is
+ * urgent: it needs no search.
  */
 export class SiteChooser {
   private readonly entries = new Map<string, Entry>();
@@ -45,13 +58,15 @@ export class SiteChooser {
   private readonly random: RandomStream;
   /** Sites with at most this many trials are the most likely to be chosen. */
   private readonly level: number;
+  private readonly hasEarlierRuns: boolean;
   private search: (Search & { readonly drawn: Set<Entry> }) | null = null;
 
   constructor(tried: TriedSites, faultsAt: (site: Site) => readonly SiteFault[], random: RandomStream) {
     this.tried = tried;
     this.faultsAt = faultsAt;
     this.random = random;
-    const totals = Object.values(tried).map((digits) => totalOf({ trials: [...digits].map(Number) }));
+    const totals = Object.values(tried).map((digits) => totalOf({ trials: trialsIn(digits) }));
+    this.hasEarlierRuns = totals.length > 0;
     // Some sites are seldom reached, so the minimum would stay at zero.
     this.level = totals.sort((a, b) => a - b)[totals.length >> 2] ?? 0;
   }
@@ -61,26 +76,38 @@ export class SiteChooser {
     this.search = search && { ...search, drawn: new Set() };
   }
 
-  /** Counts a visit. Returns a trial if `mayStrike` and the site is chosen, which ends the search. */
-  visit(site: Site, node: NodeId, now: Nanos, mayStrike: boolean): Trial | undefined {
+  /** Counts a visit, and returns a trial if the site is chosen. A trial that is not urgent ends the search. */
+  visit(site: Site, node: NodeId, now: Nanos, allowed: Allowed): Trial | undefined {
     const entry = this.entryOf(site);
     const gap = now - (entry.lastHits.get(node) ?? Number.NEGATIVE_INFINITY);
     entry.hits++;
     entry.lastHits.set(node, now);
-    const kind = mayStrike && this.isChosen(entry, now) ? this.leastTried(site, entry) : undefined;
+    const isUrgent = allowed.urgent && this.isUrgent(entry);
+    const isChosen = isUrgent || (allowed.searched && this.isChosen(entry, now));
+    const kind = isChosen ? this.leastTried(site, entry) : undefined;
     if (kind === undefined) return undefined;
-    this.search = null;
+    if (!isUrgent) this.search = null;
     entry.trials[SITE_FAULTS.indexOf(kind)]!++;
-    return { site, node, kind, lead: Math.min(MAX_LEAD, Math.floor(gap / 2)) };
+    return { site, node, kind, lead: Math.min(MAX_LEAD, Math.floor(gap / 2)), isUrgent };
+  }
+
+  private isUrgent(entry: Entry): boolean {
+    return entry.isRare === true && entry.hits <= FREQUENT && this.random.chance(this.needOf(entry));
+  }
+
+  /** 1 for the sites with the fewest trials. It falls quickly with further trials, and less so in later rounds of a search. */
+  private needOf(entry: Entry, round = 0): number {
+    const excess = Math.max(0, totalOf(entry) - this.level) / (1 + round);
+    return 1 / ((1 + excess) * (1 + excess));
   }
 
   private isChosen(entry: Entry, now: Nanos): boolean {
     const { search } = this;
     if (search === null || search.drawn.has(entry)) return false;
-    if (entry.hits > FREQUENT && now < search.frequentFrom) return false;
+    const isFrequent = entry.hits > FREQUENT || entry.isRare === false;
+    if (isFrequent && now < search.frequentFrom) return false;
     search.drawn.add(entry);
-    const excess = Math.max(0, totalOf(entry) - this.level) / (1 + search.round);
-    return this.random.chance(1 / (2 * (1 + excess) * (1 + excess)));
+    return this.random.chance(this.needOf(entry, search.round) / 2);
   }
 
   private leastTried(site: Site, { trials }: Entry): SiteFault | undefined {
@@ -98,11 +125,16 @@ export class SiteChooser {
     let entry = this.entries.get(id);
     if (entry === undefined) {
       const digits = Object.hasOwn(this.tried, id) ? this.tried[id]! : '';
-      entry = { trials: SITE_FAULTS.map((_, i) => Number(digits[i] ?? 0)), hits: 0, lastHits: new Map() };
+      const isRare = this.hasEarlierRuns ? digits === '' || digits.endsWith('r') : undefined;
+      entry = { trials: trialsIn(digits), isRare, hits: 0, lastHits: new Map() };
       this.entries.set(id, entry);
     }
     return entry;
   }
+}
+
+function trialsIn(digits: string): number[] {
+  return SITE_FAULTS.map((_, i) => Number(digits[i]) || 0);
 }
 
 function totalOf({ trials }: Pick<Entry, 'trials'>): number {

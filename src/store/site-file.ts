@@ -11,13 +11,18 @@ import { storing } from './store-error.ts';
 export interface StoredSite {
   /** The number of trials, by kind of fault. */
   readonly trials: Readonly<Record<string, number>>;
+  /** The number of runs that have reached it. */
+  readonly runs: number;
   /** The number of campaigns since the last one that reached it. */
   readonly idle: number;
 }
 
 const count = z.int().min(0);
 const schema = z.object({
-  sites: z.record(z.string(), z.object({ trials: z.record(z.string(), count), idle: count })),
+  sites: z.record(
+    z.string(),
+    z.object({ trials: z.record(z.string(), count), runs: count.default(1), idle: count }),
+  ),
 });
 
 /** The table of one system's fault sites on disk: `sites/NAME.json` in the store. */

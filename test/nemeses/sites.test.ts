@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SiteChooser } from '../../nemeses/shared/site-chooser.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { randomOf } from '../../src/core/world/random.ts';
-import { newSite } from '../../src/core/world/sites.ts';
+import { newSite, type Site } from '../../src/core/world/sites.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
 
@@ -17,7 +17,9 @@ function struck(tried: Record<string, string>, trials: number) {
   const names: string[] = [];
   for (let now = 0; names.length < trials; now++) {
     chooser.arm({ round: 0, frequentFrom: 0 });
-    const site = SEQUENCE.find((one) => chooser.visit(one, 'n1', now, true) !== undefined);
+    const site = SEQUENCE.find(
+      (one) => chooser.visit(one, 'n1', now, { searched: true, urgent: false }) !== undefined,
+    );
     if (site !== undefined) names.push(site.id);
   }
   return names;
@@ -31,6 +33,26 @@ test('a site that earlier runs have not tried comes first', () => {
   const tried = Object.fromEntries(SEQUENCE.map(({ id }, i) => [id, i < 8 ? '9' : '0']));
   const untried = struck(tried, 6).filter((id) => tried[id] === '0');
   expect(untried.length).toBeGreaterThanOrEqual(4);
+});
+
+test('a site that few runs reach needs no search, until it has had its share of trials', () => {
+  const [common, rare, tried, unknown] = SEQUENCE as [Site, Site, Site, Site];
+  const table = { [common.id]: '000000', [rare.id]: '000000r', [tried.id]: '999999r' };
+  const isStruck = (earlier: Record<string, string>) => (site: Site) =>
+    new SiteChooser(earlier, () => ['process/kill'], randomOf(1)).visit(site, 'n1', 0, {
+      searched: false,
+      urgent: true,
+    })?.isUrgent;
+  expect([common, rare, tried, unknown].map(isStruck(table))).toEqual([undefined, true, undefined, true]);
+  expect(isStruck({})(unknown)).toBeUndefined();
+});
+
+test('urgent trials overlap the others, and a correct system passes them', async () => {
+  const run = (triedSites: Record<string, string>) =>
+    runSpec(resolveSpec({ system: 'raft', nemeses, seed: 1, triedSites }, registry));
+  const { outcome } = await run({ other: '000000' });
+  expect(outcome.valid).toBe(true);
+  expect(outcome.counts.faults).toBeGreaterThan((await run({})).outcome.counts.faults!);
 });
 
 test('simulated nodes have sites, and a correct system passes', async () => {

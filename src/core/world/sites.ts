@@ -37,7 +37,10 @@ export interface Sites {
   onHold(wake: () => void): void;
 }
 
-/** How often earlier runs have tried each fault at each site. The key is the site's ID; the value has one digit for each of `SITE_FAULTS`. */
+/**
+ * How often earlier runs have tried each fault at each site. The key is the site's ID. The value has one digit for each of `SITE_FAULTS`,
+ * and ends with `r` if few runs reach the site.
+ */
 export type TriedSites = Readonly<Record<string, string>>;
 
 /** The sites that a run has reached, by name, each with the number of trials of each of `SITE_FAULTS`. */

@@ -16,6 +16,9 @@ const MAX_IDLE = 10;
 /** A program that invents file names could have sites without end. Further ones are not tracked. */
 const MAX_SITES = 5_000;
 
+/** A site is rare if at most this share of the runs reach it. */
+const RARE_SHARE = 1 / 3;
+
 /** How often tables are written while a campaign runs, ms. */
 const SAVE_EVERY = 10_000;
 
@@ -35,7 +38,7 @@ export interface SiteCoverage {
 
 interface Table {
   readonly file: SiteFile;
-  readonly sites: Map<string, { readonly trials: number[]; idle: number }>;
+  readonly sites: Map<string, { readonly trials: number[]; runs: number; idle: number }>;
   lastNew: number;
   isChanged: boolean;
 }
@@ -53,14 +56,16 @@ export class SiteTables {
   /** Adds the trials so far to the spec of a run, if it may inject faults at sites. */
   inform(spec: TestSpec): TestSpec {
     if (!isFunctionTest(spec) && !spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return spec;
-    const tried = [...this.tableOf(spec).sites].map(
-      ([name, { trials }]) => [siteIdOf(name), trials] as const,
-    );
+    const tried = [...this.tableOf(spec).sites];
+    const mostRuns = Math.max(...tried.map(([, { runs }]) => runs));
     // Only the differences matter, and each count must fit into one digit.
-    const scale = Math.max(1, median(tried.map(([, trials]) => Math.max(...trials))) / 4);
+    const scale = Math.max(1, median(tried.map(([, { trials }]) => Math.max(...trials))) / 4);
     const digitOf = (count: number) => Math.min(9, Math.ceil(count / scale));
     const triedSites: TriedSites = Object.fromEntries(
-      tried.map(([id, trials]) => [id, trials.map(digitOf).join('')]),
+      tried.map(([name, { trials, runs }]) => [
+        siteIdOf(name),
+        trials.map(digitOf).join('') + (runs <= RARE_SHARE * mostRuns ? 'r' : ''),
+      ]),
     );
     return tried.length === 0 ? spec : { ...spec, triedSites };
   }
@@ -70,12 +75,13 @@ export class SiteTables {
     const table = this.tableOf(spec);
     for (const [name, trials] of Object.entries(visits)) {
       if (!table.sites.has(name) && table.sites.size < MAX_SITES) {
-        table.sites.set(name, { trials: SITE_FAULTS.map(() => 0), idle: 0 });
+        table.sites.set(name, { trials: SITE_FAULTS.map(() => 0), runs: 0, idle: 0 });
         table.lastNew = at;
       }
       const site = table.sites.get(name);
       if (site === undefined) continue;
       site.idle = 0;
+      site.runs++;
       for (const i of site.trials.keys()) site.trials[i]! += trials[i] ?? 0;
     }
     table.isChanged = true;
@@ -87,11 +93,11 @@ export class SiteTables {
   save(): void {
     for (const table of this.tables.values()) {
       if (!table.isChanged) continue;
-      const stored = [...table.sites].map(([name, { trials, idle }]) => {
+      const stored = [...table.sites].map(([name, { trials, runs, idle }]) => {
         const byKind = SITE_FAULTS.flatMap((kind, i) =>
           trials[i] === 0 ? [] : [[kind, trials[i]!] as const],
         );
-        return [name, { trials: Object.fromEntries(byKind), idle }] as const;
+        return [name, { trials: Object.fromEntries(byKind), runs, idle }] as const;
       });
       table.file.write(Object.fromEntries(stored.sort(([a], [b]) => (a < b ? -1 : 1))));
       table.isChanged = false;
@@ -127,9 +133,13 @@ export class SiteTables {
     if (table === undefined) {
       const file = new SiteFile(this.store, name);
       table = { file, sites: new Map(), lastNew: 0, isChanged: false };
-      for (const [site, { trials, idle }] of Object.entries(file.read()))
+      for (const [site, { trials, runs, idle }] of Object.entries(file.read()))
         if (idle < MAX_IDLE)
-          table.sites.set(site, { trials: SITE_FAULTS.map((kind) => trials[kind] ?? 0), idle: idle + 1 });
+          table.sites.set(site, {
+            trials: SITE_FAULTS.map((kind) => trials[kind] ?? 0),
+            runs,
+            idle: idle + 1,
+          });
       this.tables.set(name, table);
     }
     return table;

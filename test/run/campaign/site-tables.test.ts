@@ -38,6 +38,13 @@ test('the next campaign continues with the trials of this one', () => {
   expect(second.coverageOf(spec)).toMatchObject({ reached: 1, crashed: 1, trials: 2, lastNew: 0 });
 });
 
+test('a site that at most a third of the runs reach is marked as rare', () => {
+  const tables = new SiteTables(temporary('rare'));
+  const { 'send [c]': _, ...common } = VISITS;
+  for (const visits of [VISITS, common, common]) tables.add(spec, visits, 0);
+  expect(tables.inform(spec).triedSites).toEqual({ a: '060030', b: '003000', c: '000000r' });
+});
+
 test('a damaged table is an error that names the file', () => {
   const store = temporary('damaged');
   mkdirSync(join(store, 'sites'), { recursive: true });

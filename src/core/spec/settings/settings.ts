@@ -226,7 +226,7 @@ export const SETTINGS = {
   /** How a guided search timed the run's faults, and the moments at which it reseeded the run. */
   steering: { type: ({ steering }) => steering, inFunctions: true },
   /** The trials of a campaign's earlier runs, for the `sites` nemesis. */
-  triedSites: { type: ({ z }) => z.record(z.string(), z.string().regex(/^\d+$/)), inFunctions: true },
+  triedSites: { type: ({ z }) => z.record(z.string(), z.string().regex(/^\d+r?$/)), inFunctions: true },
   /** The crash state of a run from a crash-point search. */
   crash: { type: ({ crash }) => crash, inFunctions: true },
   /** Kinds of anomalies that the run showed when it was saved. */

@@ -48,6 +48,8 @@ export class SiteHub implements Sites {
   private readonly watchers = new Set<SiteWatcher>();
   private readonly trials = new Map<string, number[]>();
   private readonly traced = new Set<NodeId>();
+  /** For each site without a traced call, the node that reached it first. */
+  private readonly firstSimulated = new Map<string, NodeId>();
   private readonly stalled = new Map<NodeId, HeldCall[]>();
   private stopObserving: (() => void) | undefined;
   private wake = (): void => {};
@@ -101,7 +103,8 @@ export class SiteHub implements Sites {
 
   /** Reports that a node has reached a site. Returns whether the call is held; `call.resume` is then called later. */
   arrive(site: Site, node: NodeId, call?: HeldCall): boolean {
-    if (call !== undefined) this.traced.add(node);
+    if (call !== undefined && !this.traced.has(node)) this.noteTraced(node);
+    if (call === undefined && !this.trials.has(site.name)) this.firstSimulated.set(site.name, node);
     if (!this.trials.has(site.name)) this.trials.set(site.name, Array(SITE_FAULTS.length).fill(0));
     if (this.hold !== null) return false;
     let isWanted = false;
@@ -149,6 +152,13 @@ export class SiteHub implements Sites {
   resume(node: NodeId): boolean {
     for (const call of this.stalled.get(node) ?? []) call.resume();
     return this.stalled.delete(node);
+  }
+
+  /** Until its first traced call, a node's events counted as the sites of a simulated program. They will not come again. */
+  private noteTraced(node: NodeId): void {
+    this.traced.add(node);
+    for (const [name, first] of this.firstSimulated)
+      if (first === node && name !== this.hold?.site.name) this.trials.delete(name);
   }
 
   private observe(machine: Machine): () => void {

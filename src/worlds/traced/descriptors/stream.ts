@@ -289,6 +289,11 @@ export class StreamDescription extends Description implements Socket {
     );
   }
 
+  /** Whether both ends of the connection have the same address. */
+  get isWithinHost(): boolean {
+    return this.socket !== null && this.socket.local.address === this.socket.remote.address;
+  }
+
   get isListening(): boolean {
     return this.listener !== null;
   }

@@ -41,7 +41,7 @@ const INTERPRETER = /^(?:lib)?(?:python|ruby|perl|php|node|lua|beam)/;
 /** The previous file operation of each process, which is the context where the stack is not. */
 const previous = new WeakMap<Process, number>();
 
-/** The site of the call at which a thread is stopped; null unless it changes a file on the disk, or sends or receives over TCP. */
+/** The site of the call at which a thread is stopped; null unless it changes a file on the disk, or exchanges data with another host over TCP. */
 export function siteOfCall(thread: Caller, call: number): Site | null {
   const file = fileOf(thread, call);
   const transfer = file === null ? transferOf(thread, call) : null;
@@ -66,6 +66,7 @@ function transferOf(thread: Caller, call: number): string | null {
   if (!SENDS.has(call) && !RECEIVES.has(call)) return null;
   const socket = thread.process.table.get(thread.int(0));
   if (!(socket instanceof StreamDescription) || socket.family === AF_UNIX) return null;
+  if (socket.isWithinHost) return null;
   if (SENDS.has(call)) return 'send';
   return (socket.ready & POLLIN) === 0 ? null : 'receive';
 }
