@@ -6,7 +6,6 @@ import { JsonlWriter } from '../../histories/json/jsonl-writer.ts';
 import type { Op } from '../../histories/op.ts';
 import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
 import { writeHistory } from '../../histories/write.ts';
-import { type RealDirectories, realDirectoriesOf } from '../core/runtime/path-view.ts';
 import { removeTree } from '../core/runtime/remove.ts';
 import { statsAt } from '../core/runtime/stats-at.ts';
 import { formatSpec, isSameSpec } from '../core/spec/file/format.ts';
@@ -55,8 +54,6 @@ export interface RunManifest {
   readonly programs?: Outcome['programs'];
   /** As in the outcome. */
   readonly files?: Outcome['files'];
-  /** Where the run was recorded. A replay uses these paths only to explain a difference. */
-  readonly directories?: RealDirectories | undefined;
   /** The failure rate of the runs that were started together with this one. */
   readonly rate?: FailureRate | undefined;
 }
@@ -242,8 +239,7 @@ function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   const looks = spec.looks === undefined && ({ looks: 'free' } as const);
   const record: RunManifest = { id, fingerprint, ...versions, ...looks, counts, replay, faults, servers };
   writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));
-  const directories = realDirectoriesOf(spec.system);
-  writeAtomically(join(path, RUN_FILE), asJson({ ...record, directories, files }));
+  writeAtomically(join(path, RUN_FILE), asJson({ ...record, files }));
 }
 
 /** Adds to a finished run the failure rate of the runs that were started with it. */

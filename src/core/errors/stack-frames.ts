@@ -17,6 +17,9 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** Matches Momus's own code under `ROOT`. The bundled systems under test count as user code. */
 const OWN_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
 
+/** `ROOT` as simulated programs see it. */
+const FIXED_ROOT = /^\/_momus\/_\/_\/momus\/(dist\/)?/;
+
 const FRAME = /^\s+at (?:async )?(?:(.*?) \()?((?:file:\/\/|\/|[A-Za-z]:[\\/]).*?):(\d+):(\d+)\)?$/;
 
 /**
@@ -50,6 +53,7 @@ function nameOf(called: string): string {
 }
 
 function ownerOf(file: string): Frame['of'] {
-  if (file.startsWith(ROOT) && OWN_CODE.test(file.slice(ROOT.length))) return 'momus';
+  const root = file.startsWith(ROOT) ? ROOT : FIXED_ROOT.exec(file)?.[0];
+  if (root !== undefined && OWN_CODE.test(file.slice(root.length))) return 'momus';
   return /[\\/]node_modules[\\/]/.test(file) ? 'package' : 'user';
 }

@@ -7,7 +7,7 @@ import { ancestorsOf, isGeneralDirectory, projectRootOf } from './project-root.t
 export const PROJECT = '/_/_/_/project';
 
 /** The directory of Momus's package, whether this module runs as source or from `dist`. */
-const MOMUS = ancestorsOf(dirname(fileURLToPath(import.meta.url))).find((directory) =>
+export const MOMUS = ancestorsOf(dirname(fileURLToPath(import.meta.url))).find((directory) =>
   existsSync(join(directory, 'bin/momus.mjs')),
 );
 
@@ -18,18 +18,8 @@ const SYSTEM = /^\/(usr|s?bin|lib(32|64)?|etc)\//;
 const BEFORE = String.raw`(?<=^|[^\w./~-]|file://|(?:^|\s)-[A-Za-z]|\\[nt])`;
 const AFTER = String.raw`(?![\w~+@%-]|\.\w)`;
 
-/** The real directories that a test and simulated Node.js programs can see. */
-export interface RealDirectories {
-  /** Undefined for a built-in system. */
-  readonly project?: string | undefined;
-  readonly momus?: string | undefined;
-}
-
-/** Locates the project and Momus. `system` is the path of the user's test file or module, or the name of a built-in system. */
-export function realDirectoriesOf(system: string): RealDirectories {
-  const isFile = existsSync(system) && statSync(system).isFile();
-  return { project: isFile ? projectRootOf(dirname(system)) : undefined, momus: MOMUS };
-}
+/** Matches a fixed path, also as a URL. */
+const FIXED = /(file:\/\/)?(\/_[\w.-]*\/_\/_\/[\w-]+(?:\.[\w-]+)*)/g;
 
 interface Mount {
   readonly real: string;
@@ -40,7 +30,7 @@ interface Mount {
 
 /**
  * Gives fixed paths to the directories whose location differs between machines: the project, Momus, and the installations of programs. Histories and
- * traced programs contain only the fixed paths.
+ * programs see only the fixed paths.
  */
 export class PathView {
   /** The real path of the project; undefined for a built-in system. */
@@ -100,6 +90,19 @@ export class PathView {
       for (let [seen, real] = mount; seen !== '/'; real = dirname(real), seen = dirname(seen))
         if (isWithin(path, seen)) return join(real, path.slice(seen.length));
     return path;
+  }
+
+  /** Whether a path is inside a directory with a fixed path, as runs see it. */
+  isFixed(path: string): boolean {
+    return this.mounts.some(({ seen }) => isWithin(path, seen));
+  }
+
+  /** Replaces the fixed paths within a text, such as a stack trace, with the real ones. */
+  realIn(text: string): string {
+    return text.replace(FIXED, (match, scheme: string | undefined, seen: string) => {
+      const real = this.targets.get(seen);
+      return real === undefined ? match : scheme === undefined ? real : pathToFileURL(real).href;
+    });
   }
 
   /** Replaces the real paths within a text. */

@@ -12,4 +12,6 @@ export interface Halt {
   readonly task?: unknown;
   /** Whether the action inspects the modules of simulated Node.js programs (`HostsOfRun.evaluate`). */
   readonly evaluates?: boolean | undefined;
+  /** Whether a JavaScript debugger attaches to the run. */
+  readonly isInspected?: boolean | undefined;
 }

@@ -9,7 +9,7 @@ export function inspecting(
   onNews: (news: InspectionNews) => void,
 ): Pick<PerformListeners, 'halt' | 'onMessage' | 'nodeFlags'> {
   return {
-    halt: { at, module: new URL('./at-halt.js', import.meta.url).href, task: inspection },
+    halt: { at, module: new URL('./at-halt.js', import.meta.url).href, task: inspection, isInspected: true },
     onMessage: (news) => onNews(news as InspectionNews),
     // V8 cannot blackbox functions that come from Node's startup snapshot.
     nodeFlags: ['--no-node-snapshot'],

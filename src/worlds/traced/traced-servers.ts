@@ -5,6 +5,7 @@ import { StartError } from '../../core/errors/start-error.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { lineFrom } from '../../core/world/program-lines.ts';
 import type { FindCommand } from '../local/programs/required.ts';
+import { pathsOf } from '../node/files/program-paths.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
 import type { NodeServers, NodeServersOptions } from '../node/servers/node-servers.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
@@ -124,7 +125,13 @@ export class TracedServers implements NodeServers {
     done: (ended: EndedCommand) => void,
   ): void {
     if (makes !== undefined) {
-      outside(() => placeMade(makes, this.commandOf(command, env), this.machine.files));
+      // The directory is made on a separate machine, which does not know the project's fixed path.
+      const paths = pathsOf(this.options.sim);
+      const real = (text: string) => paths.realIn(paths.realArgument(text));
+      const realEnv = Object.fromEntries(
+        Object.entries(env ?? {}).map(([name, value]) => [name, real(value)]),
+      );
+      outside(() => placeMade(makes, this.commandOf(command.map(real), realEnv), this.machine.files));
       done({ code: 0, stdout: '', stderr: '' });
       return;
     }
@@ -191,7 +198,10 @@ export class TracedServers implements NodeServers {
     env: Readonly<Record<string, string>> = {},
     version?: string,
   ): Omit<Command, 'folder'> {
-    const { file: path, PATH } = outside(() => this.findCommand(args[0]!, version));
+    const paths = pathsOf(this.options.sim);
+    const { file: path, PATH } = outside(() =>
+      this.findCommand(paths.real(args[0]!), version && paths.real(version)),
+    );
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
     const { home } = this.options.site;
     outside(() => this.machine.files.host?.view.addProgram(path));

@@ -1,7 +1,7 @@
 // @module-tag slow
-import { readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { changesBetween } from '../../../src/cli/commands/replay/what-changed.ts';
 import { projectWith } from '../../worlds/hosts/project-with.ts';
 import { inShell, storedRun } from '../in-shell.ts';
@@ -26,17 +26,6 @@ test('a replay that no longer fails names a nearby run with the same finding', a
   const [, nearby] = /a nearby run has the recorded finding \(failed\): .*?replay (\S+)/.exec(text) ?? [];
   expect(code).toBe(1);
   expect((await inShell(folder, {}, 'replay', nearby!)).text).toMatch(/✗ failed.*✓ the same run/);
-});
-
-test('a replay that depends on the real path of the project names both paths', async () => {
-  const files = { 'it.test.mjs': TEST.replace('Math.random()', 'import.meta.url.length') };
-  const first = realpathSync(projectWith([], files));
-  await inShell(first, {}, 'test', './it.test.mjs');
-  const second = `${first}-moved`;
-  renameSync(first, second);
-  onTestFinished(() => renameSync(second, first));
-  const { text } = await inShell(second, {}, 'replay', storedRun(second).id, '--runs', '0');
-  expect(text).toContain(`not the same run: the project was in ${first}, and is now in ${second}:`);
 });
 
 test('libraries and the CPU are named', () => {

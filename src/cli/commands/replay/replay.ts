@@ -117,7 +117,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
           resolved.kind === 'function' || resolved.servers,
         )
       : undefined;
-  // Nothing can have been fixed if only the kernel, the CPU or a path differs.
+  // Nothing can have been fixed if only the kernel or the CPU differs.
   const isOtherMachine = changes?.software.length === 0 && changes.machine.length > 0;
   const maySearch = repeats && extra.most > 0 && !isInspected;
   const search = { extra, store, terminal };

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { PROJECT, realDirectoriesOf } from '../../../core/runtime/path-view.ts';
+import { PROJECT } from '../../../core/runtime/path-view.ts';
 import type { Outcome } from '../../../core/spec/outcome.ts';
 import { counted } from '../../../core/text/counts.ts';
 import type { FileHashes, UsedProgram } from '../../../core/world/used-program.ts';
@@ -7,7 +7,7 @@ import type { RunManifest } from '../../../store/run-folder.ts';
 import { COMMIT, VERSION } from '../../../version.ts';
 
 /** Everything outside its spec on which a run depends. */
-export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node' | 'directories'> &
+export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
   Pick<Outcome, 'platform' | 'servers' | 'programs' | 'files'>;
 
 /** Changed files that are named; the rest are counted. */
@@ -20,7 +20,7 @@ const MACHINE = ['kernel', 'processor', 'cpuid'];
 export interface Changes {
   /** In the project, in programs and libraries, in Node.js or in Momus. */
   readonly software: readonly string[];
-  /** In the kernel, the CPU, or the location of the project or of Momus. */
+  /** In the kernel or the CPU. */
   readonly machine: readonly string[];
 }
 
@@ -51,24 +51,7 @@ export function changesBetween(before: Circumstances, now: Circumstances, usesNo
       ? [`Momus has changed: it was recorded by ${buildOf(before)}, and this is ${buildOf(now)}`]
       : []),
   ];
-  // Most replays on another machine have other paths, and few runs depend on them, so changed software takes precedence.
-  const moved = usesNode && software.length === 0 ? movedDirectory(before, now) : [];
-  return { software, machine: [...ofVersions(true), ...moved] };
-}
-
-/** Describes the move of the project, or else of Momus, which usually moves with the project. */
-function movedDirectory(before: Circumstances, now: Circumstances): string[] {
-  for (const [key, name] of [
-    ['project', 'the project'],
-    ['momus', 'Momus'],
-  ] as const) {
-    const [was, is] = [before.directories?.[key], now.directories?.[key]];
-    if (was !== undefined && is !== undefined && was !== is)
-      return [
-        `${name} was in ${was}, and is now in ${is}: tests, clients and simulated Node.js programs can see this path`,
-      ];
-  }
-  return [];
+  return { software, machine: ofVersions(true) };
 }
 
 /** Names what differs from the recorded run, or says what was compared if nothing does. */
@@ -155,7 +138,6 @@ function majorOf(version: string): string | undefined {
 }
 
 /** The circumstances of a run that this process has performed. */
-export function circumstancesOf({ spec, platform, servers, programs, files }: Outcome): Circumstances {
-  const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform, servers };
-  return { ...versions, programs, files, directories: realDirectoriesOf(spec.system) };
+export function circumstancesOf({ platform, servers, programs, files }: Outcome): Circumstances {
+  return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files };
 }

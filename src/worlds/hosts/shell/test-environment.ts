@@ -11,6 +11,12 @@ const MAX_PROBES = 20;
 
 type Variables = Record<string, string | undefined>;
 
+/** Translates between real paths and the ones that the test sees. */
+interface Paths {
+  real(path: string): string;
+  seenIn(value: string): string;
+}
+
 /**
  * Decides which shell variables a test's simulated process sees: the ones that the user's code reads, or that the test
  * file or a calling file mentions. Packages and Node probe many others, such as `PGPORT`, `HTTP_PROXY` and
@@ -21,13 +27,15 @@ export class TestEnvironment {
   readonly notes = new Set<string>();
   private readonly shell: ShellVariables;
   private readonly file: string;
+  private readonly paths: Paths;
   private readonly mentions = new Mentions();
   /** Variables that were taken from the shell, or that the test has set or deleted. */
   private readonly settled = new Set<string | symbol>();
   private readonly probes = new Map<string, number>();
 
   /** `file` is the test file. */
-  constructor(shell: ShellVariables, file: string) {
+  constructor(shell: ShellVariables, file: string, paths: Paths) {
+    this.paths = paths;
     this.shell = shell;
     this.file = file;
   }
@@ -58,10 +66,14 @@ export class TestEnvironment {
     });
   }
 
+  private isMentioned(file: string, name: string): boolean {
+    return this.mentions.has(this.paths.real(file), name);
+  }
+
   private take(name: string, own: Variables): void {
     this.settled.add(name);
     const value = this.shell.read(name);
-    if (value !== undefined) own[name] = value;
+    if (value !== undefined) own[name] = this.paths.seenIn(value);
   }
 
   private mayRead(name: string): boolean {
@@ -72,7 +84,7 @@ export class TestEnvironment {
     if (probes >= MAX_PROBES && this.shell.peek(name) === undefined) return false;
     this.probes.set(name, probes + 1);
     const { direct, files } = callers();
-    return direct !== undefined || files.some((file) => this.mentions.has(file, name));
+    return direct !== undefined || files.some((file) => this.isMentioned(file, name));
   }
 
   /**
@@ -84,7 +96,7 @@ export class TestEnvironment {
       this.notes.add(
         `${basename(direct.file)}:${direct.line} enumerates process.env, which lists only those variables of your shell that this file or the test file mentions. To pass on another one, name it: { NAME: process.env.NAME }`,
       );
-    const isMentioned = (name: string) => [this.file, ...files].some((file) => this.mentions.has(file, name));
+    const isMentioned = (name: string) => [this.file, ...files].some((file) => this.isMentioned(file, name));
     return this.shell.list().filter((name) => !this.settled.has(name) && isMentioned(name));
   }
 }

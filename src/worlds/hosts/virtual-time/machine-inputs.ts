@@ -1,12 +1,13 @@
 import { dirname } from 'node:path';
 import type { Recording } from '../../../core/function-test/run/recording.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
-import { PROJECT } from '../../../core/runtime/path-view.ts';
-import type { CommandEnd } from '../../../core/world/command-end.ts';
 import { semanticsOf } from '../../../core/world/semantics.ts';
 import { copiedAsPlain } from '../../node/bindings/threads/plain-proxies.ts';
+import { fixPaths, type ProgramPaths } from '../../node/files/program-paths.ts';
+import { hostFoldersOf } from '../../node/files/project-folders.ts';
 import type { Process } from '../../node/process/process.ts';
-import type { RunInputs } from '../../servers/run-inputs.ts';
+import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
+import type { Simulation } from '../../sim/simulation.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { formerPathOfTests, pathOfTests } from '../installed-programs/test-path.ts';
 import { ShellVariables } from '../shell/shell-variables.ts';
@@ -25,31 +26,35 @@ export class MachineInputs {
 
   private readonly task: Task;
   private inputs: RunInputs | undefined;
+  private paths: ProgramPaths | undefined;
 
   constructor(task: Task) {
     this.task = task;
     this.ignoresShell = semanticsOf({ ...task, written: true }).ignoresShell;
     this.path = this.ignoresShell ? formerPathOfTests() : pathOfTests(dirname(task.file));
     this.shell = new ShellVariables(process.env, task.variables);
-    this.environment = new TestEnvironment(this.shell, task.file);
+    this.environment = new TestEnvironment(this.shell, task.file, {
+      real: (path) => this.paths!.real(path),
+      seenIn: (value) => this.paths!.seenIn(value),
+    });
     this.started.add(task.file);
   }
 
-  /** Locates the project for a simulation, and keeps the real machine's paths out of its history. */
-  attach(inputs: RunInputs, recording: Recording): void {
+  /** Locates the project for a simulation, and keeps the real machine's paths from its programs and its history. */
+  attach(sim: Simulation, recording: Recording): ProgramPaths {
+    const inputs = inputsOf(sim);
     this.inputs = inputs;
     inputs.entry = this.task.file;
     inputs.searchPath = this.path;
-    if (!semanticsOf(this.task).showsHost) recording.portable = (event) => inputs.paths.seenInData(event);
+    const view = sim.semantics.showsHost ? null : inputs.paths;
+    if (view !== null) recording.portable = (event) => view.seenInData(event);
+    this.paths = fixPaths(sim, hostFoldersOf(this.task.file), view);
+    return this.paths;
   }
 
-  /** The result of a command as the test sees it: with the project's real path, which the test knows from `import.meta`. */
-  withRealPaths(end: CommandEnd): CommandEnd {
-    const { project } = this.inputs!.paths;
-    // Histories would keep a path such as `/app`, since it may be that of a URL.
-    if (project === undefined || dirname(project) === '/') return end;
-    const real = (text: string) => text.replaceAll(PROJECT, () => project);
-    return { ...end, stdout: real(end.stdout), stderr: real(end.stderr) };
+  /** Replaces the fixed paths in a message for the user. */
+  realIn(text: string): string {
+    return this.paths?.realIn(text) ?? text;
   }
 
   /** Lets the test's own process read the variables of the shell. */
@@ -60,13 +65,20 @@ export class MachineInputs {
   /** Completes the result of the run. `failure`: the error with which the test failed. */
   addTo(result: TestResult, failure: string | undefined): TestResult {
     const { started, shell, environment } = this;
+    const { thrown } = result;
     return {
       ...result,
+      ...(thrown && {
+        thrown: { ...thrown, message: this.realIn(thrown.message), stack: this.realIn(thrown.stack) },
+      }),
       programs: started.describe(),
       files: this.inputs?.hashes(),
       variables: shell.toStore(result.variables),
       notes: [...(result.notes ?? []), ...environment.notes],
-      mistake: shell.mistake() ?? started.mistakeBehind(failure),
+      mistake:
+        shell.mistake() ??
+        started.mistakeBehind(failure) ??
+        started.mistakeBehind(failure && this.realIn(failure)),
     };
   }
 }

@@ -11,6 +11,7 @@ import type { Connections } from '../../../core/function-test/tools/connections.
 import type { TestTools } from '../../../core/function-test/tools/test-tools.ts';
 import type { LastFault } from '../../../core/ledger/last-fault.ts';
 import type { Counts } from '../../../core/world/function-tests.ts';
+import type { ProgramPaths } from '../../node/files/program-paths.ts';
 import type { Process } from '../../node/process/process.ts';
 import { watchAssertions } from './watch-assertions.ts';
 
@@ -37,13 +38,19 @@ const FILES = {
 const IGNORED_TEST: object = new Proxy(() => {}, { get: () => IGNORED_TEST, apply: () => IGNORED_TEST });
 
 /** Provides the modules of Momus that a program of a test can import. */
-export function provideModules({ modules, realm }: Process, backend: Backend, testFile: string): void {
+export function provideModules(
+  { modules, realm, kernel }: Process,
+  backend: Backend,
+  testFile: string,
+): void {
+  const { paths } = kernel.files;
   modules.provide('momus/checkers', () => checkers);
-  modules.provide('momus/histories', () => histories);
+  modules.provide('momus/histories', () => historiesFor(paths));
   modules.provide('momus/test', () => {
-    const file = realm.process.argv[1];
+    const file: string = realm.process.argv[1] ?? '';
     // A test file may start itself as a worker. Its other tests are not part of this run.
-    if (file !== testFile) modules.load(FILES.promises).announcePromises(backend, textOf(file));
+    if (file !== paths.seen(testFile))
+      modules.load(FILES.promises).announcePromises(backend, textOf(paths.real(file)));
     return { ...toolsOf(modules, backend), test: IGNORED_TEST };
   });
 }
@@ -84,8 +91,22 @@ export function provideTestModules(
   modules.provide('test', () => runner().createNodeTest(groups()));
 }
 
+/** `momus/histories` reads and writes files on the real disk, so its functions need real paths. */
+function historiesFor(paths: ProgramPaths): typeof histories {
+  return {
+    ...histories,
+    readHistory: (path, options) => histories.readHistory(paths.real(path), { name: path, ...options }),
+    writeHistory: (path, history) => histories.writeHistory(paths.real(path), history),
+    JsonlWriter: class extends histories.JsonlWriter {
+      constructor(path: string, options?: histories.LineWriterOptions) {
+        super(paths.real(path), options);
+      }
+    },
+  };
+}
+
 /** Reads a program's source. Returns '' if it exists only on its simulated machine. */
-function textOf(file = ''): string {
+function textOf(file: string): string {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
@@ -99,8 +120,8 @@ function toolsOf(modules: Process['modules'], backend: Backend): TestTools {
 }
 
 /** Returns a loader for the dependencies of one of the user's packages, inside the simulated process. */
-function packagesOf(name: string, { realm }: Process, file: string): (dependency: string) => unknown {
+function packagesOf(name: string, { realm, kernel }: Process, file: string): (dependency: string) => unknown {
   const { createRequire: within } = realm.requireBuiltin('internal/modules/cjs/loader').Module;
   const beside = createRequire(file).resolve(`${name}/package.json`);
-  return (dependency) => within(beside)(dependency);
+  return (dependency) => within(kernel.files.paths.seen(beside))(dependency);
 }

@@ -118,7 +118,7 @@ export async function declaredIn(
     return hosts;
   });
   await run.perform();
-  if (run.failure !== undefined) throw new UsageError(mistakeIn(file, run.failure));
+  if (run.failure !== undefined) throw new UsageError(options.inputs.realIn(mistakeIn(file, run.failure)));
   return structuredClone(
     hosts.tester.testFile.declared.map(({ act, begin, text, running, ...declared }) => declared),
   );

@@ -15,15 +15,14 @@ import { allOf } from '../../../core/world/happening.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { semanticsOf, worded } from '../../../core/world/semantics.ts';
 import type { Cancel, World } from '../../../core/world/world.ts';
-import type { HostFolder } from '../../node/files/host-folder.ts';
-import { hostFoldersOf } from '../../node/files/project-folders.ts';
+import type { ProgramPaths } from '../../node/files/program-paths.ts';
 import { BEGINNING, Host, type HostListener } from '../../node/machine/host.ts';
 import { lanIn } from '../../node/machine/lan-in.ts';
 import { keepScopes } from '../../node/modules/scopes.ts';
+import { declareSourceUrls } from '../../node/modules/source-urls.ts';
 import { evaluateOn } from '../../node/process/evaluate.ts';
 import type { Process } from '../../node/process/process.ts';
-import type { ProgramToRun } from '../../node/process/program.ts';
-import { inputsOf } from '../../servers/run-inputs.ts';
+import { type ProgramToRun, withRealPaths } from '../../node/process/program.ts';
 import { watchResponses } from '../../sim/faults/early-responses.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { runSimulation } from '../../sim/run.ts';
@@ -73,7 +72,7 @@ export class VirtualHosts implements Hosts {
   readonly sim: Simulation;
   private readonly lan: Lan;
   private readonly date: number;
-  private readonly folders: readonly HostFolder[];
+  private readonly paths: ProgramPaths;
   private readonly hosts = new Map<NodeId, Host>();
   private readonly roots = new Map<Host, HostRoot>();
   private readonly states: ProgramStates;
@@ -93,7 +92,7 @@ export class VirtualHosts implements Hosts {
 
   constructor(run: TestRun, options: VirtualHostsOptions) {
     const { task, random, coverage } = run;
-    const { file, date = BEGINNING, script, halt } = task;
+    const { date = BEGINNING, script, halt } = task;
     const onHappening = allOf([task.onHappening, coverage && coverHappenings(coverage)]);
     this.run = run;
     this.options = options;
@@ -105,10 +104,9 @@ export class VirtualHosts implements Hosts {
       coverage,
       ...(onHappening && { onHappening }),
     });
-    options.inputs.attach(inputsOf(this.sim), run.recording);
+    this.paths = options.inputs.attach(this.sim, run.recording);
     this.tester = new TesterProcess(run, this.sim);
     this.date = date;
-    this.folders = hostFoldersOf(file);
     this.lan = lanIn(this.sim);
     this.lan.onRefused = this.hints.onRefused;
     this.states = new ProgramStates(this.sim, (host) => [
@@ -119,6 +117,7 @@ export class VirtualHosts implements Hosts {
     this.simulated = new NodeLauncher(this.sim, options.inputs);
     watchResponses(this.sim);
     keepScopes(halt?.evaluates ?? false);
+    declareSourceUrls(halt?.isInspected ?? false);
     haltIn({ sim: this.sim, hosts: this.hostsAtHalt() }, halt);
   }
 
@@ -138,13 +137,13 @@ export class VirtualHosts implements Hosts {
   add(name: NodeId): Host {
     const known = this.hosts.get(name);
     if (known !== undefined) return known;
-    const { sim, date, folders, listener, options } = this;
+    const { sim, date, paths, listener, options } = this;
     const host = new Host(sim, {
       name,
       network: this.lan.join(name, sim.join(name)),
       random: sim.random.fork(`machine/${name}`),
       date,
-      folders,
+      folders: paths.folders,
       listener,
     });
     host.waits = !sim.semantics.separateKernels;
@@ -159,7 +158,8 @@ export class VirtualHosts implements Hosts {
     return this.add(host).network.address;
   }
 
-  setRoot(name: NodeId, folder: string, kept: readonly string[]): string | null {
+  setRoot(name: NodeId, given: string, kept: readonly string[]): string | null {
+    const folder = this.paths.real(given);
     if (!outside(() => lookBehind(folder))?.isDirectory()) return `there is no folder ${folder}`;
     const host = this.add(name);
     const known = this.roots.get(host)?.root.folder;
@@ -204,12 +204,11 @@ export class VirtualHosts implements Hosts {
     done: (end: CommandEnd) => void,
     onOutput?: OutputListener,
   ): void {
-    const onEnd = (end: CommandEnd) => done(this.options.inputs.withRealPaths(end));
     this.launch(
       this.add(host),
       { ...program, cwd: folder, isCommand: true },
       {
-        begun: (running) => this.states.commands.add(running, basename(program.file), onEnd, onOutput),
+        begun: (running) => this.states.commands.add(running, basename(program.file), done, onOutput),
         refused: (why) => done(neverBegun(why)),
       },
     );
@@ -245,7 +244,7 @@ export class VirtualHosts implements Hosts {
     const launcher = this.tracedLauncher(() => name);
     if (launcher === undefined) return;
     tracing.names.add(name);
-    const paths = files.map((path) => resolve(dirname(run.task.file), path));
+    const paths = files.map((path) => resolve(dirname(run.task.file), this.paths.real(path)));
     sim.needsHost = true;
     sim.hostWork.push(async () => {
       // Loaded only here, since few tests have services of compose files.
@@ -312,16 +311,17 @@ export class VirtualHosts implements Hosts {
   }
 
   /** Hands a program to the launcher that can run it. */
-  private launch(host: Host, program: ProgramToRun, { begun, refused: reject }: StartListener): void {
+  private launch(host: Host, given: ProgramToRun, { begun, refused: reject }: StartListener): void {
     const { inputs, tracing } = this.options;
+    const isInRoot = this.roots.has(host) || this.traced?.isContainer(host);
+    const program = isInRoot ? given : withRealPaths(given, this.paths);
     const refused = (reason: string) => {
       const why = worded(reason, this.sim.semantics);
       outside(() => inputs.started.cannotStart(why, program.cwd));
       reject(why);
     };
     // A program in an image differs from one of the same name elsewhere, which may be simulated.
-    const inRoot =
-      this.roots.has(host) || this.traced?.isContainer(host) ? `${host.name}: ${program.file}` : null;
+    const inRoot = isInRoot ? `${host.name}: ${program.file}` : null;
     if (inRoot !== null) tracing.names.add(inRoot);
     if (inRoot === null && !tracing.traces(program))
       this.simulated.start(host, program, {

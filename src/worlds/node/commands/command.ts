@@ -22,6 +22,8 @@ export interface Place {
   readonly env: Readonly<Record<string, string>>;
   /** Directories of the real disk in which the machine's traced programs find commands; see `Kernel`. */
   readonly installedIn?: readonly string[] | undefined;
+  /** Translates a path that the program sees to a path on the real disk. */
+  readonly real?: (path: string) => string;
 }
 
 /** A resolved command: a Node.js program, `ENOENT`, or a description of something that cannot be simulated. */
@@ -53,7 +55,9 @@ export function commandOf(files: CommandFiles, file: string, args: readonly stri
   const path = paths.find((one) => files.isFile(one));
   // A program that exists on the real machine is reported as unsupported rather than missing.
   if (path === undefined)
-    return [...paths, ...installedPathsOf(file, place)].some((one) => existsSync(one)) ? refused : 'ENOENT';
+    return [...paths, ...installedPathsOf(file, place)].some((one) => existsSync(place.real?.(one) ?? one))
+      ? refused
+      : 'ENOENT';
   const real = files.realPath(path);
   const [first = ''] = files.read(real)!.split('\n', 1);
   const isNode = /^#!.*\b(node|tsx|ts-node)\b/.test(first) || /\.[cm]?[jt]s$/.test(real);

@@ -25,6 +25,7 @@ import { MadeText } from './made-text.ts';
 import { MemoryDisk, type MemoryDiskOptions } from './memory-disk.ts';
 import { Pages } from './pages.ts';
 import { requirePermission, USER, WRITE } from './permissions.ts';
+import { type ProgramPaths, pathsOf } from './program-paths.ts';
 import { Watchers } from './watchers.ts';
 
 export interface FileSystemOptions extends MemoryDiskOptions {
@@ -54,6 +55,13 @@ function spaceCallOf([from, to]: readonly Naming[], before: readonly (Inode | nu
 /** The inode number of synthetic directories and devices. All other inode numbers are higher. */
 const SYNTHETIC_INODE = 1;
 
+/** Mounted files have numbers from here on, above those of the files that programs create. */
+const FIRST_MOUNTED_INODE = 2 ** 29;
+const FNV_PRIME = 0x01000193;
+
+/** Momus's store is hidden, because a project has none during its first run. */
+const STORE = '.momus';
+
 /**
  * The file system of a simulated machine. It outlives processes, and a power loss discards unsynced changes (see
  * `MemoryDisk`). This class has the primitive operations; the system calls built on them are in `names.ts`,
@@ -61,6 +69,7 @@ const SYNTHETIC_INODE = 1;
  */
 export class FileSystem extends MemoryDisk<FileSystemOptions> {
   readonly root: Inode;
+  readonly paths: ProgramPaths;
   readonly watchers = new Watchers();
   /** The inodes at which `folders` are mounted. */
   readonly mounts = new Set<Inode>();
@@ -72,6 +81,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     super(options);
     this.root = this.newInode(DIRECTORY | 0o755);
     this.root.links = 1;
+    this.paths = pathsOf(options.run);
+    if (this.paths.view !== null) this.root.redirect = (path) => this.paths.redirect(path);
   }
 
   /** Creates an unlinked directory, regular file, symbolic link or device. */
@@ -102,16 +113,18 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   }
 
   /** Mounts a directory of the real disk at `at`. Its contents count as synced, and changes to them stay in memory. */
-  mount(folder: HostFolder, at = folder.path): void {
-    for (const { path, target } of folder.links)
+  mount(folder: HostFolder, at = this.paths.seen(folder.path)): void {
+    const isFixed = this.paths.view !== null && at !== folder.path;
+    for (const { path, target } of isFixed ? [] : folder.links)
       this.placeAt(path, () => this.newInode(SYMLINK | 0o777, { target }));
-    this.placeAt(at, (name) => {
+    const make = (name: string) => {
       const entry: HostEntry = { name, kind: 'directory', executable: true, size: 0, target: null };
-      const inode = this.hostInode(folder, folder.path, entry);
+      const inode = this.hostInode(folder, folder.path, entry, this.mountedId(0, at));
       this.folders.push(folder);
       this.mounts.add(inode);
       return inode;
-    });
+    };
+    this.placeAt(at, make, isFixed);
   }
 
   /**
@@ -269,7 +282,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   }
 
   /** Creates an inode and its parent directories, unless the path exists. They count as synced. */
-  private placeAt(path: string, make: (name: string) => Inode): void {
+  private placeAt(path: string, make: (name: string) => Inode, isMount = false): void {
     let directory = this.root;
     const parts = path.split('/').filter((part) => part !== '');
     const last = parts.pop();
@@ -278,7 +291,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     for (const name of parts) {
       const existing = namesIn(directory).get(name);
       if (existing !== undefined && !isDirectory(existing)) throw new FileError('ENOTDIR');
-      directory = existing ?? this.placeSafely(directory, name, this.newInode(DIRECTORY | 0o755));
+      const id = isMount ? this.mountedId(directory.id, name) : undefined;
+      directory = existing ?? this.placeSafely(directory, name, this.newInode(DIRECTORY | 0o755, {}, id));
     }
     if (!namesIn(directory).has(last)) this.placeSafely(directory, last, make(last));
   }
@@ -288,21 +302,43 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     return Object.assign(inode, { parent: directory, name, links: 1 });
   }
 
-  private hostInode(folder: HostFolder, path: string, { kind, executable, size, target }: HostEntry): Inode {
-    if (kind === 'link') return this.newInode(SYMLINK | 0o777, { target: target! });
+  /**
+   * The inode number of a mounted file: a hash of its name and its directory's number, so that no number depends on which other files are
+   * installed. Undefined if programs see real paths; files are then numbered consecutively.
+   */
+  private mountedId(directory: number, name: string): number | undefined {
+    if (this.paths.view === null) return undefined;
+    let hash = directory;
+    for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), FNV_PRIME);
+    return FIRST_MOUNTED_INODE + (hash >>> 3);
+  }
+
+  private hostInode(folder: HostFolder, path: string, entry: HostEntry, id: number | undefined): Inode {
+    const { kind, executable, size, target } = entry;
+    const elsewhere = kind === 'directory' && path !== folder.path ? this.paths.mountedAt(path) : undefined;
+    if (kind === 'link' || elsewhere !== undefined)
+      return this.newInode(
+        SYMLINK | 0o777,
+        { target: elsewhere ?? this.paths.linkTarget(path, target!) },
+        id,
+      );
     if (kind === 'file') {
       const data = new Pages(() => {
         if (this.options.run) inputsOf(this.options.run).noteRead(path);
         return folder.read(path);
       }, size);
-      return this.newInode(REGULAR | (executable ? 0o755 : 0o644), { data });
+      return this.newInode(REGULAR | (executable ? 0o755 : 0o644), { data }, id);
     }
-    const directory = this.newInode(DIRECTORY | 0o755);
+    const directory = this.newInode(DIRECTORY | 0o755, {}, id);
     directory.names = () => {
       const names = new Map<string, Inode>();
       directory.names = names;
-      for (const entry of folder.list(path))
-        this.placeSafely(directory, entry.name, this.hostInode(folder, `${path}/${entry.name}`, entry));
+      for (const child of folder.list(path)) {
+        const { name } = child;
+        if (name === STORE && this.paths.view !== null) continue;
+        const inode = this.hostInode(folder, `${path}/${name}`, child, this.mountedId(directory.id, name));
+        this.placeSafely(directory, name, inode);
+      }
       return names;
     };
     return directory;

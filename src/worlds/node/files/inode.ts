@@ -54,6 +54,8 @@ export interface Inode {
   /** The directory and name of its most recent link. A directory has only one. */
   parent: Inode | null;
   name: string;
+  /** Set on the root: rewrites an absolute path before it is looked up (`ProgramPaths.redirect`). */
+  redirect?: (path: string) => string;
 }
 
 /** Points a directory entry at an inode, or removes the entry if `inode` is null. */

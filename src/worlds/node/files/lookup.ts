@@ -30,7 +30,7 @@ const MAX_NAME_BYTES = 255;
 export function lookup(root: Inode, path: string, lastLink: LastLink, { creates = false } = {}): Place {
   if (path === '') throw new FileError('ENOENT');
   if (longerThan(path, MAX_PATH_BYTES)) throw new FileError('ENAMETOOLONG');
-  let parts = partsOf(path);
+  let parts = partsOf(root.redirect?.(path) ?? path);
   let slash = path.endsWith('/');
   let links = 0;
   let directory = root;
@@ -66,7 +66,8 @@ export function lookup(root: Inode, path: string, lastLink: LastLink, { creates 
  * needs a full `lookup` (symbolic links, dots, possible errors). Module loaders probe many missing files, and
  * exceptions would dominate their cost.
  */
-export function glance(root: Inode, path: string): Inode | null | undefined {
+export function glance(root: Inode, given: string): Inode | null | undefined {
+  const path = root.redirect?.(given) ?? given;
   let inode = root;
   for (let start = 1, end = 0; end < path.length; start = end + 1) {
     end = path.indexOf('/', start);

@@ -17,6 +17,7 @@ import { type FileTraceEvent, lossesOf, type SizedFile } from './file-trace.ts';
 import type { HostFolder } from './host-folder.ts';
 import { type Inode, isDirectory, namesIn, pathOf } from './inode.ts';
 import type { OuterFiles } from './outer-files.ts';
+import type { ProgramPaths } from './program-paths.ts';
 
 export interface MemoryDiskOptions {
   readonly random: RandomStream;
@@ -51,6 +52,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
   /** The only directory that corruption hits. */
   dataDirectory = '';
   abstract readonly root: Inode;
+  abstract readonly paths: ProgramPaths;
   protected readonly options: Options;
   protected readonly unsynced: UnsyncedChanges<Inode>;
   protected readonly space: DiskSpace<Inode>;
@@ -195,8 +197,9 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
 
   /** Formats a path for reports: relative to the project, if it is inside one. */
   shown(path: string): string {
-    const project = this.folders.find((folder) => path.startsWith(`${folder.path}/`));
-    return project === undefined ? path : path.slice(project.path.length + 1);
+    const real = this.paths.real(path);
+    const project = this.folders.find((folder) => real.startsWith(`${folder.path}/`));
+    return project === undefined ? path : real.slice(project.path.length + 1);
   }
 
   /** Returns the report path of a file, or of the entry `name` in a directory. */

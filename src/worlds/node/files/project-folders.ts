@@ -76,7 +76,8 @@ export function foldersAbove(file: string): string[] {
   }
 }
 
-function hostFolder(path: string): HostFolder {
+/** Returns the cached view of one real directory. */
+export function hostFolder(path: string): HostFolder {
   let folder = known.get(path);
   if (folder === undefined) known.set(path, (folder = new HostFolder(path)));
   return folder;

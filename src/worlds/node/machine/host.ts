@@ -17,7 +17,7 @@ import { layOut } from '../files/layout.ts';
 import { isRunning } from '../process/current-process.ts';
 import { Process } from '../process/process.ts';
 import type { ProcessEnd, ProcessObserver } from '../process/process-end.ts';
-import type { ProgramToRun } from '../process/program.ts';
+import { type ProgramToRun, withSeenPaths } from '../process/program.ts';
 import { type ChildProcess, Children } from './children.ts';
 import { drawFileCalls, drawFileSystem } from './drawn-disk.ts';
 import type { HostTurns } from './host-turns.ts';
@@ -261,8 +261,9 @@ export class Host implements Machine, Kernel {
   }
 
   /** Starts a program. Its first line runs after a startup delay. */
-  run(program: ProgramToRun): Running {
+  run(given: ProgramToRun): Running {
     this.isUsed = true;
+    const program = withSeenPaths(given, this.files.paths);
     const running: Running = { program, pid: this.newPid(), process: null };
     this.running.add(running);
     this.latest = running;
@@ -329,8 +330,7 @@ export class Host implements Machine, Kernel {
 
   /** Injects a fault while `pass` runs the other events that are due now, so that it may strike inside one of them. */
   strikeAmid(pass: () => void, inject: () => void): void {
-    const { strikes } = this;
-    const strike = this.awaitFault(strikes.int(2 ** strikes.int(DOUBLINGS)), inject);
+    const strike = this.awaitFault(this.strikes.int(2 ** this.strikes.int(DOUBLINGS)), inject);
     pass();
     strike();
   }

@@ -4,6 +4,7 @@ import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 import { withScope } from './scopes.ts';
 import { javascriptIn } from './source-maps.ts';
+import { withSourceUrl } from './source-urls.ts';
 
 /** Parameters of the function into which Node wraps a CommonJS module. */
 const PARAMETERS = 'exports, require, module, __filename, __dirname';
@@ -59,7 +60,8 @@ export function contextify(owner: Owner, real: Binding): Binding {
       mayBeEsModule: boolean,
     ) {
       const found = { __proto__: null, cachedDataRejected: false, canParseAsESM: false };
-      const text = withScope(filename, javascriptIn(owner, filename, content));
+      const code = withScope(filename, javascriptIn(owner, filename, content));
+      const text = withSourceUrl(owner.kernel.files.paths, filename, code);
       try {
         return { ...found, ...realm.scripts!.compile({ text, parameters: PARAMETERS, filename }) };
       } catch (error) {

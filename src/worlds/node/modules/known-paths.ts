@@ -22,15 +22,16 @@ const known = new WeakMap<HostFolder, Map<string, KnownPaths>>();
 export class PathMemory {
   private readonly files: FileSystem;
   private readonly cache: Record<string, string>;
-  private readonly main: string;
+  private readonly key: string;
   private readonly project: HostFolder | undefined;
 
   /** `cache` is the program's `Module._pathCache`. */
   constructor(files: FileSystem, cache: Record<string, string>, main: string) {
     this.files = files;
     this.cache = cache;
-    this.main = main;
-    this.project = files.folders.find(({ path }) => main.startsWith(`${path}/`));
+    // The results contain fixed paths, which depend on the directories that the run can see.
+    this.key = [main, ...files.folders.map(({ path }) => path)].join('\0');
+    this.project = files.folders.find(({ path }) => files.paths.real(main).startsWith(`${path}/`));
   }
 
   /** Seeds the program's cache from earlier processes, unless the searched directories have changed. */
@@ -50,11 +51,11 @@ export class PathMemory {
     ];
     if (!this.isUnchanged(searched)) return;
     const programs = known.get(project) ?? new Map<string, KnownPaths>();
-    known.set(project, programs.set(this.main, { found, count, searched }));
+    known.set(project, programs.set(this.key, { found, count, searched }));
   }
 
   private get known(): KnownPaths | undefined {
-    return this.project && known.get(this.project)?.get(this.main);
+    return this.project && known.get(this.project)?.get(this.key);
   }
 
   private isUnchanged(paths: readonly string[]): boolean {

@@ -8,6 +8,7 @@ import { type Inode, pathOf } from '../files/inode.ts';
 import { find, glance, lookup } from '../files/lookup.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
+import { type CompilerOptions, compilerOptionsOf } from './tsconfig.ts';
 import { javascriptExtension, meantFile } from './typescript-imports.ts';
 
 /** The suffixes that Node's loaders try for a package's `main`, in order, and the index files that they try next. */
@@ -28,6 +29,12 @@ export class ModuleFiles {
     this.disk = disk;
   }
 
+  compilerOptions(file: string): CompilerOptions {
+    const { paths } = this.disk;
+    const options = compilerOptionsOf(paths.real(file));
+    return options.baseUrl === undefined ? options : { ...options, baseUrl: paths.seen(options.baseUrl) };
+  }
+
   isFile(path: string): boolean {
     return this.find(path)?.data != null;
   }
@@ -41,8 +48,9 @@ export class ModuleFiles {
   }
 
   /** Resolves symbolic links. */
-  realPath(path: string): string {
-    const { root } = this.disk;
+  realPath(given: string): string {
+    const { root, paths } = this.disk;
+    const path = paths.redirect(given);
     // The path has no symbolic links, or does not exist.
     if (glance(root, path) !== undefined || this.find(path) === null) return path;
     const { directory, name } = lookup(root, path, 'follow');

@@ -7,6 +7,7 @@ import { linksByName } from './link.ts';
 import type { Evaluation } from './modules.ts';
 import { withScope } from './scopes.ts';
 import { javascriptIn } from './source-maps.ts';
+import { withSourceUrl } from './source-urls.ts';
 import { isTypeScript } from './typescript.ts';
 
 /**
@@ -30,7 +31,7 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
       if (typeof rest[0] === 'string' && isTypeScript(url))
         marked[0] = javascriptIn(owner, fileURLToPath(url), rest[0]);
       if (typeof marked[0] === 'string' && url.startsWith('file:'))
-        marked[0] = withScope(fileURLToPath(url), marked[0]);
+        marked[0] = withSourceUrl(owner.kernel.files.paths, url, withScope(fileURLToPath(url), marked[0]));
       super(url, context ?? realm.context, ...marked);
     }
 

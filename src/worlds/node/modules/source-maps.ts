@@ -4,14 +4,15 @@ import { javascriptOf, TypeScriptMistake } from './typescript.ts';
 /**
  * Converts a file's text to JavaScript. For compiled code, enables source maps so that stacks show the original lines.
  */
-export function javascriptIn({ realm }: Owner, file: string, text: string): string {
+export function javascriptIn({ realm, kernel }: Owner, file: string, text: string): string {
+  const { paths } = kernel.files;
   let code: string;
   try {
-    code = javascriptOf(file, text);
+    code = javascriptOf(paths.real(file), text);
   } catch (error) {
     if (!(error instanceof TypeScriptMistake)) throw error;
     const syntaxError = new realm.global.SyntaxError(error.message);
-    syntaxError.stack = `${error.place}\n\n${syntaxError.stack}`;
+    syntaxError.stack = `${paths.seenIn(error.place)}\n\n${syntaxError.stack}`;
     throw syntaxError;
   }
   if (code === text || !code.includes('\n//# sourceMappingURL=data:')) return code;

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { compilerOptionsOf } from './tsconfig.ts';
+import type { CompilerOptions } from './tsconfig.ts';
 import { isTypeScript } from './typescript.ts';
 
 /** The file system in which imports are resolved. */
@@ -8,6 +8,7 @@ interface Files {
   isFile(path: string): boolean;
   /** Returns a file's text, or undefined if it does not exist. */
   read(path: string): string | undefined;
+  compilerOptions(file: string): CompilerOptions;
 }
 
 /** The suffixes tried for an import without an extension, in order. */
@@ -50,7 +51,7 @@ function fileAt(files: Files, path: string): string | undefined {
 }
 
 function resolveAlias(files: Files, specifier: string, from: string): string | undefined {
-  const { paths = {}, baseUrl } = compilerOptionsOf(from);
+  const { paths = {}, baseUrl } = files.compilerOptions(from);
   if (baseUrl === undefined) return undefined;
   for (const [pattern, targets] of Object.entries(paths)) {
     const [start = '', end] = pattern.split('*');

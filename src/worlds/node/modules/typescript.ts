@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import module, { createRequire } from 'node:module';
+import { basename } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { shownFile } from '../../../core/text/place.ts';
 import { compilerOptionsOf } from './tsconfig.ts';
@@ -83,7 +84,7 @@ function compiled(file: string, text: string): string {
   }
   const options = {
     loader: file.endsWith('x') ? 'tsx' : 'ts',
-    sourcefile: file,
+    sourcefile: sourceNameOf(file),
     sourcemap: 'inline',
     sourcesContent: false,
     target: `node${process.versions.node}`,
@@ -105,10 +106,19 @@ function transformedByNode(file: string, text: string): string | undefined {
   const { stripTypeScriptTypes } = module as WithStripping;
   if (file.endsWith('x') || /^\s*@\w/m.test(text)) return undefined;
   try {
-    return stripTypeScriptTypes?.(text, { mode: 'transform', sourceMap: true, sourceUrl: file });
+    return stripTypeScriptTypes?.(text, {
+      mode: 'transform',
+      sourceMap: true,
+      sourceUrl: sourceNameOf(file),
+    });
   } catch {
     return undefined;
   }
+}
+
+/** The name of a file in its own source map. It is relative, so programs resolve it to the fixed path, and debuggers to the real one. */
+function sourceNameOf(file: string): string {
+  return basename(file).replace(/[%#?:]/g, encodeURIComponent);
 }
 
 function esbuildNear(file: string): Esbuild | undefined {

@@ -1,5 +1,8 @@
 import { fileURLToPath } from 'node:url';
+import type { ProgramPaths } from '../files/program-paths.ts';
+import { withoutSourceUrls } from '../modules/source-urls.ts';
 import { INITIAL_STACK_LIMIT, VISIBLE_STACK_DEPTH } from '../realm/globals.ts';
+import type { Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 
 /** The directory of Momus's own modules. */
@@ -14,13 +17,19 @@ const REALM = /[\\/]realm\.\w+/;
  * where the simulator called the program, only async frames are kept, and only during a microtask of the program's
  * realm. They are the program's own functions that await the current one.
  */
-export function withoutSimulator(trace: readonly NodeJS.CallSite[], limit: unknown): NodeJS.CallSite[] {
+export function withoutSimulator(
+  trace: readonly NodeJS.CallSite[],
+  limit: unknown,
+  paths: ProgramPaths,
+): NodeJS.CallSite[] {
+  // Modules of Momus that a program imports have fixed paths.
+  const imported = paths.seen(MOMUS);
   const kept: NodeJS.CallSite[] = [];
   let isBelow = false;
   let inMicrotask = false;
   for (const frame of trace) {
     const file = fileOf(frame);
-    const isOwn = file.startsWith(MOMUS);
+    const isOwn = file.startsWith(MOMUS) || file.startsWith(imported);
     isBelow ||= isOwn && CALLER.test(file);
     inMicrotask ||= isOwn && REALM.test(file) && frame.getFunctionName() === 'drain';
     if (isBelow) {
@@ -30,6 +39,18 @@ export function withoutSimulator(trace: readonly NodeJS.CallSite[], limit: unkno
     else if (fileOf(kept.at(-1)) === 'node:vm') kept.pop();
   }
   return limit === INITIAL_STACK_LIMIT ? kept.slice(0, VISIBLE_STACK_DEPTH) : kept;
+}
+
+/** Formats a stack with the realm's own function, or as V8 does if there is none yet. */
+export function formatStack(
+  describe: Untyped,
+  global: unknown,
+  error: unknown,
+  frames: readonly NodeJS.CallSite[],
+): unknown {
+  return withoutSourceUrls(
+    describe?.(global, error, frames) ?? `${error}\n    at ${frames.join('\n    at ')}`,
+  );
 }
 
 /** Cuts a stack where the simulator called the innermost program. The frames below belong to suspended processes. */

@@ -20,7 +20,7 @@ import { EventLoop } from './event-loop.ts';
 import { emitExit } from './exit-event.ts';
 import { describeFatal, handlesUncaught } from './fatal-error.ts';
 import { Interruption } from './interruption.ts';
-import { withoutOthers, withoutSimulator } from './own-frames.ts';
+import { formatStack, withoutOthers, withoutSimulator } from './own-frames.ts';
 import type { ProcessEnd, ProcessListener, ProcessObserver } from './process-end.ts';
 import { processFields } from './process-fields.ts';
 import type { ProgramToRun } from './program.ts';
@@ -271,8 +271,8 @@ export class Process implements Owner, Runner {
   describeStack(global: unknown, error: unknown, trace: readonly NodeJS.CallSite[]): unknown {
     // Code that is still unwinding after the process has ended can also read a stack.
     const { stackTraceLimit } = this.alive ? this.realm.global.Error : Error;
-    const seen = withoutSimulator(trace, stackTraceLimit);
-    const stack = this.stackDescriber?.(global, error, seen) ?? `${error}\n    at ${seen.join('\n    at ')}`;
+    const seen = withoutSimulator(trace, stackTraceLimit, this.kernel.files.paths);
+    const stack = formatStack(this.stackDescriber, global, error, seen);
     this.observer?.onStack?.(this, error, stack);
     return stack;
   }

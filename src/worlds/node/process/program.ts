@@ -1,5 +1,6 @@
 import type { AskForInput } from '../../../core/world/program-input.ts';
 import type { OpenFile } from '../files/open-file.ts';
+import type { ProgramPaths } from '../files/program-paths.ts';
 import type { SocketPairEnd } from '../machine/socket-pair.ts';
 import type { ThreadToRun } from '../threads/thread-group.ts';
 import type { NodeFlags, ProgramText } from './node-command.ts';
@@ -27,4 +28,17 @@ export interface ProgramToRun {
   readonly isCommand?: boolean | undefined;
   /** Set for a worker thread. */
   readonly thread?: ThreadToRun | undefined;
+}
+
+/** Replaces the real paths of a program with the ones that simulated programs see. */
+export function withSeenPaths(program: ProgramToRun, paths: ProgramPaths): ProgramToRun {
+  if (paths.view === null) return program;
+  const { file, cwd, args, env, flags } = program;
+  return { ...program, ...paths.seenIn({ args, env, flags }), file: paths.seen(file), cwd: paths.seen(cwd) };
+}
+
+/** Replaces the fixed paths in a command line with the real ones, so that Momus can find its files. */
+export function withRealPaths(program: ProgramToRun, paths: ProgramPaths): ProgramToRun {
+  const args = program.args.map((argument) => paths.realArgument(argument));
+  return { ...program, file: paths.real(program.file), args };
 }

@@ -24,10 +24,12 @@ import { healAll } from '../../sim/faults/inject.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { worldOf } from '../../sim/world.ts';
+import { fixPaths, pathsOf } from '../files/program-paths.ts';
 import { hostFoldersOf } from '../files/project-folders.ts';
 import { BEGINNING, Host, type HostListener } from '../machine/host.ts';
 import { lanIn } from '../machine/lan-in.ts';
 import { keepScopes } from '../modules/scopes.ts';
+import { declareSourceUrls } from '../modules/source-urls.ts';
 import { evaluateOn } from '../process/evaluate.ts';
 import { CONTROL, ControlNode } from './control-node.ts';
 import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
@@ -108,7 +110,8 @@ class ServersRun {
     this.sites = nodes.map((id, i) => ({
       ...{ id, number: i + 1, address: networks[i]!.address, data: DATA, home: HOME },
     }));
-    const folders = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.sites));
+    const visible = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.sites));
+    const { folders } = fixPaths(sim, visible, sim.semantics.showsHost ? null : inputs.paths);
     const { machine = (one) => new SimulatedServers(one, folders) } = options;
     for (const [i, site] of this.sites.entries()) {
       const logs = folder === null ? null : join(folder, 'logs', site.id);
@@ -125,6 +128,7 @@ class ServersRun {
     });
     sim.machines.set(CLIENTS, this.controlHost);
     keepScopes(options.halt?.evaluates ?? false);
+    declareSourceUrls(options.halt?.isInspected ?? false);
     haltIn({ sim, hosts: this.hostsAtHalt() }, options.halt);
   }
 
@@ -222,12 +226,13 @@ class ServersRun {
     const { module, system, workload, bugs, parameters, timeout, random } = this.options;
     const { watchesLeaders = true, changesMembers = false } = this.options;
     const seed = String(random.fork('clients').uint32());
+    const paths = pathsOf(this.sim);
     return {
-      module,
+      module: paths.seen(module),
       system,
       workload,
       bugs,
-      parameters,
+      parameters: paths.seenIn(parameters),
       watchesLeaders,
       changesMembers,
       timeout,

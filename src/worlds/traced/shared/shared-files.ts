@@ -94,7 +94,9 @@ export class SharedFiles implements OuterFiles, SharedDisk {
 
   isUnchanged(path: string, own: Inode): boolean {
     return (
-      this.inMemory.has(own) || own.device !== null || (this.isOfProject(own) && this.real(path) === path)
+      this.inMemory.has(own) ||
+      own.device !== null ||
+      (this.isOfProject(own) && this.real(path) === this.simulated.paths.real(path))
     );
   }
 

@@ -14,5 +14,6 @@ test('programs', async ({ host, record }) => {
   };
   for (const [kind, command] of Object.entries(commands))
     await record(kind, null, async () => (await host('box').run(...command)).stdout);
+  await record('test', null, async () => here('.').length);
   readFileSync(here('missing.txt'));
 });

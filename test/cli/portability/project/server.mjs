@@ -29,7 +29,7 @@ export const system = {
         async invoke({ f, value }) {
           if (isFirst) {
             isFirst = false;
-            return { type: 'fail', error: `${here('.')} ${await send(node, 'about')}` };
+            return { type: 'fail', error: `${here('.')} ${here('.').length} ${await send(node, 'about')}` };
           }
           if (f === 'read') return { type: 'ok', value: JSON.parse(await send(node, 'read')) };
           await send(node, JSON.stringify(value));

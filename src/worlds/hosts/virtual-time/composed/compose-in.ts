@@ -13,6 +13,7 @@ import type { ComposeProject } from '../../../compose/project.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { realPathOf } from '../../../node/files/host-folder.ts';
+import { pathsOf } from '../../../node/files/program-paths.ts';
 import { inputsOf } from '../../../servers/run-inputs.ts';
 import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
@@ -62,7 +63,12 @@ async function stackOf(
   { images, variables = {} }: Pick<ComposeRequest, 'images' | 'variables'>,
   sim: RunOfServices['sim'],
 ): Promise<ComposedStack> {
-  const env = { ...process.env, ...valuesOf(variables), ...options.env };
+  // The test's variables may name files of the project, such as the source of a bind mount.
+  const given = Object.entries(options.env ?? {}).map(([name, value]) => [
+    name,
+    pathsOf(sim).real(String(value)),
+  ]);
+  const env = { ...process.env, ...valuesOf(variables), ...Object.fromEntries(given) };
   const directory = dirname(files[0] ?? '');
   const isInRoot = !sim.semantics.showsHost && realPathOf(directory) === inputsOf(sim).paths.project;
   const defaultName = isInRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;

@@ -37,7 +37,12 @@ export function startChild(
   const { kernel, program, pid } = owner;
   const cwd = folderFor(owner, options.cwd);
   if (typeof cwd === 'number') return cwd;
-  const place = { cwd, env: environment(options.envPairs ?? []), installedIn: kernel.installedIn };
+  const place = {
+    cwd,
+    env: environment(options.envPairs ?? []),
+    installedIn: kernel.installedIn,
+    real: (path: string) => kernel.files.paths.real(path),
+  };
   const [, ...args] = [...options.args].map(String);
   const found = outside(() => commandOf(new ModuleFiles(kernel.files), String(options.file), args, place));
   if (typeof found !== 'string' && 'refused' in found)

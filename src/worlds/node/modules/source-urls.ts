@@ -1,0 +1,41 @@
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { ProgramPaths } from '../files/program-paths.ts';
+
+/**
+ * Modules are compiled under their fixed paths, but debuggers and coverage tools need the real files. For these tools, each module declares its
+ * real URL in a `sourceURL` comment. V8 also prints that URL in stack traces, so `withoutSourceUrls` restores the fixed path there.
+ */
+
+/** The name of each module, by the URL that it declares. */
+const names = new Map<string, string>();
+
+/** Matches the URL in a line of a stack trace. */
+const FRAME_URL = /(?<=^ +at .*)file:\/\/\S+?(?=:\d+:\d+)/gm;
+
+let areDeclared = false;
+
+/** Sets whether modules that are compiled from now on declare their real URLs. */
+export function declareSourceUrls(isInspected: boolean): void {
+  const { NODE_V8_COVERAGE, VSCODE_INSPECTOR_OPTIONS } = process.env;
+  const hasFlag = process.execArgv.some((flag) => flag.startsWith('--inspect'));
+  areDeclared = isInspected || hasFlag || Boolean(NODE_V8_COVERAGE || VSCODE_INSPECTOR_OPTIONS);
+}
+
+/** Appends the `sourceURL` comment to a module's text if a tool needs it. `name` is the module's path or URL. */
+export function withSourceUrl(paths: ProgramPaths, name: string, text: string): string {
+  if (!areDeclared || /^\/\/[#@] sourceURL=/m.test(text)) return text;
+  const given = name.startsWith('file:') ? new URL(name) : undefined;
+  const file = given === undefined ? name : fileURLToPath(given);
+  const real = paths.real(file);
+  if (real === file) return text;
+  // V8 ignores a URL that contains a quote.
+  const url = `${pathToFileURL(real).href}${given?.search ?? ''}`.replaceAll("'", '%27');
+  names.set(url, name);
+  return `${text}\n//# sourceURL=${url}`;
+}
+
+/** Returns a stack as it would be without `sourceURL` comments. Programs may format stacks as any value. */
+export function withoutSourceUrls<Stack>(stack: Stack): Stack {
+  if (names.size === 0 || typeof stack !== 'string') return stack;
+  return stack.replace(FRAME_URL, (url) => names.get(url) ?? url) as Stack;
+}
