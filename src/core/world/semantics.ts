@@ -80,7 +80,7 @@ export interface Semantics {
    * unwritten data, and a full disk fails every write and nothing else.
    */
   readonly coarseDisk: boolean;
-  /** A spec test without nemeses does not poll its servers for leaders, so its report shows none. */
+  /** A spec test without nemeses does not poll its servers for leaders, so its report shows none. The first poll of a user's server comes 250 ms late. */
   readonly unwatchedLeaders: boolean;
   /**
    * Runs see details of the real machine: the paths of the project and of programs, the shell's PATH, the owners, modes and times of files, the

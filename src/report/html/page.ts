@@ -105,6 +105,7 @@ export class PageMaker {
         fields: trace.fields.all,
         faults,
         downs: [...trace.downsUntil(end), ...downsByFaults(faults, trace.knowsStarts)],
+        hasTracedDisks: trace.hasTracedDisks || undefined,
       },
       { op: operations.table, message: messages, step: near.steps, change: near.changes, log: trace.logs },
       texts.all,

@@ -43,6 +43,8 @@ export class TraceTables {
   private readonly clocks = new Map<string, number>();
   /** Whether the trace records process starts. Without them, the length of a downtime is unknown. */
   knowsStarts = false;
+  /** Whether a traced program has changed a file. */
+  hasTracedDisks = false;
 
   constructor(nodes: Names, texts: Texts) {
     this.nodes = nodes;
@@ -63,6 +65,7 @@ export class TraceTables {
         this.step(time, STEP.timer, happening.node, texts.number(happening.name));
         break;
       case 'disk':
+        this.hasTracedDisks ||= happening.isTraced === true;
         this.step(time, STEP.disk, happening.node, texts.number(diskCall(happening)));
         break;
       case 'synced': {

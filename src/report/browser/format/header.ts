@@ -36,6 +36,8 @@ export interface Header {
   readonly fields: readonly string[];
   readonly faults: readonly Fault[];
   readonly downs: readonly Down[];
+  /** Whether traced programs changed files. Their syncs and their output are then in the trace. */
+  readonly hasTracedDisks?: true | undefined;
   readonly tables: Readonly<Record<TableName, Packed>>;
   /** The number of texts, the size in bytes of their encoded lengths, and the size of the texts themselves. */
   readonly texts: { readonly rows: number; readonly lengths: number; readonly bytes: number };

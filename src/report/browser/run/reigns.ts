@@ -35,7 +35,7 @@ export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory, 
         {
           node,
           name: when === undefined ? name : `${name}, ${fields[era]} ${when}`,
-          // Servers are polled, and the first poll comes a quarter of a second after the clients start.
+          // Servers are polled, and the first poll may come a quarter of a second after the clients start.
           begin: role < 0 && i === 0 ? Math.min(time, Math.max(start, time - POLL)) : time,
           end: Math.min(roles[i + 1]?.time ?? end, down?.begin ?? end),
         },

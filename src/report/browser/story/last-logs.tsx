@@ -17,10 +17,12 @@ export function LastLogs({ store, finding }: { readonly store: Store; readonly f
   const { log, header } = run;
   const span = spanOf(run, finding);
   const lines = span === undefined ? [] : linesUntil(run, span.end);
-  if (lines.length === 0) return null;
+  // For a traced server, say so: an empty lane could also mean that its output was not recorded.
+  if (lines.length === 0 && (span === undefined || !header.hasTracedDisks)) return null;
   return (
     <section>
       <h2>Last log lines of each node</h2>
+      {lines.length === 0 && <p>No node had written to standard output or standard error by then.</p>}
       <ol class="log">
         {lines.map((id) => (
           <li key={id} class={isGrave(log.level[id]!) ? 'said wrong' : ''}>

@@ -11,6 +11,7 @@ import { Command } from './command.tsx';
 import { Cycle } from './cycle.tsx';
 import { Facts } from './facts.tsx';
 import { LastLogs } from './last-logs.tsx';
+import { LastSyncs } from './last-syncs.tsx';
 import { Message, pointsAt } from './message.tsx';
 import { NodeLog } from './node-log.tsx';
 import { Stack } from './stack.tsx';
@@ -84,6 +85,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
       <Chain store={store} finding={finding} />
       <Meanwhile store={store} finding={finding} />
       <Trail store={store} />
+      {event === null && <LastSyncs store={store} finding={finding} />}
       {event === null && <LastLogs store={store} finding={finding} />}
       {event !== null && since === undefined && (
         <NodeLog store={store} node={event.node} around={event.time} />

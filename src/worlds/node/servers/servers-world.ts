@@ -234,6 +234,8 @@ class ServersRun {
       bugs,
       parameters: paths.seenIn(parameters),
       watchesLeaders,
+      // Built-in servers keep the delay, because their published seeds and results depend on it.
+      pollsAtOnce: this.options.isOfUser === true && !this.sim.semantics.unwatchedLeaders,
       changesMembers,
       timeout,
       seed,

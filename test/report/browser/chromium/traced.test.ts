@@ -51,9 +51,10 @@ test.runIf(TRACING.isMet() && ETCD.isMet())(
     const syncs = calls.filter(([, , y, width, height]) => width === 4 && height === 4 && nodeAt(y, 15));
     for (const [name, drawn] of Object.entries({ arrows, leaders, syncs }))
       expect(drawn, name).not.toEqual([]);
-    expect(new Set(await page.locator('aside .log b').allTextContents())).toEqual(
-      new Set(['n1', 'n2', 'n3']),
-    );
+    for (const list of ['.log:not(.syncs)', '.syncs'])
+      expect(new Set(await page.locator(`aside ${list} b`).allTextContents()), list).toEqual(
+        new Set(['n1', 'n2', 'n3']),
+      );
     expect(problems).toEqual([]);
   },
 );

@@ -59,10 +59,9 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     bootstrap: (done) =>
       answer(done, async () => {
         await cluster.bootstrap();
-        if (task.watchesLeaders && deployment.leads !== undefined)
-          endWatch = every(LEADER_POLL_MS, async () =>
-            simulation.leads(JSON.stringify(await cluster.leaders())),
-          );
+        if (!task.watchesLeaders || deployment.leads === undefined) return;
+        const poll = async () => simulation.leads(JSON.stringify(await cluster.leaders()));
+        endWatch = every(LEADER_POLL_MS, poll, task.pollsAtOnce ? 0 : LEADER_POLL_MS);
       }),
     recover: (done) =>
       answer(done, async () => {

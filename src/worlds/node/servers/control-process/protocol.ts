@@ -12,6 +12,8 @@ export interface ControlTask {
   readonly nodes: readonly NodeSite[];
   /** Whether to poll the nodes for leaders. */
   readonly watchesLeaders: boolean;
+  /** Whether the first poll for leaders comes when the clients start, rather than one interval later. */
+  readonly pollsAtOnce: boolean;
   /** Whether nodes leave and rejoin the cluster. */
   readonly changesMembers: boolean;
   /** Seed for the clients' random numbers. */
