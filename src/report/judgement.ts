@@ -4,6 +4,7 @@ import { counted } from '../core/text/counts.ts';
 import { BLIND_SPOTS, blindSpotTexts, remarkLines } from './blind-spots.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, nameText, wrap } from './layout.ts';
+import { withSourcePaths } from './printed.ts';
 import { proofTable } from './proof-table.ts';
 import type { Check, Finding, Judged } from './record/judged.ts';
 import type { Style } from './style.ts';
@@ -114,7 +115,7 @@ export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, 
   return Object.entries(output).map(([host, lines]) =>
     [
       `${indent}${nameText(host)} printed last:`,
-      ...lines.map((line) => `${indent}  ${cut(line, width - indent.length - 2)}`),
+      ...lines.map((line) => `${indent}  ${cut(withSourcePaths(line), width - indent.length - 2)}`),
     ].join('\n'),
   );
 }

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { PROJECT } from '../core/runtime/path-view.ts';
 import type { Printed } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
 import { SECOND } from '../core/world/nanos.ts';
@@ -17,9 +18,17 @@ export function printedText(
     .map(({ host, at, text }) => [
       paint.dim((at / SECOND).toFixed(3)),
       paint.dim(host),
-      stripVTControlCharacters(text),
+      withSourcePaths(stripVTControlCharacters(text)),
     ]);
   const left = more + lines.length - rows.length;
   const last = left === 0 ? '' : `\n  ${paint.dim(`and ${counted(left, 'more line')}: ${rest}`)}`;
   return `${table(rows, '  ')}${last}`;
+}
+
+/** A source location in the project, as in a stack trace of Node.js or Python. */
+const LOCATION = new RegExp(`(?:file://)?${PROJECT}/(?=[^\\s:"]+(?::\\d+|", line \\d+))`, 'g');
+
+/** Makes the source locations in a program's output relative to the project, so that editors can open them. */
+export function withSourcePaths(text: string): string {
+  return text.replace(LOCATION, '');
 }

@@ -17,6 +17,7 @@ test('it', async ({ record }) => {
   // Histories replace real paths, so encode them.
   await record('see', null, async () => Buffer.from(JSON.stringify(seen)).toString('hex'));
   await record('read', null, async () => readFileSync(process.env.DATA, 'utf8'));
+  console.log(stack());
   throw new Error('the end');
 });`;
 
@@ -41,7 +42,8 @@ test('a test sees its project and packages outside it at fixed paths, and replay
   symlinkSync(ROOT, join(first, 'node_modules/momus'));
   symlinkSync('../../../../../../library', join(first, 'node_modules/linked'));
   const { text } = await inShell(first, { DATA: join(first, 'data.txt') }, 'test', './it.test.ts');
-  expect(text).toContain('it.test.ts:12:9');
+  expect(text).toContain('it.test.ts:13:9');
+  expect(text).toContain('at stack (src/typed.ts:3:36)');
   const { id } = storedRun(first);
   const history = readFileSync(join(first, '.momus/runs', id, 'history.jsonl'), 'utf8');
   expect(history).toContain('"content"');
