@@ -5,7 +5,7 @@ import { tablesOf } from '../shared/mysql/session.ts';
 import { SqlClient } from '../shared/sql/client.ts';
 import { withLongTransactions } from '../shared/sql/long-transactions.ts';
 import { equalReplicas } from '../shared/sql/replicas.ts';
-import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { ALL_TABLES, SQL_SCHEMA } from '../shared/sql/schema.ts';
 import {
   type Cluster,
   type DeployOptions,
@@ -68,7 +68,10 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(openSession),
     integrity: {
-      'check-table': checkTables(openSession),
+      'check-table': checkTables(
+        openSession,
+        workload === 'sql' ? ALL_TABLES : ['lists', 'registers', 'elements'],
+      ),
       replicas: equalReplicas({ open: openCaughtUp, tables: tablesOf }),
     },
     newClient: (context) =>

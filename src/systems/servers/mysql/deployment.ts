@@ -6,7 +6,7 @@ import { setIsolation } from '../shared/mysql/session.ts';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
 import { withLongTransactions } from '../shared/sql/long-transactions.ts';
-import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { ALL_TABLES, SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { column, runAll, withSession } from '../shared/sql/session.ts';
 import {
   type Cluster,
@@ -64,7 +64,7 @@ export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeploymen
     ready: (node) => withSession(openSession(node), async () => true),
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(openSession),
-    integrity: { 'check-table': checkTables(openSession) },
+    integrity: { 'check-table': checkTables(openSession, ALL_TABLES) },
     newClient: (context) => new SqlClient(context, driver),
   };
   return withLongTransactions(deployment, parameters, longTransactionsOf(openSession));

@@ -1,7 +1,8 @@
+import { lostTable } from '../shared/sql/schema.ts';
 import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
 import type { IntegrityCheck } from '../toolkit.ts';
 import type { PrimaryOf } from './options.ts';
-import { tablesOf } from './server.ts';
+import { tablesOf, tablesUsedBy } from './server.ts';
 import { openSession } from './session.ts';
 
 /** The error codes data_corrupted and index_corrupted. */
@@ -13,13 +14,16 @@ const validIndexesOf = (table: string): string =>
   `WHERE indrelid = '${table}'::regclass AND indisvalid AND indisready ORDER BY relname`;
 
 /** Runs the extension amcheck on the primary: on indexes, and from version 14 on tables too. */
-export function amcheck(primary: PrimaryOf): IntegrityCheck {
+export function amcheck(primary: PrimaryOf, workload: string): IntegrityCheck {
   return {
     about: 'amcheck finds no corruption in any table or index',
     check: async (nodes) =>
-      withSession(openSession(await primary(nodes[0]!, nodes)), async (session) =>
-        findCorruption(session, await tablesOf(session), { checksRows: true }),
-      ),
+      withSession(openSession(await primary(nodes[0]!, nodes)), async (session) => {
+        const tables = await tablesOf(session);
+        return (
+          lostTable(tablesUsedBy(workload), tables) ?? findCorruption(session, tables, { checksRows: true })
+        );
+      }),
   };
 }
 

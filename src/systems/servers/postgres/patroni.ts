@@ -59,7 +59,7 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
     leads: async ({ address }) => (await ask(`http://${address}:${REST_PORT}/primary`)).ok,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(primaryBy, options.workload),
-    integrity: { amcheck: amcheck(primaryBy) },
+    integrity: { amcheck: amcheck(primaryBy, options.workload) },
     newClient: (context) => newClient(context, options, primaryBy),
   };
 }

@@ -1,4 +1,4 @@
-import { MEMBERS, SQL_SCHEMA, SQL_TABLES } from '../shared/sql/schema.ts';
+import { ALL_TABLES, SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { column, type SqlSession } from '../shared/sql/session.ts';
 import { ALL_MONEY, FIRST_ACCOUNT, type Nanos, type NodeSite } from '../toolkit.ts';
 import { connect } from './connection.ts';
@@ -33,7 +33,7 @@ const TABLE_OF: Readonly<Record<string, string>> = {
 
 /** The tables that a workload changes. */
 export function tablesUsedBy(workload: string): readonly string[] {
-  if (workload === 'sql') return [...SQL_TABLES, MEMBERS];
+  if (workload === 'sql') return ALL_TABLES;
   const table = Object.hasOwn(TABLE_OF, workload) ? TABLE_OF[workload] : undefined;
   return table === undefined ? Object.values(TABLE_OF) : [table];
 }

@@ -37,7 +37,7 @@ export function singleDeployment(options: ClusterOptions, legacyClients = false)
     leads: legacyClients ? answers : async () => true,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(firstNode, options.workload),
-    integrity: { amcheck: amcheck(firstNode) },
+    integrity: { amcheck: amcheck(firstNode, options.workload) },
     newClient: (context) => newClient(context, options, firstNode),
   };
 }

@@ -1,3 +1,4 @@
+import { ALL_TABLES, lostTable } from '../shared/sql/schema.ts';
 import { column, withSession } from '../shared/sql/session.ts';
 import type { IntegrityCheck, MaintenanceOperation } from '../toolkit.ts';
 import { openSession } from './connection.ts';
@@ -38,10 +39,11 @@ export const INTEGRITY_CHECK: IntegrityCheck = {
   about: 'PRAGMA integrity_check finds no corruption',
   async check(nodes) {
     try {
-      const problems = await withSession(openSession(nodes[0]!), (session) =>
-        column(session, `PRAGMA integrity_check(${SHOWN})`),
-      );
-      return problems.length === 1 && problems[0] === 'ok' ? null : problems.join('; ').replaceAll('\n', ' ');
+      return await withSession(openSession(nodes[0]!), async (session) => {
+        const problems = await column(session, `PRAGMA integrity_check(${SHOWN})`);
+        if (problems.length !== 1 || problems[0] !== 'ok') return problems.join('; ').replaceAll('\n', ' ');
+        return lostTable(ALL_TABLES, await column(session, 'SELECT name FROM sqlite_master'));
+      });
     } catch (error) {
       const { message } = error as Error;
       if (CORRUPTION.test(message)) return message;

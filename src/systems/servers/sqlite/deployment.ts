@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { SQLITE_DIALECT } from '../shared/sql/dialects.ts';
 import { withLongTransactions } from '../shared/sql/long-transactions.ts';
-import { MEMBERS, SQL_SCHEMA, SQL_TABLES } from '../shared/sql/schema.ts';
+import { ALL_TABLES, SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { runAll, withSession } from '../shared/sql/session.ts';
 import {
   type Cluster,
@@ -60,7 +60,7 @@ export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployme
     connect: openSession,
     connectTo: openSession,
     begins: [['BEGIN']],
-    tables: () => [...SQL_TABLES, MEMBERS],
+    tables: () => ALL_TABLES,
   });
 }
 

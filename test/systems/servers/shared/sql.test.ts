@@ -1,9 +1,11 @@
 // @module-tag slow
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterEach, test as anyTest, describe, expect } from 'vitest';
 import type { Row } from '../../../../checkers/sql/steps.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';
+import { checkTables } from '../../../../src/systems/servers/shared/mysql/administration.ts';
 import { SqlClient, type SqlDriver } from '../../../../src/systems/servers/shared/sql/client.ts';
 import { SQLITE_DIALECT } from '../../../../src/systems/servers/shared/sql/dialects.ts';
 import { equalReplicas } from '../../../../src/systems/servers/shared/sql/replicas.ts';
@@ -140,4 +142,10 @@ test('replicas are equal only if they hold the same rows', async () => {
     }).check(NODES, { run: async () => '' });
   expect(await compare(inMemory(insertion(1, 1)), inMemory(insertion(1, 1)))).toBeNull();
   expect(await compare(inMemory(), inMemory(insertion(1, 1)))).toMatch(/^n1 lacks a row that n2 has: items1/);
+});
+
+anyTest('a table that no longer exists is corruption', async () => {
+  const open = async () => ({ query: async () => ({ rows: [{ name: 'items0' }], changed: 0 }), close() {} });
+  const found = await checkTables(open, SQL_TABLES).check([{ id: 'n1' } as never], {} as never);
+  expect(found).toBe('n1: the table items1, which was created at the start, no longer exists');
 });

@@ -1,5 +1,6 @@
 import type { IntegrityCheck, MaintenanceOperation, NodeSite } from '../../toolkit.ts';
 import type { LongTransactionDriver } from '../sql/long-transactions.ts';
+import { lostTable } from '../sql/schema.ts';
 import { type SqlSession, withSession } from '../sql/session.ts';
 import { setIsolation, tablesOf } from './session.ts';
 
@@ -45,13 +46,13 @@ async function toggleIndex(session: SqlSession, table: string): Promise<void> {
   else await session.query(`CREATE INDEX ${copy} ON ${table} (${String(rows.at(-1)?.Column_name)})`);
 }
 
-/** Runs CHECK TABLE for every table on every node. */
-export function checkTables(open: Open): IntegrityCheck {
+/** Runs CHECK TABLE for every table on every node. The tables in `created` must exist. */
+export function checkTables(open: Open, created: readonly string[]): IntegrityCheck {
   return {
     about: 'CHECK TABLE finds no corruption in any table or index',
     async check(nodes) {
       for (const node of nodes) {
-        const problem = await withSession(open(node), findCorruption);
+        const problem = await withSession(open(node), (session) => findCorruption(session, created));
         if (problem !== null) return `${node.id}: ${problem}`;
       }
       return null;
@@ -59,8 +60,11 @@ export function checkTables(open: Open): IntegrityCheck {
   };
 }
 
-async function findCorruption(session: SqlSession): Promise<string | null> {
-  for (const table of await tablesOf(session)) {
+async function findCorruption(session: SqlSession, created: readonly string[]): Promise<string | null> {
+  const tables = await tablesOf(session);
+  const lost = lostTable(created, tables);
+  if (lost !== null) return lost;
+  for (const table of tables) {
     const { rows } = await session.query(`CHECK TABLE ${table} EXTENDED`);
     const messages = rows.map((row) => String(row.Msg_text));
     if (messages.at(-1) === 'OK') continue;

@@ -20,6 +20,15 @@ export const SQL_SCHEMA: readonly string[] = SQL_TABLES.flatMap((table) => [
   `CREATE INDEX ${MEMBERS}_indexed ON ${MEMBERS} (group_id, indexed_id)`,
 );
 
+/** The tables that `SQL_SCHEMA` creates. */
+export const ALL_TABLES: readonly string[] = [...SQL_TABLES, MEMBERS];
+
+/** Describes the first lost table. Every operation on it fails, so no checker would see that its rows are gone. */
+export function lostTable(created: readonly string[], present: readonly string[]): string | null {
+  const lost = created.find((table) => !present.includes(table));
+  return lost === undefined ? null : `the table ${lost}, which was created at the start, no longer exists`;
+}
+
 export function tableOf(key: number): string {
   return SQL_TABLES[key % SQL_TABLES.length]!;
 }
