@@ -14,7 +14,7 @@ import { __WALL } from '../src/worlds/traced/trace/tracee.ts';
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 /** How often the memory of all processes is added up, ms. */
-const LOOKS_EVERY = 200;
+export const LOOKS_EVERY = 200;
 
 /** Means that Momus and all that it has started have used. */
 export interface UsedByMomus {
@@ -78,7 +78,8 @@ export function reapOrphans(): void {
   while (waitpid(-1, 0, __WALL) > 0);
 }
 
-function memoryOfDescendants(): number {
+/** The memory of this process's descendants, in MB. Shared pages count once. */
+export function memoryOfDescendants(): number {
   const parents = new Map<string, string>();
   for (const pid of readdirSync('/proc')) {
     if (!/^\d+$/.test(pid)) continue;

@@ -1,24 +1,9 @@
-import { createWriteStream, readFileSync, writeFileSync } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { HARD, type RegisterRun, registerHistory } from '../histories/register-histories.ts';
+import type { Project, Row } from './row.ts';
 import type { TreeCpu } from './tree-cpu.ts';
-
-/** An empty project in which one checkout of Momus is installed. */
-export interface Project {
-  readonly directory: string;
-  /** Runs a command line of Momus, which must exit with one of these codes. */
-  momus(line: string, codes?: readonly number[]): Promise<TreeCpu>;
-}
-
-/** One measurement. */
-export interface Row {
-  readonly name: string;
-  readonly about: string;
-  /** Whether it runs traced servers, so that the split of the CPU time is meaningful. */
-  readonly isTraced?: boolean;
-  measure(project: Project): Promise<TreeCpu>;
-}
 
 const SERVER = '--world virtual --seed 1 --threads 1 --no-report';
 
@@ -36,26 +21,17 @@ export const ROWS: readonly Row[] = [
     measure: ({ momus }) => momus('test raft --runs 20 --seed 1'),
   },
   {
-    name: 'service',
-    about: 'the example of `init service` with its bug fixed, 20 seeds',
-    async measure({ momus, directory }) {
-      await momus('init service');
-      const file = join(directory, 'shop.mjs');
-      const fixed = readFileSync(file, 'utf8').replace(/( *await pay\(\);\n)(.*\n)/, '$2$1');
-      writeFileSync(file, fixed);
-      return momus('test shop.test.mjs --runs 20 --seed 1');
-    },
-  },
-  {
     name: 'etcd',
     about: 'etcd, 3 nodes, 10 s, per run of 6',
     isTraced: true,
+    withoutMomus: serversAlone,
     measure: (project) => perRun(project, 'etcd --nodes 3 --time-limit 10s', 6),
   },
   {
     name: 'postgres',
     about: 'PostgreSQL, list-append at 500 transactions/s, 10 s, per run of 4',
     isTraced: true,
+    withoutMomus: serversAlone,
     async measure(project) {
       // The first run on a machine fills the cache with the files of `initdb`.
       await perRun(project, 'postgres --nemesis none --rate 1 --time-limit 1s', 1);
@@ -66,6 +42,7 @@ export const ROWS: readonly Row[] = [
     name: 'zookeeper',
     about: 'ZooKeeper, 3 JVMs, 2 s, each further seed',
     isTraced: true,
+    withoutMomus: serversAlone,
     async measure({ momus }) {
       const test = `test zookeeper --nodes 3 --time-limit 2s --rate 20 --settle 1s --nemesis none ${SERVER}`;
       const [two, five] = [await momus(`${test} --runs 2`), await momus(`${test} --runs 5`)];
@@ -76,12 +53,14 @@ export const ROWS: readonly Row[] = [
     name: 'why',
     about: '`why` on a stale read of etcd',
     isTraced: true,
+    withoutMomus: serversAlone,
     measure: (project) => afterFailure(project, 'why etcd-1 --no-report'),
   },
   {
     name: 'shrink',
     about: '`shrink` on the same run',
     isTraced: true,
+    withoutMomus: serversAlone,
     measure: (project) => afterFailure(project, 'shrink etcd-1 --threads 1'),
   },
   {
@@ -94,6 +73,7 @@ export const ROWS: readonly Row[] = [
       for (let i = 0; i < 6; i++) runs.push(await project.momus('check history.jsonl'));
       return median(runs.slice(1));
     },
+    withoutMomus: parseHistory,
   },
   {
     name: 'register',
@@ -103,11 +83,24 @@ export const ROWS: readonly Row[] = [
       await writeHistory(project, { ...shape, seed: 1 });
       return project.momus('check history.jsonl');
     },
+    withoutMomus: parseHistory,
   },
 ];
 
 export function median(runs: readonly TreeCpu[]): TreeCpu {
   return runs.toSorted((a, b) => a.total - b.total)[runs.length >> 1]!;
+}
+
+/** The CPU time of the traced servers within the measured command. It excludes their clients. */
+async function serversAlone(_: Project, { total, momus }: TreeCpu): Promise<number> {
+  return total - momus;
+}
+
+/** The CPU time that plain Node.js needs to parse the history, without checking it. */
+async function parseHistory({ node }: Project): Promise<number> {
+  const program =
+    "for (const line of fs.readFileSync('history.jsonl', 'utf8').split('\\n')) line && JSON.parse(line);";
+  return (await node('-e', program)).total;
 }
 
 async function perRun({ momus }: Project, test: string, runs: number): Promise<TreeCpu> {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
-import { ofChildren, reapOrphans, statOf } from '../as-user.ts';
+import { LOOKS_EVERY, memoryOfDescendants, ofChildren, reapOrphans, statOf } from '../as-user.ts';
 
 /** How often the Node.js processes are sampled (ms). Each loses at most this much of its time to the system under test. */
 const INTERVAL = 20;
@@ -20,6 +20,8 @@ export interface TreeCpu {
   readonly momus: number;
   /** The CPU time of the main thread that switched context most often, for each switch. A ptrace stop is one switch. */
   readonly perStop: number;
+  /** The peak memory of the whole tree, in MB, sampled every `LOOKS_EVERY` ms. */
+  readonly megabytes: number;
 }
 
 interface Sample {
@@ -37,12 +39,17 @@ export async function measureTree(args: readonly string[], cwd: string): Promise
   const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const samples = new Map<string, Sample>();
   const timer = setInterval(() => sample(String(child.pid), samples), INTERVAL);
+  let megabytes = 0;
+  const memoryTimer = setInterval(() => {
+    megabytes = Math.max(megabytes, memoryOfDescendants());
+  }, LOOKS_EVERY);
   const [out, err, [code]] = await Promise.all([
     text(child.stdout),
     text(child.stderr),
     once(child, 'exit') as Promise<[number | null]>,
   ]);
   clearInterval(timer);
+  clearInterval(memoryTimer);
   reapOrphans();
   const all = [...samples.values()];
   const tracer = all.reduce<Sample | undefined>((a, b) => (a && a.switches > b.switches ? a : b), undefined);
@@ -52,6 +59,7 @@ export async function measureTree(args: readonly string[], cwd: string): Promise
     total: ofChildren() - before,
     momus: all.reduce((sum, { seconds }) => sum + seconds, 0),
     perStop: tracer === undefined ? 0 : tracer.mainSeconds / tracer.switches,
+    megabytes,
   };
 }
 
