@@ -4,8 +4,8 @@ import { type LiePolicy, newLiar } from '../../core/faults/lie.ts';
 import type { Machine } from './machine.ts';
 import type { SimNode } from './node.ts';
 
-/** The part of a simulation that starts and ends the processes of nodes. */
-interface Processes {
+/** The methods of `Simulation` that control the process of a node. */
+interface ProcessControl {
   start(node: SimNode): boolean;
   kill(node: SimNode, resets: boolean): boolean;
   resume(node: SimNode): boolean;
@@ -16,10 +16,10 @@ interface Processes {
 
 /** The `Machine` of an actor (`src/core/world/node-program.ts`). It forwards faults to the simulation. */
 export class ActorRunner implements Machine {
-  private readonly sim: Processes;
+  private readonly sim: ProcessControl;
   private readonly node: SimNode;
 
-  constructor(sim: Processes, node: SimNode) {
+  constructor(sim: ProcessControl, node: SimNode) {
     this.sim = sim;
     this.node = node;
   }

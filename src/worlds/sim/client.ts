@@ -43,7 +43,7 @@ export class SimClient implements ClientContext {
   readonly process: number;
   readonly nodes: readonly NodeId[];
   private readonly sim: ClientSurroundings;
-  private readonly waiting = new Map<number, PendingRequest>();
+  private readonly pending = new Map<number, PendingRequest>();
   private lastRequestId = 0;
   private stream: RandomStream | null = null;
 
@@ -68,7 +68,7 @@ export class SimClient implements ClientContext {
     const id = ++this.lastRequestId;
     this.send(to, { id: { client: this.id, id }, query });
     return new Promise((resolve, reject) =>
-      this.waiting.set(id, { node: to, reset: false, resolve, reject }),
+      this.pending.set(id, { node: to, reset: false, resolve, reject }),
     );
   };
 
@@ -112,30 +112,31 @@ export class SimClient implements ClientContext {
 
   /** Settles the request that a response belongs to. A duplicate response is ignored. */
   receive({ id, answer, broken }: Answer): void {
-    const waiting = this.waiting.get(id);
-    if (waiting === undefined || (waiting.reset && broken === undefined)) return;
-    this.waiting.delete(id);
-    if (broken === undefined) waiting.resolve(answer);
-    else waiting.reject(brokenConnection(broken, this.nodes[waiting.node]!));
+    const pendingRequest = this.pending.get(id);
+    if (pendingRequest === undefined || (pendingRequest.reset && broken === undefined)) return;
+    this.pending.delete(id);
+    if (broken === undefined) pendingRequest.resolve(answer);
+    else pendingRequest.reject(brokenConnection(broken, this.nodes[pendingRequest.node]!));
   }
 
   /** Resets the connections to a node whose process has died, as its kernel would. */
   connectionLost(node: number): void {
-    for (const [id, waiting] of this.waiting) {
-      if (waiting.node === node) this.answer({ id, answer: undefined, broken: 'reset' }, this.nodes[node]!);
+    for (const [id, pendingRequest] of this.pending) {
+      if (pendingRequest.node === node)
+        this.answer({ id, answer: undefined, broken: 'reset' }, this.nodes[node]!);
     }
   }
 
   /** Resets all connections to a node whose process is still running. */
   reset(node: number): void {
-    for (const [id, waiting] of this.waiting) {
-      if (waiting.node !== node || waiting.reset) continue;
-      waiting.reset = true;
+    for (const [id, pendingRequest] of this.pending) {
+      if (pendingRequest.node !== node || pendingRequest.reset) continue;
+      pendingRequest.reset = true;
       this.sendBack({ id, answer: undefined, broken: 'reset' }, node);
     }
   }
 
-  /** Latency of a line, numbered as in `ClientCuts`. */
+  /** Draws a latency for one direction of a client link. `ClientCuts` explains how lines are numbered. */
   private latency(line: number): Nanos {
     return drawLatency(HEALTHY_LINK.latency, this.sim.clientLinks.at(line, this.sim.now));
   }

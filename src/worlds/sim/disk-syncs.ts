@@ -4,10 +4,10 @@ import type { Chance } from './chance.ts';
 
 /** A sync in progress. */
 export interface DiskSync {
-  /** The true time at which it completes. */
+  /** The simulation time at which the sync completes. */
   readonly done: Nanos;
   readonly fails: boolean;
-  /** The number of power losses before it started. A later power loss cancels it. */
+  /** The number of power losses before the sync started. If the disk's count has changed since, the sync is lost. */
   readonly era: number;
 }
 
@@ -16,10 +16,10 @@ export class DiskSyncs {
   /** The number of syncs started so far. */
   count = 0;
   private readonly chance: Chance;
-  private lastDone: Nanos = 0;
+  private lastCompletion: Nanos = 0;
   private era = 0;
 
-  /** The disk draws from line 0 of `chance`. */
+  /** `chance` belongs to this disk alone, so the disk always uses line 0. */
   constructor(chance: Chance) {
     this.chance = chance;
   }
@@ -28,8 +28,8 @@ export class DiskSyncs {
     this.count++;
     const dice = this.chance.at(0, now);
     const fails = policy.eio > 0 && dice.float() < policy.eio;
-    this.lastDone = Math.max(this.lastDone, now + syncDuration(policy, dice));
-    return { done: this.lastDone, fails, era: this.era };
+    this.lastCompletion = Math.max(this.lastCompletion, now + syncDuration(policy, dice));
+    return { done: this.lastCompletion, fails, era: this.era };
   }
 
   /** Whether the power failed before the sync completed. */
@@ -39,6 +39,6 @@ export class DiskSyncs {
 
   losePower(): void {
     this.era++;
-    this.lastDone = 0;
+    this.lastCompletion = 0;
   }
 }

@@ -33,9 +33,9 @@ import { type Change, type Files, fits, modelOf, perform, TextBytes, TextWrite }
 /** A sync in progress, with the actor's tag. */
 export interface Sync extends DiskSync {
   readonly tag: string;
-  /** The sync makes all changes with lower numbers durable. */
+  /** Changes are numbered from 0. The sync makes all changes with a number below `upTo` durable. */
   readonly upTo: number;
-  /** Its position among the syncs of the disk. */
+  /** The sequence number of this sync on its disk, from 1. */
   readonly number: number;
   fails: boolean;
 }
@@ -43,9 +43,9 @@ export interface Sync extends DiskSync {
 export interface SimDiskOptions {
   /** Default: ext4. */
   readonly fileSystem?: FileSystemKind | undefined;
-  /** `Semantics.forgivingDisk`. */
+  /** Selects the behaviour of older stored runs; see `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
-  /** `Semantics.coarseDisk`. */
+  /** Selects the behaviour of older stored runs; see `Semantics.coarseDisk`. */
   readonly isCoarse?: boolean;
 }
 
@@ -55,8 +55,9 @@ export function diskOptions(fileSystem: FileSystemKind | undefined, semantics: S
 }
 
 /**
- * An actor's disk: the files that the actor sees (the cache), the durable files (the platter), and the changes between them. It has no
- * directories and one sync for everything. Strings share their text, so an append costs the same however long the file is.
+ * An actor's disk: the files that the actor sees (the cache), the durable files (the platter), and the changes between them. There
+ * are no directories, and a sync covers all files. Files are JavaScript strings, whose concatenation copies nothing, so the cost of
+ * an append does not depend on the file's length.
  */
 export class SimDisk implements MachineDisk {
   readonly observers: DiskObservers = new Set();
@@ -66,17 +67,17 @@ export class SimDisk implements MachineDisk {
   private unsynced: Change[] = [];
   /** The number of changes that are durable or lost, which is also the number of the first change in `unsynced`. */
   private settled = 0;
-  /** Changes before this number were covered by a sync that a sabotaged disk ignored. */
+  /** Changes below this number were covered by a sync that the disk only pretended to perform (`DiskPolicy.sabotage`). */
   private ignoredUpTo = 0;
-  /** Changes before this number were made before any sabotage. */
-  private spared = 0;
-  /** The syncs up to this number began before a failed sync discarded their data. */
+  /** Changes below this number were made before the disk was sabotaged, so a rollback must not undo them. */
+  private firstSabotaged = 0;
+  /** Syncs up to this sequence number must fail, because an earlier failed sync has discarded their data. */
   private failedSyncs = 0;
   /** The latest durable change. */
-  private latest: Change | undefined;
+  private lastDurable: Change | undefined;
   private readonly unreadable = new Set<string>();
   private readonly random: RandomStream;
-  private readonly pending: DiskSyncs;
+  private readonly syncQueue: DiskSyncs;
   private readonly rules: Durability;
   private readonly space: DiskSpace<string>;
   readonly options: SimDiskOptions;
@@ -84,7 +85,7 @@ export class SimDisk implements MachineDisk {
   /** `chance` supplies the random numbers for syncs. */
   constructor(random: RandomStream, chance: Chance = streamOfChance(random), options: SimDiskOptions = {}) {
     this.random = random;
-    this.pending = new DiskSyncs(chance);
+    this.syncQueue = new DiskSyncs(chance);
     this.options = options;
     this.rules = durabilityOf(options.fileSystem ?? 'ext4', options.isCoarse);
     this.space = new DiskSpace(this.rules.space, random);
@@ -100,7 +101,7 @@ export class SimDisk implements MachineDisk {
   }
 
   get syncs(): number {
-    return this.pending.count;
+    return this.syncQueue.count;
   }
 
   read(file: string): string | null {
@@ -121,19 +122,19 @@ export class SimDisk implements MachineDisk {
       throw new DiskError('EIO', `writing ${change.file} failed`);
     perform(this.cache, change);
     this.unsynced.push(change);
-    if (this.policy.sabotage === undefined) this.spared = this.settled + this.unsynced.length;
-    if (this.unreadable.size > 0) this.moveUnreadable(change);
+    if (this.policy.sabotage === undefined) this.firstSabotaged = this.settled + this.unsynced.length;
+    if (this.unreadable.size > 0) this.updateUnreadable(change);
     if (this.observers.size > 0) this.notify(this.eventOf(change));
   }
 
   /** Starts a sync. The caller must call `finishSync` at the time `done`. */
   beginSync(tag: string, now: number): Sync {
-    // Field by field: spreading the object would cost as much as the rest of a sync.
-    const { done, fails, era } = this.pending.begin(this.policy, now);
+    // The fields are copied one by one, because an object spread would cost as much as the rest of a sync.
+    const { done, fails, era } = this.syncQueue.begin(this.policy, now);
     const sync = {
       tag,
       upTo: this.settled + this.unsynced.length,
-      number: this.pending.count,
+      number: this.syncQueue.count,
       done,
       fails,
       era,
@@ -147,9 +148,9 @@ export class SimDisk implements MachineDisk {
    * once (`isReported`), all unsynced changes are discarded, as on Btrfs: another sync does not bring them back.
    */
   finishSync(sync: Sync, isReported = true): boolean {
-    if (this.pending.isLost(sync)) return false;
-    const made = this.settled + this.unsynced.length;
-    invariant(sync.upTo <= made, 'a sync covers only changes that were made', sync.upTo, made);
+    if (this.syncQueue.isLost(sync)) return false;
+    const changeCount = this.settled + this.unsynced.length;
+    invariant(sync.upTo <= changeCount, 'a sync covers only changes that were made', sync.upTo, changeCount);
     const { sabotage } = this.policy;
     const file = this.observers.size > 0 ? this.syncedFile(sync) : null;
     if (sync.number <= this.failedSyncs) sync.fails = true;
@@ -158,7 +159,7 @@ export class SimDisk implements MachineDisk {
     } else if (sabotage !== undefined) {
       this.ignoredUpTo = sync.upTo;
       sabotage.onIgnored();
-    } else if (sync.upTo > this.settled) this.settle(sync.upTo - this.settled);
+    } else if (sync.upTo > this.settled) this.makeDurable(sync.upTo - this.settled);
     if (file !== null) this.notify({ call: 'synced', file, failed: sync.fails });
     return true;
   }
@@ -184,7 +185,7 @@ export class SimDisk implements MachineDisk {
     const isOrdered = (fate !== 'subset' && state === undefined) || this.policy.sabotage !== undefined;
     const outcome = isOrdered || this.unsynced.length === 0 ? this.keepPrefix(fate) : this.keepSubset(state);
     const lost = this.revert();
-    this.pending.losePower();
+    this.syncQueue.losePower();
     return this.options.isForgiving || lost.length === 0 ? outcome : { ...outcome, lost: abridge(lost) };
   }
 
@@ -201,8 +202,8 @@ export class SimDisk implements MachineDisk {
   }
 
   corrupt(how: Corruption, pattern: string): Damage | null {
-    this.settle(this.unsynced.length);
-    const { latest } = this;
+    this.makeDurable(this.unsynced.length);
+    const { lastDurable: latest } = this;
     const contents = new Map<string, TextBytes>();
     const victims = this.filesMatching(pattern).map(([file, text]): Victim => {
       const appended =
@@ -233,7 +234,7 @@ export class SimDisk implements MachineDisk {
     const unsynced = this.unsynced.length;
     const { sabotage } = this.policy;
     const { whole, torn } = rollsBack(sabotage)
-      ? rollBack(sabotage, unsynced, Math.max(0, this.spared - this.settled))
+      ? rollBack(sabotage, unsynced, Math.max(0, this.firstSabotaged - this.settled))
       : survivors(fate, unsynced, this.random);
     invariant(whole >= 0 && whole <= unsynced, 'a power loss keeps a prefix of the changes', whole, unsynced);
     if (sabotage?.kind === 'ignore-fsync') sabotage.onLoss(this.ignoredUpTo - this.settled - whole);
@@ -256,11 +257,11 @@ export class SimDisk implements MachineDisk {
   }
 
   private discardUnsynced(): void {
-    this.failedSyncs = this.pending.count;
+    this.failedSyncs = this.syncQueue.count;
     this.revert();
   }
 
-  /** Replaces the cache by the platter. Returns the files and characters that are lost. */
+  /** Resets the cache to the durable files. Returns the character ranges that each file loses. */
   private revert(): FileRanges[] {
     const names = new Set(
       this.unsynced.flatMap((change) => (change.do === 'rename' ? [change.file, change.to] : change.file)),
@@ -279,10 +280,10 @@ export class SimDisk implements MachineDisk {
     return lost;
   }
 
-  private settle(count: number): void {
+  private makeDurable(count: number): void {
     for (const change of this.unsynced.splice(0, count)) {
       perform(this.platter, change);
-      this.latest = change;
+      this.lastDurable = change;
     }
     this.settled += count;
     invariant(
@@ -308,8 +309,8 @@ export class SimDisk implements MachineDisk {
     if (cached?.startsWith(text)) this.cache.set(file, damaged + cached.slice(text.length));
   }
 
-  /** A file stays unreadable until it is replaced or removed. */
-  private moveUnreadable(change: Change): void {
+  /** Updates the set of unreadable files: the mark follows a rename, and is cleared when the file is rewritten or removed. */
+  private updateUnreadable(change: Change): void {
     if (change.do === 'append') return;
     const wasUnreadable = this.unreadable.delete(change.file);
     if (change.do === 'rename') this.unreadable[wasUnreadable ? 'add' : 'delete'](change.to);
@@ -326,14 +327,14 @@ export class SimDisk implements MachineDisk {
     return new TextWrite(file, this.cache.get(file)!.length - change.data.length, change.data);
   }
 
-  /** A sync covers the whole disk. Events name the file of its latest change, or else its tag. */
+  /** The file name for a sync's events. A sync covers the whole disk, so this is the file of its latest change, or else the sync's tag. */
   private syncedFile({ upTo, tag }: Sync): string {
     const change = this.unsynced[upTo - this.settled - 1];
     return change === undefined ? tag : change.do === 'rename' ? change.to : change.file;
   }
 }
 
-/** The disk in an actor's context. Every call but `sync` completes at once. */
+/** Creates the `Disk` of an actor's context. Every call except `sync` completes immediately. */
 export function programDisk(disk: SimDisk, sync: (tag: string) => void): Disk {
   return {
     ...(disk.options.isCoarse && { [COARSE_DISK]: true }),

@@ -22,14 +22,15 @@ export const WAKE = 5;
 /** A callback within a machine, which settles none of the simulator's promises. */
 export const CALL = 6;
 
-const NOTHING: Alarm = { wake: null };
+const CANCELLED: Alarm = { wake: null };
 
 /**
- * The future events, ordered by time and then by insertion. It is a binary heap of slots in typed arrays, so that an event costs no
- * allocation. `pop` copies the first event into the public fields.
+ * A priority queue of events, ordered by time and then by insertion. Event fields are stored in parallel typed arrays, indexed by
+ * slot, and the binary heap holds slot numbers, so that an event allocates nothing. `pop` copies the first event into the public
+ * fields.
  */
 export class EventQueue {
-  /** The popped event. */
+  /** The fields from `time` to `order` describe the event that was popped last. */
   time = 0;
   kind = WAKE;
   /** Two operands whose meaning depends on the kind. */
@@ -44,15 +45,15 @@ export class EventQueue {
   allowsPast = false;
   private pushed = 0;
   /** The time to which `advance` last moved the clock. */
-  private present = 0;
+  private clockTime = 0;
   private heap = new Int32Array(1024);
   private times = new Float64Array(1024);
   private orders = new Float64Array(1024);
   private kinds = new Uint8Array(1024);
-  private as = new Int32Array(1024);
-  private bs = new Int32Array(1024);
+  private operandsA = new Int32Array(1024);
+  private operandsB = new Int32Array(1024);
   private readonly payloads: unknown[] = new Array(1024).fill(undefined);
-  private free = Int32Array.from({ length: 1024 }, (_, i) => i);
+  private freeSlots = Int32Array.from({ length: 1024 }, (_, i) => i);
 
   /** The sequence number of the most recently pushed event. */
   get newest(): number {
@@ -66,18 +67,18 @@ export class EventQueue {
 
   push(time: number, kind: number, a: number, b: number, payload: unknown): void {
     invariant(
-      time >= this.present || this.allowsPast,
+      time >= this.clockTime || this.allowsPast,
       'no event is scheduled in the past',
       time,
-      this.present,
+      this.clockTime,
     );
     if (this.size === this.heap.length) this.grow();
-    const slot = this.free[this.size]!;
+    const slot = this.freeSlots[this.size]!;
     this.times[slot] = time;
     this.orders[slot] = this.pushed++;
     this.kinds[slot] = kind;
-    this.as[slot] = a;
-    this.bs[slot] = b;
+    this.operandsA[slot] = a;
+    this.operandsB[slot] = b;
     this.payloads[slot] = payload;
     this.siftUp(this.size++, slot);
   }
@@ -88,13 +89,13 @@ export class EventQueue {
     const slot = this.heap[0]!;
     this.time = this.times[slot]!;
     this.kind = this.kinds[slot]!;
-    this.a = this.as[slot]!;
-    this.b = this.bs[slot]!;
+    this.a = this.operandsA[slot]!;
+    this.b = this.operandsB[slot]!;
     this.payload = this.payloads[slot];
     this.order = this.orders[slot]!;
     this.payloads[slot] = undefined;
     this.size--;
-    this.free[this.size] = slot;
+    this.freeSlots[this.size] = slot;
     if (this.size > 0) this.siftDown(this.heap[this.size]!);
     invariant(
       this.firstTime >= this.time,
@@ -105,10 +106,10 @@ export class EventQueue {
     return true;
   }
 
-  /** Returns the time of the popped event, to which the clock moves from `now`. */
+  /** Moves the clock from `now` to the time of the popped event, and returns that time. */
   advance(now: number): number {
     invariant(this.time >= now || this.allowsPast, 'no event turns the clock back', this.time, now);
-    this.present = this.time;
+    this.clockTime = this.time;
     return this.time;
   }
 
@@ -116,16 +117,16 @@ export class EventQueue {
    * Reschedules each event for which `newTime` returns an earlier time. Events with equal times keep their insertion order.
    */
   hasten(newTime: (kind: number, a: number, b: number) => number | undefined): void {
-    const { heap, times, kinds, as, bs, size } = this;
+    const { heap, times, kinds, operandsA, operandsB, size } = this;
     for (let i = 0; i < size; i++) {
       const slot = heap[i]!;
-      const time = newTime(kinds[slot]!, as[slot]!, bs[slot]!);
+      const time = newTime(kinds[slot]!, operandsA[slot]!, operandsB[slot]!);
       if (time === undefined || times[slot]! <= time) continue;
       invariant(
-        time >= this.present || this.allowsPast,
+        time >= this.clockTime || this.allowsPast,
         'no event is moved into the past',
         time,
-        this.present,
+        this.clockTime,
       );
       times[slot] = time;
     }
@@ -134,12 +135,12 @@ export class EventQueue {
 
   /** Cancels the events whose kind and operands match. */
   annul(matches: (kind: number, a: number, b: number) => boolean): void {
-    const { heap, kinds, as, bs, payloads, size } = this;
+    const { heap, kinds, operandsA, operandsB, payloads, size } = this;
     for (let i = 0; i < size; i++) {
       const slot = heap[i]!;
-      if (!matches(kinds[slot]!, as[slot]!, bs[slot]!)) continue;
+      if (!matches(kinds[slot]!, operandsA[slot]!, operandsB[slot]!)) continue;
       kinds[slot] = CALL;
-      payloads[slot] = NOTHING;
+      payloads[slot] = CANCELLED;
     }
   }
 
@@ -149,11 +150,11 @@ export class EventQueue {
     let at = hole;
     while (at > 0) {
       const parent = (at - 1) >> 1;
-      const above = heap[parent]!;
-      const t = times[above]!;
+      const parentSlot = heap[parent]!;
+      const t = times[parentSlot]!;
       // The slot is the newest event, so on a tie it stays below its parent.
-      if (t < time || (t === time && orders[above]! < orders[slot]!)) break;
-      heap[at] = above;
+      if (t < time || (t === time && orders[parentSlot]! < orders[slot]!)) break;
+      heap[at] = parentSlot;
       at = parent;
     }
     heap[at] = slot;
@@ -167,19 +168,19 @@ export class EventQueue {
     for (;;) {
       let child = 2 * at + 1;
       if (child >= size) break;
-      let below = heap[child]!;
-      let t = times[below]!;
+      let childSlot = heap[child]!;
+      let t = times[childSlot]!;
       if (child + 1 < size) {
         const right = heap[child + 1]!;
-        const tr = times[right]!;
-        if (tr < t || (tr === t && orders[right]! < orders[below]!)) {
+        const rightTime = times[right]!;
+        if (rightTime < t || (rightTime === t && orders[right]! < orders[childSlot]!)) {
           child++;
-          below = right;
-          t = tr;
+          childSlot = right;
+          t = rightTime;
         }
       }
-      if (time < t || (time === t && order < orders[below]!)) break;
-      heap[at] = below;
+      if (time < t || (time === t && order < orders[childSlot]!)) break;
+      heap[at] = childSlot;
       at = child;
     }
     heap[at] = slot;
@@ -192,11 +193,11 @@ export class EventQueue {
     this.times = enlarged(this.times, new Float64Array(to));
     this.orders = enlarged(this.orders, new Float64Array(to));
     this.kinds = enlarged(this.kinds, new Uint8Array(to));
-    this.as = enlarged(this.as, new Int32Array(to));
-    this.bs = enlarged(this.bs, new Int32Array(to));
-    this.free = enlarged(this.free, new Int32Array(to));
+    this.operandsA = enlarged(this.operandsA, new Int32Array(to));
+    this.operandsB = enlarged(this.operandsB, new Int32Array(to));
+    this.freeSlots = enlarged(this.freeSlots, new Int32Array(to));
     for (let slot = from; slot < to; slot++) {
-      this.free[slot] = slot;
+      this.freeSlots[slot] = slot;
       this.payloads.push(undefined);
     }
   }

@@ -1,5 +1,6 @@
 /**
- * The maximum number of consecutive free calls. Logging, including a logger's clock reads, uses no virtual time and no random numbers, so adding
- * a log line does not change a run. The limit ensures that a program that only logs or reads the clock still reaches its deadline.
+ * Logging, including a logger's clock reads, is free: it uses no virtual time and no random numbers, so adding a log line does not
+ * change a run. This is the maximum number of consecutive free calls. Without a limit, a program that only logs or polls the clock
+ * would never reach its deadline.
  */
 export const FREE_LOOKS = 10_000;

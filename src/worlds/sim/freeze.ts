@@ -1,7 +1,7 @@
 /** The maximum recursion depth. Deeper parts are deferred to a work list, so that the stack cannot overflow. */
 const MAX_DEPTH = 400;
 
-const PLAIN = Object.prototype;
+const OBJECT_PROTOTYPE = Object.prototype;
 
 /**
  * Deep-freezes a message, so that sender and receiver cannot affect each other through it. Skips parts that are already frozen, such as log
@@ -15,7 +15,7 @@ export function freezeMessage(message: unknown): void {
     freeze(message, 0, deferred);
     for (let part = deferred.pop(); part !== undefined; part = deferred.pop()) freeze(part, 0, deferred);
   } catch (error) {
-    if (error instanceof SharedError) throw error;
+    if (error instanceof UnsendableError) throw error;
     // A getter threw. It will throw again when the message is used.
   }
 }
@@ -23,7 +23,7 @@ export function freezeMessage(message: unknown): void {
 /** Freezes an object recursively, and defers the parts below `MAX_DEPTH`. */
 function freeze(message: unknown, depth: number, deferred: unknown[]): void {
   if (message === null || Object.isFrozen(message)) return;
-  if (Object.getPrototypeOf(message) !== PLAIN && isSpecial(message as object)) return;
+  if (Object.getPrototypeOf(message) !== OBJECT_PROTOTYPE && isBytesOrThrow(message as object)) return;
   if (depth === MAX_DEPTH) {
     deferred.push(message);
     return;
@@ -33,7 +33,7 @@ function freeze(message: unknown, depth: number, deferred: unknown[]): void {
     for (let i = 0; i < message.length; i++) {
       const part: unknown = message[i];
       if (typeof part === 'object' || typeof part === 'function') freeze(part, depth + 1, deferred);
-      // Stop at a hole, since a sparse array may be arbitrarily long. It is rejected when it is recorded.
+      // Stop at the first hole, since a sparse array may be arbitrarily long. Recording such an array fails later anyway.
       else if (part === undefined && !(i in message)) return;
     }
   } else {
@@ -44,16 +44,16 @@ function freeze(message: unknown, depth: number, deferred: unknown[]): void {
   }
 }
 
-/** Whether this is a byte array. Throws for objects that cannot be frozen and that no network could carry. */
-function isSpecial(message: object): boolean {
-  if (typeof message === 'function') throw new SharedError('a function');
+/** Returns true for a byte array. Throws for a function, Map, Set or promise, which can be neither frozen nor serialized. */
+function isBytesOrThrow(message: object): boolean {
+  if (typeof message === 'function') throw new UnsendableError('a function');
   if (message instanceof Map || message instanceof Set || message instanceof Promise)
-    throw new SharedError(`a ${message.constructor.name}`);
+    throw new UnsendableError(`a ${message.constructor.name}`);
   return ArrayBuffer.isView(message);
 }
 
-/** Error for a message with an object that both ends would share. */
-class SharedError extends TypeError {
+/** Thrown for a message that contains mutable state which sender and receiver would share. */
+class UnsendableError extends TypeError {
   override readonly name = 'TypeError';
 
   constructor(what: string) {

@@ -15,15 +15,18 @@ export interface MachineDisk {
   readonly observers: DiskObservers;
   /** The files and bytes that a power loss could lose now. */
   unsyncedData(): readonly FileRanges[];
-  /** The states in which a power loss may leave the disk now. It does not change the run. */
+  /** The states in which a power loss could leave the disk now. Calling this does not change the run. */
   crashStates(): CrashStates;
-  /** Loses unsynced changes as `fate` says, or leaves state number `state` of `crashStates`. Returns the outcome for the history. */
+  /**
+   * Discards unsynced changes according to `fate`, or else selects the entry `state` of `crashStates`. Returns the outcome for the
+   * history.
+   */
   losePower(fate: UnsyncedFate, state?: number): unknown;
   /** May evict the pages that failed syncs marked clean. Returns the bytes that reverted. */
   maybeEvict(): readonly FileRanges[];
-  /** Flips a bit in a data file that matches the pattern; null if there is none. */
+  /** Flips a bit in a data file that matches the pattern. Returns null if no file matches. */
   flipBit(pattern: string): unknown;
-  /** Damages a data file that matches the pattern; null if there is none. */
+  /** Damages a data file that matches the pattern. Returns null if no file matches. */
   corrupt(how: Corruption, pattern: string): Damage | null;
 }
 

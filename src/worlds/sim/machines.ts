@@ -3,23 +3,23 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { type Clock as SiteClock, SiteHub } from './faults/site-hub.ts';
 import type { Machine } from './machine.ts';
 
-/** Begins to observe a machine, and returns the function that stops it. */
+/** Starts observing a machine, and returns a function that stops observing. */
 type Watcher = (machine: Machine) => () => void;
 
 interface Clock {
   readonly now: Nanos;
-  at(time: Nanos, act: () => void): unknown;
+  at(time: Nanos, callback: () => void): unknown;
 }
 
-/** The machines of a simulation by name. Machines join during a run, and a host is replaced when it starts its first traced program. */
+/** The machines of a simulation by name. Machines may join during a run, and a host's entry is replaced when it starts tracing programs. */
 export class Machines extends Map<NodeId, Machine> {
   readonly sites: SiteHub;
   private readonly clock: Clock;
   private readonly watchers = new Map<Watcher, Map<NodeId, () => void>>();
   private readonly kills = new Map<NodeId, number>();
-  private readonly deferred = new Set<() => void>();
+  private readonly afterCallCallbacks = new Set<() => void>();
   /** Callbacks that wait for the end of the current fault; null outside `atomically`. */
-  private held: (() => void)[] | null = null;
+  private afterFaultCallbacks: (() => void)[] | null = null;
 
   constructor(clock: Clock & SiteClock) {
     super();
@@ -28,19 +28,19 @@ export class Machines extends Map<NodeId, Machine> {
   }
 
   override set(id: NodeId, machine: Machine): this {
-    for (const [watcher, stops] of this.watchers) {
-      stops.get(id)?.();
-      stops.set(id, watcher(machine));
+    for (const [watcher, unsubscribes] of this.watchers) {
+      unsubscribes.get(id)?.();
+      unsubscribes.set(id, watcher(machine));
     }
     return super.set(id, machine);
   }
 
-  /** Observes all present and future machines. Returns the function that stops it. */
+  /** Observes all current and future machines. Returns a function that stops observing. */
   watch(watcher: Watcher): () => void {
-    const stops = new Map([...this].map(([id, machine]) => [id, watcher(machine)]));
-    this.watchers.set(watcher, stops);
+    const unsubscribes = new Map([...this].map(([id, machine]) => [id, watcher(machine)]));
+    this.watchers.set(watcher, unsubscribes);
     return () => {
-      if (this.watchers.delete(watcher)) for (const stop of stops.values()) stop();
+      if (this.watchers.delete(watcher)) for (const unsubscribe of unsubscribes.values()) unsubscribe();
     };
   }
 
@@ -48,39 +48,42 @@ export class Machines extends Map<NodeId, Machine> {
     this.kills.set(id, this.killsOf(id) + 1);
   }
 
-  /** How often faults have ended the programs of a machine. */
+  /** The number of times that a fault has killed the machine's programs. */
   killsOf(id: NodeId): number {
     return this.kills.get(id) ?? 0;
   }
 
   /** Injects a fault of several steps, such as a kill and the loss of unsynced data. Callbacks of `afterFault` run after its last step. */
   atomically<T>(inject: () => T): T {
-    if (this.held !== null) return inject();
-    const held: (() => void)[] = [];
-    this.held = held;
+    if (this.afterFaultCallbacks !== null) return inject();
+    const callbacks: (() => void)[] = [];
+    this.afterFaultCallbacks = callbacks;
     try {
       return inject();
     } finally {
-      this.held = null;
-      for (const act of held) act();
+      this.afterFaultCallbacks = null;
+      for (const callback of callbacks) callback();
     }
   }
 
-  /** Calls `act` now, or at the end of the fault that is being injected. */
-  afterFault(act: () => void): void {
-    if (this.held === null) act();
-    else this.held.push(act);
+  /** Calls `callback` now or, if a fault is being injected, after the fault's last step. */
+  afterFault(callback: () => void): void {
+    if (this.afterFaultCallbacks === null) callback();
+    else this.afterFaultCallbacks.push(callback);
   }
 
-  /** Calls `act` once the present system call is over, and before the next one. No fault can strike in the middle of a call. */
-  afterCall(act: () => void): void {
-    const once = () => this.deferred.delete(once) && act();
-    this.deferred.add(once);
+  /** Calls `callback` after the current system call and before the next, because no fault can be injected in the middle of a call. */
+  afterCall(callback: () => void): void {
+    const once = () => this.afterCallCallbacks.delete(once) && callback();
+    this.afterCallCallbacks.add(once);
     this.clock.at(this.clock.now, once);
   }
 
-  /** To be called before a system call of a simulated process, which may make several calls within one event. */
+  /**
+   * Runs the `afterCall` callbacks. Call this before each system call of a simulated process, which may make several calls in one
+   * event.
+   */
   beforeCall(): void {
-    if (this.deferred.size > 0) for (const once of [...this.deferred]) once();
+    if (this.afterCallCallbacks.size > 0) for (const once of [...this.afterCallCallbacks]) once();
   }
 }

@@ -9,8 +9,8 @@ import type { Chance } from './chance.ts';
 /** The TCP connections of unmodified programs, which schedule their own segments on the links. */
 export interface Connections {
   /** Resets all connections between two machines, at both ends. */
-  reset(one: NodeId, other: NodeId): void;
-  /** Makes the segments in flight between two machines arrive no later than `by`. */
+  reset(first: NodeId, second: NodeId): void;
+  /** Makes the segments in flight between two machines arrive no later than the time `by`. */
   hasten(from: NodeId, to: NodeId, by: Nanos): void;
 }
 
@@ -63,13 +63,13 @@ export class Network extends LinkTable {
       : packet;
   }
 
-  /** Speeds up the segments in flight on links that became healthy. `lifted` maps each link to the latest arrival time. */
-  hasten(lifted: ReadonlyMap<number, Nanos>): void {
+  /** Speeds up the segments in flight on links that became healthy. `deadlines` maps each link to the latest allowed arrival time. */
+  hasten(deadlines: ReadonlyMap<number, Nanos>): void {
     if (this.connections !== null)
-      for (const [link, by] of lifted) this.connections.hasten(...this.ends(link), by);
+      for (const [link, by] of deadlines) this.connections.hasten(...this.ends(link), by);
   }
 
-  /** Whether a link is cut in 'reset' mode, in which messages in flight are lost too. */
+  /** Whether a link is cut in 'reset' mode, which also drops the messages that are already in flight. */
   resets(from: number, to: number): boolean {
     return this.policies[from * this.size + to]!.cut === 'reset';
   }

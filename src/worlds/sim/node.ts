@@ -64,11 +64,11 @@ export interface Timer {
   readonly name: string;
   readonly process: NodeProcess;
   armed: boolean;
-  /** In true time. */
+  /** The deadline in simulation time, as opposed to the node's own clock. */
   deadline: number;
   /** The time of the queued event, or -1 if none is queued. */
   queuedAt: number;
-  /** Events of older versions are stale. */
+  /** Incremented whenever an event is queued for the timer. An event with an older version is ignored. */
   version: number;
 }
 
@@ -147,22 +147,22 @@ export class NodeProcess implements NodeContext<unknown> {
       return;
     }
     for (const forged of lie(liar.policy, liar.state, message, sim.liars)) {
-      const sealed = forged === message ? forged : signedAnew(this.id, forged);
-      freezeMessage(sealed);
-      this.transmit(receiver, sealed);
+      const signed = forged === message ? forged : signedAnew(this.id, forged);
+      freezeMessage(signed);
+      this.transmit(receiver, signed);
     }
   };
 
   private transmit(receiver: number, message: unknown): void {
     const { network, now } = this.sim;
     const sender = this.node.index;
-    this.carry(receiver, message, network.arrival(sender, receiver, now, message));
+    this.scheduleDelivery(receiver, message, network.arrival(sender, receiver, now, message));
     this.sim.machines.sites.noteSend(this.id, message);
-    const again = network.secondArrival(sender, receiver, now);
-    if (again !== LOST) this.carry(receiver, message, again);
+    const duplicateAt = network.secondArrival(sender, receiver, now);
+    if (duplicateAt !== LOST) this.scheduleDelivery(receiver, message, duplicateAt);
   }
 
-  private carry(receiver: number, message: unknown, at: number): void {
+  private scheduleDelivery(receiver: number, message: unknown, at: number): void {
     const { network, queue, now, nodeIds, tracer } = this.sim;
     const sender = this.node.index;
     if (at !== LOST)
@@ -224,14 +224,14 @@ export class NodeProcess implements NodeContext<unknown> {
     return timer.armed && this.alive;
   }
 
-  /** Adjusts the deadlines of timers after the clock's rate has changed. `before` is the previous drift in ppm. */
-  retime(before: number): void {
+  /** Adjusts the deadlines of timers after the clock's rate has changed. `previousPpm` is the previous drift in ppm. */
+  retime(previousPpm: number): void {
     const { now, queue } = this.sim;
     for (const timer of this.timers.values()) {
       // The timer of a paused node may be overdue. It then fires when the node resumes.
       if (!timer.armed || (timer.deadline < now && !queue.allowsPast)) continue;
-      const left = Math.round((timer.deadline - now) * (1 + before / 1e6));
-      timer.deadline = now + trueDuration(this.node.clock, left);
+      const remaining = Math.round((timer.deadline - now) * (1 + previousPpm / 1e6));
+      timer.deadline = now + trueDuration(this.node.clock, remaining);
       this.enqueue(timer);
     }
   }

@@ -28,7 +28,7 @@ const nextTick = process.nextTick.bind(process);
 export async function runSimulation<T>(sim: Simulation, body: () => Promise<T>): Promise<T> {
   guardThread();
   const unlock = await lockThread();
-  // A failed assertion is cleared before the next simulation of this thread begins.
+  // `checked` reports and clears a failed internal assertion. It must do so before the next simulation in this thread gets the lock.
   return checked(() => simulate(sim, body)).finally(unlock);
 }
 
@@ -44,10 +44,10 @@ async function simulate<T>(sim: Simulation, body: () => Promise<T>): Promise<T> 
   });
   let settled = false;
   sim.isOver = () => settled || watch.failure !== null || hasFailedAssertion();
-  let endConsole: (() => void) | undefined;
+  let restoreConsole: (() => void) | undefined;
   try {
     await haltAtBeginning(sim);
-    endConsole = sim.tracer?.captureConsole();
+    restoreConsole = sim.tracer?.captureConsole();
     enter(watch);
     THREAD.host = () => currentNode(sim);
     const result = body().finally(() => {
@@ -59,18 +59,19 @@ async function simulate<T>(sim: Simulation, body: () => Promise<T>): Promise<T> 
     leave();
     await yieldToHost(watch);
     watch.check();
-    // The body may never settle; `checked` replaces this error by the report.
+    // After a failed internal assertion, `result` may never settle, so throw instead. `checked` replaces this error with the assertion's
+    // report.
     if (hasFailedAssertion()) throw new Error('an assertion has failed');
     return await result;
   } finally {
     watch.close();
     leave();
     THREAD.host = () => null;
-    endConsole?.();
+    restoreConsole?.();
   }
 }
 
-/** Handles the branches and halts at time 0, before any program starts. */
+/** Handles the branch points and halts at time 0, before any program starts. */
 async function haltAtBeginning(sim: Simulation): Promise<void> {
   for (const stops of [sim.branches, sim.halts]) while (stops.next <= 0) stops.reach(sim);
   await runHostWork(sim);
@@ -90,9 +91,9 @@ function runMainLoop(sim: Simulation, watch: Watch): Promise<void> {
   return new Promise((resolve, reject) => {
     let events = 0;
     let lastYieldAt = -1;
-    const go = () => {
+    const loop = () => {
       try {
-        // An uncaught exception of a program has interrupted the simulation.
+        // An uncaught exception in a program leaves the guard, so enter it again.
         if (THREAD.watch === null) enter(watch);
         while (!sim.isOver()) {
           if (sim.queue.firstTime >= sim.halts.next) sim.halts.reach(sim);
@@ -129,15 +130,15 @@ function runMainLoop(sim: Simulation, watch: Watch): Promise<void> {
         reject(error);
       }
     };
-    const resume = afterMicrotasks(go);
+    const resume = afterMicrotasks(loop);
     resume();
   });
 }
 
 /** The node whose event is being handled, or null for an event outside the nodes. */
 function currentNode({ queue: { kind, a }, nodeIds }: Simulation): NodeId | null {
-  const isOfNode = kind === DELIVER || kind === TIMER || kind === SYNCED || kind === REQUEST;
-  return isOfNode ? (nodeIds[a] ?? null) : null;
+  const isNodeEvent = kind === DELIVER || kind === TIMER || kind === SYNCED || kind === REQUEST;
+  return isNodeEvent ? (nodeIds[a] ?? null) : null;
 }
 
 /** The error message for a program that keeps producing events without virtual time advancing. */

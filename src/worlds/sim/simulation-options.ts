@@ -8,7 +8,7 @@ import type { Semantics } from '../../core/world/semantics.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 
 export interface SimulationOptions {
-  /** Creates the actors of `nodes`. Without these two options, the simulation has only the machines that join it. */
+  /** Creates the actors for `nodes`. Without `deployment` and `nodes`, the simulation starts empty and machines join it later. */
   readonly deployment?: SimDeployment;
   readonly nodes?: readonly NodeId[];
   readonly random: RandomStream;
@@ -16,9 +16,9 @@ export interface SimulationOptions {
   readonly ntp?: ClockCorrection;
   /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages (`SteadyChance`). */
   readonly steady?: boolean;
-  /** Default: the newest. */
+  /** The version of the simulator's behaviour, for replaying older runs. Default: the newest. */
   readonly semantics?: Semantics | undefined;
-  /** The file system of all disks. Default: ext4 for actors, while other machines draw their own. */
+  /** The file system of all disks. By default, actors use ext4 and every other machine picks a file system at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   /** Receives coverage features of actors and of system calls, which guide a search. */
   readonly coverage?: Coverage | undefined;

@@ -38,7 +38,7 @@ import { Tracer } from './trace/tracer.ts';
 /** A process that crashes by itself is restarted after this delay, as by a supervisor. */
 const SUPERVISOR_DELAY: Nanos = SECOND;
 
-/** Discrete-event simulation of machines, their network and their clients. All state changes in events, one after another. */
+/** Discrete-event simulation of machines, their network and their clients. State changes only in events, which run one at a time. */
 export class Simulation {
   now: Nanos = 0;
   /** The number of events handled so far. */
@@ -52,7 +52,7 @@ export class Simulation {
   readonly left = new Set<NodeId>();
   /** Whether Node.js's real event loop must run before the next event, because native code has left work for it. */
   needsHost = false;
-  /** Whether the next event must come from the main loop, and not from within a program's file call. */
+  /** Whether the next event must be handled by the main loop, and not by `stepWithin` during a program's blocking file call. */
   needsMainLoop = false;
   /** Work that takes real time, such as fetching an image. Once `needsHost` is set, no event is handled until it is done. */
   readonly hostWork: (() => Promise<void>)[] = [];
@@ -74,7 +74,7 @@ export class Simulation {
   readonly clientLinks: Chance;
   /** Random numbers for the lies of Byzantine nodes. */
   readonly liars: RandomStream;
-  /** Null without a listener, so that runs without one pay nothing. */
+  /** Null if there is no trace listener, so that untraced runs have no overhead. */
   readonly tracer: Tracer | null;
   readonly coverage: SimCoverage | null;
   readonly clientCuts: ClientCuts;
@@ -108,7 +108,7 @@ export class Simulation {
     for (const node of this.nodes) this.machines.set(node.id, new ActorRunner(this, node));
     this.coverage = options.coverage ? new SimCoverage(options.coverage, this.nodes) : null;
     this.tracer = onHappening === undefined ? null : new Tracer(this, onHappening, states);
-    if (options.ntp !== undefined) for (const node of this.nodes) this.keepCorrect(node, options.ntp);
+    if (options.ntp !== undefined) for (const node of this.nodes) this.startNtp(node, options.ntp);
   }
 
   /** Handles the next event. Returns false if there is none. */
@@ -158,15 +158,15 @@ export class Simulation {
 
   /** Schedules `wake` as an event outside the machines. It may settle promises, so microtasks run after it. */
   wakeAt(time: Nanos, wake: () => void): Alarm {
-    return this.queued(time, WAKE, wake);
+    return this.schedule(time, WAKE, wake);
   }
 
-  /** Schedules `act` as an event within a machine, no earlier than now. It must not settle the simulator's promises, because no microtasks run after it. */
+  /** Schedules `act` as an event within a machine, now or later. It must not settle the simulator's promises: no microtasks follow. */
   at(time: Nanos, act: () => void): Alarm {
-    return this.queued(this.semantics.pastEvents ? time : Math.max(time, this.now), CALL, act);
+    return this.schedule(this.semantics.pastEvents ? time : Math.max(time, this.now), CALL, act);
   }
 
-  private queued(time: Nanos, kind: number, wake: () => void): Alarm {
+  private schedule(time: Nanos, kind: number, wake: () => void): Alarm {
     const alarm: Alarm = { wake };
     this.queue.push(time, kind, 0, 0, alarm);
     return alarm;
@@ -200,7 +200,7 @@ export class Simulation {
     try {
       const make = () => this.options.deployment!.program(process);
       process.program = this.tracer?.watched(node.id, make) ?? make();
-      this.settle(process, process.program.onStart?.());
+      this.watchEffect(process, process.program.onStart?.());
     } catch (error) {
       this.crash(process, error);
     }
@@ -212,12 +212,12 @@ export class Simulation {
     if (node.restart !== null) node.restart.wake = null;
     node.restart = null;
     if (node.process === null) return false;
-    this.end(node, resets);
+    this.endProcess(node, resets);
     this.tracer?.record({ what: 'killed', node: node.id });
     return true;
   }
 
-  private end(node: SimNode, resets: boolean): void {
+  private endProcess(node: SimNode, resets: boolean): void {
     node.process = null;
     node.paused = false;
     node.backlog = [];
@@ -238,21 +238,21 @@ export class Simulation {
   /** Makes links healthy again (default: all). Messages in flight then arrive in order, with the latency of a healthy link. */
   unshape(links?: readonly Link[]): void {
     const { network, queue, now } = this;
-    const lifted = new Map(
+    const dueBy = new Map(
       network
         .unshape(links)
         .map((link) => [link, release(network.policies[link]!, network.states[link]!, now)]),
     );
-    if (lifted.size === 0) return;
-    queue.hasten((kind, to, from) => (kind === DELIVER ? lifted.get(from * network.size + to) : undefined));
-    network.hasten(lifted);
+    if (dueBy.size === 0) return;
+    queue.hasten((kind, to, from) => (kind === DELIVER ? dueBy.get(from * network.size + to) : undefined));
+    network.hasten(dueBy);
   }
 
   /** Changes the rate of the node's clock, and rescales its pending timers. */
   drift(node: SimNode, ppm: number): void {
-    const before = node.clock.ppm;
+    const previousPpm = node.clock.ppm;
     node.clock = driftClock(node.clock, this.now, ppm);
-    node.process?.retime(before);
+    node.process?.retime(previousPpm);
   }
 
   private deliver(node: SimNode, from: number, message: unknown): void {
@@ -265,7 +265,7 @@ export class Simulation {
     if (node.liar !== null) noteValues(node.liar.state, message);
     this.report(DELIVER, node.index, from, message);
     try {
-      this.settle(process, process.program.onMessage(this.nodeIds[from]!, message));
+      this.watchEffect(process, process.program.onMessage(this.nodeIds[from]!, message));
     } catch (error) {
       this.crash(process, error);
     }
@@ -318,13 +318,13 @@ export class Simulation {
 
   private handle(process: NodeProcess, handler: () => Effect): void {
     try {
-      this.settle(process, handler());
+      this.watchEffect(process, handler());
     } catch (error) {
       this.crash(process, error);
     }
   }
 
-  /** Keeps an event of a paused process until it resumes. */
+  /** Stores an event for a paused process until the process resumes. */
   private postpone(node: SimNode, kind: number, b: number, payload: unknown): void {
     node.backlog.push({ kind, b, payload, order: this.queue.order });
   }
@@ -344,7 +344,7 @@ export class Simulation {
   }
 
   /** Crashes the process if its async handler rejects. */
-  private settle(process: NodeProcess, effect: Effect): void {
+  private watchEffect(process: NodeProcess, effect: Effect): void {
     if (!(effect instanceof Promise)) return;
     this.unsettled = true;
     effect.catch((error) => this.crash(process, error));
@@ -357,7 +357,7 @@ export class Simulation {
     const end = endOfProcess(node.id, error);
     if (end.f === 'process/crash') this.crashes++;
     this.tracer?.ended(end);
-    this.end(node, true);
+    this.endProcess(node, true);
     this.observer(end);
     this.unsettled = true;
     node.restart = this.wakeAt(this.now + SUPERVISOR_DELAY, () => this.start(node));
@@ -373,7 +373,7 @@ export class Simulation {
     }
   }
 
-  /** Records an uncaught exception or unhandled rejection of an unknown node. A program need not await a request whose connection broke. */
+  /** Records an uncaught error of an unknown node. Connection errors are ignored, since a program need not await its requests. */
   uncaught(error: unknown): void {
     if (error instanceof ConnectionError || error instanceof StoppedError) return;
     const end = endOfProcess(undefined, error);
@@ -383,7 +383,7 @@ export class Simulation {
     this.unsettled = true;
   }
 
-  private keepCorrect(node: SimNode, ntp: ClockCorrection): void {
+  private startNtp(node: SimNode, ntp: ClockCorrection): void {
     const poll = () => {
       node.clock = correctClock(node.clock, this.now, EPOCH, ntp);
       this.queue.push(this.now + ntp.every, WAKE, 0, 0, poll);

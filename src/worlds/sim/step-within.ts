@@ -7,27 +7,28 @@ const nextTick = process.nextTick.bind(process);
 export interface Steps {
   /** Whether the run is finished, regardless of the remaining events. */
   isOver(): boolean;
-  /** Whether microtasks of the host must run before the next event. */
+  /** Whether the microtasks of the simulator's own realm must run before the next event. */
   unsettled: boolean;
   /** Handles the next event. Returns false if there is none. */
   step(): boolean;
 }
 
 /**
- * Handles the next event from inside the current event, in which a program is blocked. Returns false if the run is over or no event is left.
+ * Handles the next event from inside the current event, while a program is blocked in a synchronous call. Returns false if the run
+ * is over or no event is left.
  */
 export function stepWithin(sim: Steps): boolean {
   if (sim.isOver() || !sim.step()) return false;
   THREAD.signs[EVENTS]!++;
   if (sim.unsettled) {
     sim.unsettled = false;
-    settleHost();
+    drainHostQueues();
   }
   return !sim.isOver();
 }
 
-/** Drains the host's ticks and microtasks, even from inside a tick. */
-function settleHost(): void {
+/** Drains the `nextTick` and microtask queues of the simulator's own realm, even from inside a tick. */
+function drainHostQueues(): void {
   const { _tickCallback: settle } = process as unknown as { _tickCallback(): void };
   nextTick(() => {});
   settle.call(process);

@@ -34,8 +34,8 @@ export function perform(files: Files, change: Change): void {
 }
 
 /**
- * Whether a change fits on a full disk. If so, its space is allocated. As on real files (`momus node`), a change that fails has no effect,
- * and `write` needs room for a new copy.
+ * Whether a change fits on a full disk. If so, its space is allocated. The rules match those of an actor on real files (`momus
+ * node`): a failed change has no effect, and `write` needs room for a new copy of the file.
  */
 export function fits(change: Change, files: Files, space: DiskSpace<string>): boolean {
   const { file } = change;
@@ -49,14 +49,14 @@ export function fits(change: Change, files: Files, space: DiskSpace<string>): bo
     const isNew = change.do === 'write' || !files.has(file);
     if (isNew && space.refuses('create')) return false;
     const [size, length] = [isNew ? 0 : sizeOf(file), Buffer.byteLength(change.data)];
-    const fitting = space.admit(file, size, size, length);
-    if (fitting < length || space.fails(length, fitting)) return false;
+    const admitted = space.admit(file, size, size, length);
+    if (admitted < length || space.fails(length, admitted)) return false;
   }
   if (change.do !== 'append') space.removed(file, sizeOf(file));
   return true;
 }
 
-/** A text file as UTF-8. */
+/** Holds a text file as UTF-8 bytes, which is the form that the shared disk model works on. */
 export class TextBytes implements FileBytes {
   size: number;
   private buffer: Buffer;
@@ -82,20 +82,20 @@ export class TextBytes implements FileBytes {
 
   resize(size: number): () => void {
     const { size: before } = this;
-    const cut = this.copy(size, before - size);
+    const removed = this.copy(size, before - size);
     if (size > this.buffer.length) this.buffer = Buffer.concat([this.buffer], 2 * size);
     else if (size < before) this.buffer.fill(0, size, before);
     this.size = size;
     return () => {
       this.resize(before);
-      this.write(cut, size);
+      this.write(removed, size);
     };
   }
 }
 
 /**
  * Replays an actor's unsynced changes on the shared disk model, as the system calls that a program would make for them. This happens
- * only at a power loss, so an ordinary append stays a string concatenation. `files` returns the model's present contents.
+ * only at a power loss, so an ordinary append stays a string concatenation. `files` returns the model's current contents.
  */
 export function modelOf(
   durable: Files,
@@ -103,22 +103,22 @@ export function modelOf(
   rules: Durability,
   isCoarse = false,
 ): { readonly model: UnsyncedChanges<TextBytes>; files(): Files } {
-  const timeless = { ...rules, journalEvery: Infinity, dataAfter: Infinity };
-  const model = new UnsyncedChanges<TextBytes>({ rules: timeless, nameOf: () => '' });
+  const rulesWithoutTimers = { ...rules, journalEvery: Infinity, dataAfter: Infinity };
+  const model = new UnsyncedChanges<TextBytes>({ rules: rulesWithoutTimers, nameOf: () => '' });
   const directory = new TextBytes('');
   const names = new Map([...durable].map(([name, text]) => [name, new TextBytes(text)]));
-  const place = (name: string, file: TextBytes | undefined) =>
+  const setEntry = (name: string, file: TextBytes | undefined) =>
     file === undefined ? names.delete(name) : names.set(name, file);
   const rename = (...entries: readonly (readonly [name: string, file: TextBytes | undefined])[]): void => {
     const stamp = model.stamp();
     for (const [name, file] of entries) {
       const before = names.get(name);
-      place(name, file);
-      model.addName(stamp, { folder: directory, name, files: [], undo: () => place(name, before) });
+      setEntry(name, file);
+      model.addName(stamp, { folder: directory, name, files: [], undo: () => setEntry(name, before) });
       if (before !== undefined && file !== undefined) model.startWriteBack(file, 'replace', 0);
     }
   };
-  /** For files that `write` has filled, the number of that change. */
+  /** Maps each file that `write` has filled to the number of that change. */
   const written = new Map<TextBytes | undefined, number>();
   for (const change of changes) {
     const existing = names.get(change.file);

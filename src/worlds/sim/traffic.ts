@@ -12,10 +12,10 @@ export type TrafficEvent =
       readonly content?: unknown;
     };
 
-/** Sends a response that was held back, or drops it. */
+/** Sends a response that was held back if `sends` is true, and otherwise drops it. */
 export type Release = (sends: boolean) => void;
 
-/** The requests and responses of one machine, for faults that are aimed at them. */
+/** Publishes the requests and responses of one machine, so that faults can be timed relative to them. */
 export class Traffic {
   /** Called in the middle of a system call. */
   readonly observers = new Set<(event: TrafficEvent) => void>();

@@ -24,14 +24,14 @@ import type { SimulationOptions } from './simulation-options.ts';
 export interface SimOptions extends Omit<SimulationOptions, 'coverage'>, EarlierListeners {
   readonly deployment: SimDeployment;
   readonly nodes: readonly NodeId[];
-  /** Keeps what node programs trace, for `Artifacts`. */
+  /** Collects the events that actors pass to `context.trace`, for `Artifacts`. */
   readonly trace?: boolean;
   readonly halt?: Halt | undefined;
-  /** Whether to note features of the run, for `Artifacts`, or where to note them. */
+  /** Whether to collect coverage features for `Artifacts`, or the `Coverage` in which to collect them. */
   readonly coverage?: boolean | Coverage | undefined;
 }
 
-/** World whose artifacts also hold the crashes of programs, and their traces where those were asked for. */
+/** A world whose artifacts include the crashes of actors and, if `trace` is set, their trace events. */
 export interface SimWorld extends World {
   stop(): Promise<TracedArtifacts>;
 }
@@ -40,11 +40,11 @@ export interface SimWorld extends World {
 export function simWorld(options: SimOptions): SimWorld {
   const { deployment, nodes } = options;
   const trace: TraceEvent[] = [];
-  const earlier = forEarlier({
+  const legacyListener = forEarlier({
     ...options,
     onTrace: options.trace ? (event) => trace.push(event) : undefined,
   });
-  const onHappening = allOf([options.onHappening, earlier && outsider(earlier)]);
+  const onHappening = allOf([options.onHappening, legacyListener && outsider(legacyListener)]);
   const coverage = options.coverage === true ? new Coverage() : options.coverage || undefined;
   const sim = new Simulation({ ...options, coverage, ...(onHappening && { onHappening }) });
   haltIn({ sim }, options.halt);
@@ -74,11 +74,11 @@ export function simWorld(options: SimOptions): SimWorld {
 }
 
 export interface SimulatedNodes extends Pick<World, 'nodes' | 'client'> {
-  /** Whether nodes can leave the cluster and join it again; default: no. */
+  /** Whether nodes can leave and rejoin the cluster. Default: false. */
   readonly changesMembers?: boolean | undefined;
 }
 
-/** Adapts a simulation to the interface through which the controller of a test uses every world. */
+/** Adapts a simulation to the `World` interface, which the test controller uses. */
 export function worldOf(sim: Simulation, { nodes, client, changesMembers = false }: SimulatedNodes): World {
   const machines = () => nodes.map((id) => sim.machines.get(id)!);
   const can = (fault: FaultKind) => {
@@ -108,8 +108,8 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
         .filter((machine) => machine.leads())
         .map(({ id }) => id),
     async inject(fault: Fault & Aim, onStrike) {
-      const able = can(fault.kind);
-      if (able !== true) throw new Error(able);
+      const support = can(fault.kind);
+      if (support !== true) throw new Error(support);
       const strike = () => {
         onStrike?.();
         return perform(sim, fault);

@@ -11,9 +11,10 @@ const WINDOW_PER_NODE = 6;
 const MIN_WINDOW = 30;
 
 /**
- * Collects the coverage that the trace does not contain. For actors, it records each unusual event with the role of its node, and how the state
- * of a message's receiver compares with the sender's. Comparing states at every event would double the run time. For traced programs, it records
- * system calls.
+ * Collects coverage features that cannot be derived from the trace.
+ * For actors, a feature combines an unusual event, whether its node is the leader, and for a message how the receiver's state
+ * compares with the sender's. Only unusual events count, because comparing states at every event would double the run time.
+ * For traced programs, a feature is a kind of system call.
  */
 export class SimCoverage {
   private readonly coverage: Coverage;
@@ -40,7 +41,10 @@ export class SimCoverage {
     coverage.cue(event, node.id);
   }
 
-  /** Records a kind of system call that a traced program has made. */
+  /**
+   * Records a kind of system call that a traced program has made. With `mayBeCue`, an unusual call is also reported as a cue for
+   * faults.
+   */
   noteCall(now: Nanos, node: NodeId, kind: number, mayBeCue: boolean): void {
     const { coverage } = this;
     coverage.note(kind, now);
@@ -64,7 +68,7 @@ function leads({ process }: SimNode): boolean {
   }
 }
 
-/** Hash of an event of a node; 0 for events outside the nodes. */
+/** Hashes the kind of an event and its message type or timer name. Returns 0 for an event that no node handles. */
 function hashOf(kind: number, payload: unknown): number {
   if (kind === DELIVER) return mix(1, messageHash(payload));
   if (kind === REQUEST) return mix(2, messageHash((payload as { readonly query: unknown }).query));

@@ -1,7 +1,7 @@
 import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
 import { RandomStream } from '../../../core/world/random.ts';
 
-/** The maximum count of numbers in a sketch, and the maximum depth of objects searched. */
+/** A sketch holds at most `MAX_NUMBERS` numbers, and searches nested objects down to `MAX_DEPTH`. */
 const MAX_NUMBERS = 24;
 const MAX_DEPTH = 4;
 
@@ -19,7 +19,7 @@ export class Sketch {
   private readonly paths = new Int32Array(MAX_NUMBERS);
   private readonly numbers = new Int32Array(MAX_NUMBERS);
   private count = 0;
-  /** A hash over words and flags. */
+  /** A hash of the state's booleans and of its strings that match `WORD`. */
   words = 0;
 
   /** Summarizes a program's state, skipping `context`, which belongs to the simulator. */
@@ -29,7 +29,7 @@ export class Sketch {
     if (program !== undefined) this.walk(program, context, 1, 0);
   }
 
-  /** Hashes whether each number is less than, equal to or greater than the other sketch's, together with the words of both. */
+  /** Returns a hash of both sketches' `words` and of how each number compares (<, = or >) with the same field in the other sketch. */
   comparedWith(other: Sketch): number {
     let hash = mix(this.words, other.words);
     for (let i = 0; i < this.count; i++) {
@@ -43,11 +43,11 @@ export class Sketch {
   private walk(object: object, context: unknown, path: number, depth: number): void {
     if (object === context || object instanceof RandomStream) return;
     if (object instanceof Map || object instanceof Set) {
-      this.note(path, object.size);
+      this.addNumber(path, object.size);
       return;
     }
     if (Array.isArray(object)) {
-      this.note(path, object.length);
+      this.addNumber(path, object.length);
       const last: unknown = object.at(-1);
       if (typeof last === 'object' && last !== null && depth < MAX_DEPTH)
         this.walk(last, context, mix(path, 1), depth + 1);
@@ -56,22 +56,22 @@ export class Sketch {
     for (const field in object) {
       const value = (object as Readonly<Record<string, unknown>>)[field];
       const fieldPath = mix(path, nameHash(field));
-      if (typeof value === 'number') this.note(fieldPath, value);
+      if (typeof value === 'number') this.addNumber(fieldPath, value);
       else if (typeof value === 'boolean') this.words = mix(this.words, mix(fieldPath, Number(value)));
-      else if (typeof value === 'string') this.noteWord(fieldPath, value);
+      else if (typeof value === 'string') this.addWord(fieldPath, value);
       else if (typeof value === 'object' && value !== null && depth < MAX_DEPTH)
         this.walk(value, context, fieldPath, depth + 1);
     }
   }
 
-  private note(path: number, value: number): void {
+  private addNumber(path: number, value: number): void {
     if (this.count === MAX_NUMBERS || !Number.isInteger(value) || value > MAX_VALUE || value < -MAX_VALUE)
       return;
     this.paths[this.count] = path;
     this.numbers[this.count++] = value;
   }
 
-  private noteWord(path: number, text: string): void {
+  private addWord(path: number, text: string): void {
     if (WORD.test(text)) this.words = mix(this.words, mix(path, nameHash(text)));
   }
 }

@@ -4,13 +4,13 @@ import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
 import { isAimedAt, observeMachine } from './machine-events.ts';
 
-/** Events after which no response may leave before the fault has struck. */
+/** A fault that is aimed at one of these events holds back the machine's responses until it has been injected. */
 const BEFORE_RESPONSES: readonly FaultEvent[] = ['before-response', 'after-sync'];
 
-/** For each event that a test has asked for, whether any fault struck at it. */
-const asked = new WeakMap<Simulation, Map<FaultEvent, boolean>>();
+/** For each event that the test aimed faults at, whether the event occurred in time at least once. */
+const eventHits = new WeakMap<Simulation, Map<FaultEvent, boolean>>();
 
-/** The sites that faults waited for in vain. */
+/** The sites that were not reached before their fault's deadline. */
 const missedSites = new WeakMap<Simulation, Set<string>>();
 
 /** Waits for the event at which a fault is aimed, and calls `inject`. Resolves to the outcome. */
@@ -21,11 +21,11 @@ export function performAimed(
   inject: () => unknown,
 ): Promise<unknown> {
   const { nth = 1, within = USUAL_WAIT } = fault;
-  const named = namedBy(fault);
+  const targets = targetsOf(fault);
   return new Promise((resolve, reject) => {
-    let left = nth;
+    let remaining = nth;
     const strike = (machine?: Machine) => {
-      // A fault of a nemesis's defaults names no time, and may well miss.
+      // A nemesis's default faults set no `within` and are expected to miss sometimes, so their misses are not reported.
       if (fault.within !== undefined && fault.optional !== true) noteAim(sim, on, machine !== undefined);
       if (machine !== undefined) machine.traffic.isHolding = false;
       try {
@@ -38,9 +38,9 @@ export function performAimed(
       sim.unsettled = true;
     };
     const stop = sim.machines.watch((machine) => {
-      if (!named.has(machine.id)) return () => {};
+      if (!targets.has(machine.id)) return () => {};
       return observeMachine(machine, (event) => {
-        if (!isAimedAt(on, event) || --left !== 0) return;
+        if (!isAimedAt(on, event) || --remaining !== 0) return;
         stop();
         deadline.wake = null;
         machine.traffic.isHolding = BEFORE_RESPONSES.includes(on);
@@ -54,14 +54,14 @@ export function performAimed(
   });
 }
 
-/** Waits until a thread is at the site of a fault, and calls `inject`. If none gets there in time, the fault strikes anyway. */
+/** Waits until a thread reaches the fault's site, and calls `inject`. At the deadline, the fault is injected anyway. */
 export function performAtSite(
   sim: Simulation,
   fault: Fault & Aim,
   site: string,
   inject: () => unknown,
 ): Promise<unknown> {
-  const named = namedBy(fault);
+  const targets = targetsOf(fault);
   return new Promise((resolve, reject) => {
     const strike = () => {
       try {
@@ -78,7 +78,7 @@ export function performAtSite(
     });
     const stop = sim.machines.sites.await(
       site,
-      (node) => named.has(node),
+      (node) => targets.has(node),
       () => {
         deadline.wake = null;
         sim.machines.sites.noteTrial(fault.kind);
@@ -88,9 +88,9 @@ export function performAtSite(
   });
 }
 
-/** Describes the events and sites that faults waited for in vain throughout a run, as blind spots. */
+/** Describes, as blind spots, the targeted events that never occurred in time and the sites that were missed. */
 export function missedEvents(sim: Simulation): string[] {
-  const events = [...(asked.get(sim) ?? [])]
+  const events = [...(eventHits.get(sim) ?? [])]
     .filter(([, wasHit]) => !wasHit)
     .map(([on]) => `no fault struck ${FAULT_EVENTS[on]} (on=${on}): the event never happened in time`);
   const sites = [...(missedSites.get(sim) ?? [])].map(
@@ -100,11 +100,11 @@ export function missedEvents(sim: Simulation): string[] {
 }
 
 function noteAim(sim: Simulation, on: FaultEvent, isHit: boolean): void {
-  const events = asked.get(sim) ?? new Map<FaultEvent, boolean>();
-  asked.set(sim, events.set(on, isHit || events.get(on) === true));
+  const events = eventHits.get(sim) ?? new Map<FaultEvent, boolean>();
+  eventHits.set(sim, events.set(on, isHit || events.get(on) === true));
 }
 
-function namedBy(fault: Fault): Set<NodeId> {
+function targetsOf(fault: Fault): Set<NodeId> {
   if ('node' in fault) return new Set([fault.node]);
   if ('grudge' in fault) return new Set(Object.entries(fault.grudge ?? {}).flat(2));
   return new Set('links' in fault ? fault.links?.flat() : []);

@@ -38,9 +38,9 @@ export class ClientCuts {
   heal(grudge?: Grudge): void {
     for (const line of grudge === undefined ? this.modes.keys() : this.lines(grudge))
       this.modes[line] = 'none';
-    const free = this.held.filter(({ line }) => this.mode(line) === 'none');
+    const released = this.held.filter(({ line }) => this.mode(line) === 'none');
     this.held = this.held.filter(({ line }) => this.mode(line) !== 'none');
-    for (const { send } of free) send();
+    for (const { send } of released) send();
   }
 
   /** Drops the delayed messages between the clients and a node. */
@@ -49,11 +49,11 @@ export class ClientCuts {
   }
 
   private lines(grudge: Grudge): number[] {
-    const out: number[] = [];
+    const lines: number[] = [];
     for (const [node, i] of this.nodes) {
-      if (grudge[node]?.includes(CLIENTS)) out.push(i);
-      if (grudge[CLIENTS]?.includes(node)) out.push(this.nodes.size + i);
+      if (grudge[node]?.includes(CLIENTS)) lines.push(i);
+      if (grudge[CLIENTS]?.includes(node)) lines.push(this.nodes.size + i);
     }
-    return out;
+    return lines;
   }
 }

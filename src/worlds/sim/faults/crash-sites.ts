@@ -3,18 +3,18 @@ import type { CrashSites, Step } from '../../../core/world/crash-points.ts';
 import type { Simulation } from '../simulation.ts';
 import { isAimedAt, type MachineEvent, observeMachine } from './machine-events.ts';
 
-type Part = Pick<Step, 'what' | 'usesDisk' | 'nth'>;
+type PartialStep = Pick<Step, 'what' | 'usesDisk' | 'nth'>;
 
 /** Calls `onStep` after each step of a host, at the moment when a fault aimed at that step would be injected. This does not change the run. */
 export function crashSitesOf(sim: Simulation, onStep: (step: Step) => void): CrashSites {
   const { machines } = sim;
-  const pending = new Map<NodeId, Part>();
+  const pending = new Map<NodeId, PartialStep>();
   let responses = 0;
 
-  const add = (host: NodeId, part: Part) => {
+  const add = (host: NodeId, part: PartialStep) => {
     const earlier = pending.get(host);
-    const named = earlier?.usesDisk && !part.usesDisk ? earlier : part;
-    pending.set(host, { ...named, nth: earlier?.nth ?? part.nth });
+    const preferred = earlier?.usesDisk && !part.usesDisk ? earlier : part;
+    pending.set(host, { ...preferred, nth: earlier?.nth ?? part.nth });
     if (earlier !== undefined) return;
     machines.afterCall(() => {
       const step = { ...pending.get(host)!, host, time: sim.now, responses };

@@ -10,9 +10,9 @@ import { type MachineEvent, observeMachine } from './machine-events.ts';
 const MAX_HINTS = 3;
 
 /** The maximum number of characters of a request that a hint shows. */
-const LONGEST_REQUEST = 60;
+const MAX_REQUEST_LENGTH = 60;
 
-/** The part of a file that is not synced. */
+/** Which part of a file is unsynced: its contents or its directory entry. */
 type Unsynced = 'data' | 'name';
 
 interface Request {
@@ -29,14 +29,15 @@ interface EarlyResponse {
 }
 
 /**
- * Finds responses that a host sent while the changes that it had made for the request were unsynced. A change belongs to the request that the host
- * read last. Many programs leave logs and caches unsynced on purpose, so a response becomes a hint only when a fault loses data of that file.
+ * Finds responses that a host sent before syncing the changes that it had made for the request. A change is attributed to the
+ * request that the host read last. Many programs leave logs and caches unsynced on purpose, so a response becomes a hint only when a
+ * fault loses data in the unsynced file.
  */
 export class EarlyResponses {
   private readonly host: NodeId;
   private readonly onHint: (file: string, hint: string) => void;
   private readonly syncsAll: boolean;
-  private latest: Request | undefined;
+  private currentRequest: Request | undefined;
   /** Requests with unsynced changes and without a response. */
   private readonly open = new Map<unknown, Request>();
   /** The latest early response for each file. */
@@ -52,7 +53,7 @@ export class EarlyResponses {
   observe(event: MachineEvent, now: Nanos): void {
     switch (event.call) {
       case 'request':
-        this.latest = { id: event.id, content: event.content };
+        this.currentRequest = { id: event.id, content: event.content };
         break;
       case 'response':
         this.respond(event.id, event.content, now);
@@ -77,7 +78,7 @@ export class EarlyResponses {
   }
 
   private change(file: string, unsynced: Unsynced): void {
-    const { latest } = this;
+    const { currentRequest: latest } = this;
     if (latest === undefined) return;
     latest.files ??= new Map();
     if (latest.files.get(file) !== 'data') latest.files.set(file, unsynced);
@@ -85,15 +86,15 @@ export class EarlyResponses {
   }
 
   private rename(from: string, to: string): void {
-    const unsynced = this.latest?.files?.get(from) ?? 'name';
-    this.latest?.files?.delete(from);
+    const unsynced = this.currentRequest?.files?.get(from) ?? 'name';
+    this.currentRequest?.files?.delete(from);
     this.change(to, unsynced);
     const early = this.early.get(from);
     if (early !== undefined) this.early.set(to, early);
     this.early.delete(from);
   }
 
-  /** On most file systems any sync makes all names durable. */
+  /** Handles a sync of one file. It also makes all directory entries durable, as on most file systems. */
   private sync(synced: string): void {
     if (this.open.size === 0 && this.early.size === 0) return;
     const isCovered = (file: string, unsynced: Unsynced) =>
@@ -106,11 +107,11 @@ export class EarlyResponses {
   }
 
   private respond(id: unknown, content: unknown, time: Nanos): void {
-    if (this.latest?.id === id) this.latest = undefined;
+    if (this.currentRequest?.id === id) this.currentRequest = undefined;
     const request = this.open.get(id);
     if (request === undefined) return;
     this.open.delete(id);
-    // An error acknowledges no write.
+    // An error response does not acknowledge a write, so it need not wait for a sync.
     if (isErrorResponse(content)) return;
     for (const [file, unsynced] of request.files!) this.early.set(file, { request, time, unsynced });
   }
@@ -126,12 +127,12 @@ export class EarlyResponses {
 }
 
 /** The hints of each simulation that collects them, by host and file. */
-const found = new WeakMap<Simulation, Map<string, string>>();
+const hintsBySimulation = new WeakMap<Simulation, Map<string, string>>();
 
 /** Collects hints about early responses from now on. This does not change the run. */
 export function watchResponses(sim: Simulation): void {
   const hints = new Map<string, string>();
-  found.set(sim, hints);
+  hintsBySimulation.set(sim, hints);
   sim.machines.watch((machine) => {
     const onHint = (file: string, hint: string) => {
       const key = `${machine.id}/${file}`;
@@ -143,14 +144,14 @@ export function watchResponses(sim: Simulation): void {
 }
 
 export function durabilityHints(sim: Simulation): string[] {
-  return [...(found.get(sim)?.values() ?? [])];
+  return [...(hintsBySimulation.get(sim)?.values() ?? [])];
 }
 
 /** Summarizes a request: an actor's query as JSON, the request line of HTTP, or else the start of its text. Binary data is not quoted. */
 function requestText(content: unknown): string {
   if (!ArrayBuffer.isView(content)) return shortened(JSON.stringify(content, withoutBigInts) ?? 'a request');
   const { buffer, byteOffset, byteLength } = content;
-  const head = Buffer.from(buffer, byteOffset, Math.min(byteLength, 4 * LONGEST_REQUEST));
+  const head = Buffer.from(buffer, byteOffset, Math.min(byteLength, 4 * MAX_REQUEST_LENGTH));
   const words = /^([A-Z]+ [!-~]+) HTTP\//.exec(head.toString('latin1'))?.[1] ?? readablePart(head);
   if (words === null) return `a binary message of ${counted(byteLength, 'byte')}`;
   return words.trim() === '' ? 'a request' : `"${shortened(words.replace(/\s+/g, ' ').trim())}"`;
@@ -161,5 +162,5 @@ function withoutBigInts(_: string, value: unknown): unknown {
 }
 
 function shortened(text: string): string {
-  return text.length > LONGEST_REQUEST ? `${text.slice(0, LONGEST_REQUEST)}...` : text;
+  return text.length > MAX_REQUEST_LENGTH ? `${text.slice(0, MAX_REQUEST_LENGTH)}...` : text;
 }

@@ -1,5 +1,5 @@
 /** The number of leading bytes of a response that are checked. */
-const HEAD = 24;
+const HEAD_BYTES = 24;
 
 /** The beginnings of error responses, read as Latin-1. */
 const ERRORS: readonly RegExp[] = [
@@ -14,13 +14,13 @@ const ERRORS: readonly RegExp[] = [
   /^..\0.\xff..#/s,
 ];
 
-/** Whether a response reports an error: the completion of an actor, or the first bytes in a well-known protocol. */
+/** Whether a response reports an error, judging by the `type` of an actor's response or the first bytes of a well-known protocol. */
 export function isErrorResponse(content: unknown): boolean {
   if (!ArrayBuffer.isView(content)) {
     const type = (content as { readonly type?: unknown } | null | undefined)?.type;
     return type === 'fail' || type === 'info' || type === 'error';
   }
   const { buffer, byteOffset, byteLength } = content;
-  const head = Buffer.from(buffer, byteOffset, Math.min(byteLength, HEAD)).toString('latin1');
+  const head = Buffer.from(buffer, byteOffset, Math.min(byteLength, HEAD_BYTES)).toString('latin1');
   return ERRORS.some((error) => error.test(head));
 }

@@ -52,8 +52,8 @@ type MachineFault = Exclude<
   { readonly kind: `members/${string}` | `maintenance/${string}` }
 >;
 
-/** Every repair of machines, in the order in which healing makes them. */
-const HEALING: Readonly<Record<Extract<RepairKind, MachineFault['kind']>, true>> = {
+/** The repairs that `healAll` applies to each machine, in order. */
+const MACHINE_REPAIRS: Readonly<Record<Extract<RepairKind, MachineFault['kind']>, true>> = {
   'clock/reset': true,
   'disk/heal': true,
   'process/honest': true,
@@ -61,7 +61,7 @@ const HEALING: Readonly<Record<Extract<RepairKind, MachineFault['kind']>, true>>
   'process/start': true,
 };
 
-/** Undoes every fault. `starts`: processes that ended are started again, too. */
+/** Undoes every fault. With `starts`, it also restarts the processes that are down. */
 export function healAll(sim: Simulation, { starts } = { starts: true }): void {
   sim.tracer?.record({ what: 'healed' });
   sim.network.heal();
@@ -69,7 +69,7 @@ export function healAll(sim: Simulation, { starts } = { starts: true }): void {
   sim.unshape();
   for (const member of [...sim.left]) wantMember(sim, member, true);
   for (const machine of sim.machines.values()) {
-    for (const kind of Object.keys(HEALING) as (keyof typeof HEALING)[])
+    for (const kind of Object.keys(MACHINE_REPAIRS) as (keyof typeof MACHINE_REPAIRS)[])
       if ((starts || kind !== 'process/start') && isTaken(kind, [machine]) === true)
         performOn(machine, sim, { kind, node: machine.id });
   }
@@ -106,7 +106,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
       return setTrueClock(sim, machine);
     case 'process/kill':
       machine.gone ||= fault.forever === true;
-      return strike(machine, sim, fault, () => kill(machine)) ? 'killed' : 'was dead';
+      return injectFatal(machine, sim, fault, () => kill(machine)) ? 'killed' : 'was dead';
     case 'process/start':
       return machine.start() ? 'started' : 'was alive';
     case 'process/pause':
@@ -143,21 +143,22 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
 }
 
 function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-unsynced'>): unknown {
-  let isLate = false;
-  const outcome = strike(machine, sim, fault, () => {
+  let isDelayed = false;
+  const outcome = injectFatal(machine, sim, fault, () => {
     machine.kill(false);
     const value = machine.disk.losePower(fault.fate, fault.state);
-    // The next fault may force this one, and its events must stay a pair.
-    if (isLate && !sim.semantics.forgivingDisk)
+    // The next fault may trigger this delayed power loss. Report the loss in a separate event, so that it does not come between that
+    // fault's invocation and completion.
+    if (isDelayed && !sim.semantics.forgivingDisk)
       sim.at(sim.now, () => sim.observer({ f: LATE_LOSS, node: machine.id, value }));
     return value;
   });
-  isLate = true;
+  isDelayed = true;
   return outcome;
 }
 
-/** Injects a fatal fault at once, or in the midst of a program's next calls for files (`afterCalls`). */
-function strike<T>(
+/** Injects a fatal fault immediately or, with `afterCalls`, once the program has made that many more file system calls. */
+function injectFatal<T>(
   machine: Machine,
   { machines, semantics }: Simulation,
   { afterCalls }: { readonly afterCalls?: number },
@@ -170,7 +171,7 @@ function strike<T>(
   return afterCalls !== undefined && machine.strikeAfter?.(afterCalls, fatal) ? 'soon' : fatal();
 }
 
-/** Ends the programs of a machine; false if none ran. A sabotaged disk goes back to an earlier state now. */
+/** Kills a machine's programs, and rolls its disk back if the disk is sabotaged that way. Returns false if no program was running. */
 function kill(machine: Machine): boolean {
   const wasUp = machine.kill(true);
   if (!machine.gone && rollsBack(machine.disk.policy.sabotage)) machine.disk.losePower('lost');

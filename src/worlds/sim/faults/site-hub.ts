@@ -41,7 +41,10 @@ interface Hold {
   isStalled: boolean;
 }
 
-/** The sites of one simulation. Traced kernels report their calls here; the sites of simulated programs come from their machines' events. */
+/**
+ * Tracks the sites of one simulation: the places in programs at which a fault can be injected. Traced kernels report their system
+ * calls here, and the sites of simulated programs are derived from their machines' events.
+ */
 export class SiteHub implements Sites {
   private readonly machines: Machines;
   private readonly clock: Clock;
@@ -66,7 +69,7 @@ export class SiteHub implements Sites {
     return this.watchers.size > 0;
   }
 
-  /** Undefined if no site was watched. */
+  /** The number of faults of each kind that were tried at each site. Undefined if no site was seen. */
   get visits(): SiteVisits | undefined {
     return this.trials.size === 0 ? undefined : Object.fromEntries(this.trials);
   }
@@ -154,7 +157,7 @@ export class SiteHub implements Sites {
     return this.stalled.delete(node);
   }
 
-  /** Until its first traced call, a node's events counted as the sites of a simulated program. They will not come again. */
+  /** Marks a node as traced. Its events so far counted as sites of a simulated program; they will not recur, so those sites are removed. */
   private noteTraced(node: NodeId): void {
     this.traced.add(node);
     for (const [name, first] of this.firstSimulated)

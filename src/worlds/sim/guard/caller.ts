@@ -2,16 +2,16 @@ import { type Frame, framesOf } from '../../../core/errors/stack-frames.ts';
 import { placeText } from '../../../core/text/place.ts';
 
 /** The number of stack frames to capture. Programs can have deep stacks. */
-const DEPTH = 100;
+const MAX_FRAMES = 100;
 
 /** Node.js modules that run the program's callbacks, so a call from there counts as the program's own. */
 const RUNS_CALLBACKS =
   /^node:(events|async_hooks|internal\/(process\/task_queues|event_target|timers|async_hooks))/;
 
 /** Node.js modules that may call anything for their own purposes: the console and the module loader. */
-const MACHINERY = /^node:internal\/(console|modules)\//;
+const SERVICE_MODULES = /^node:internal\/(console|modules)\//;
 
-/** The stack above `callee`. */
+/** The stack frames of the callers of `callee`, innermost first. */
 export function framesAbove(callee: object): readonly NodeJS.CallSite[] {
   const { prepareStackTrace } = Error;
   Error.prepareStackTrace = (_, frames) => frames;
@@ -22,7 +22,7 @@ export function framesAbove(callee: object): readonly NodeJS.CallSite[] {
   }
 }
 
-/** Whether Node.js itself made a call, either directly or as part of a service (`isService`). */
+/** Whether Node.js made a call for its own purposes: the caller is a built-in module, or `isService` is true. */
 export function isMachinery(frames: readonly NodeJS.CallSite[]): boolean {
   const caller = fileOf(frames[0]);
   if (caller.startsWith('node:') && !RUNS_CALLBACKS.test(caller)) return true;
@@ -32,7 +32,7 @@ export function isMachinery(frames: readonly NodeJS.CallSite[]): boolean {
 /** Whether a call is made on behalf of `console`, the module loader or stack trace formatting. */
 export function isService(frames: readonly NodeJS.CallSite[]): boolean {
   return frames.some(
-    (frame) => MACHINERY.test(fileOf(frame)) || frame.getFunctionName() === 'prepareStackTraceCallback',
+    (frame) => SERVICE_MODULES.test(fileOf(frame)) || frame.getFunctionName() === 'prepareStackTraceCallback',
   );
 }
 
@@ -66,11 +66,11 @@ export function placeAbove(callee: object): Place {
 
 function stackAbove(callee: object): string | undefined {
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = DEPTH;
-  const holder: { stack?: string } = {};
+  Error.stackTraceLimit = MAX_FRAMES;
+  const trace: { stack?: string } = {};
   try {
-    Error.captureStackTrace(holder, callee as () => void);
-    return holder.stack;
+    Error.captureStackTrace(trace, callee as () => void);
+    return trace.stack;
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }

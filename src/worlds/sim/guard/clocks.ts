@@ -2,7 +2,7 @@ import { THREAD } from '../../../core/determinism/thread-state.ts';
 import { type Advice, refuse, refusing } from './refuse.ts';
 import { replaceClass, replaceFunction, replaceGetter } from './replace.ts';
 
-const CLOCK: Advice = { instead: 'context.wallClock() or context.monotonic()' };
+const CLOCK_ADVICE: Advice = { instead: 'context.wallClock() or context.monotonic()' };
 
 const CLOCKS: readonly (readonly [name: string, owner: object, functions: readonly string[]])[] = [
   ['Date', Date, ['now']],
@@ -13,8 +13,8 @@ const CLOCKS: readonly (readonly [name: string, owner: object, functions: readon
 /** Forbids all functions that read a real clock. */
 export function guardClocks(): void {
   for (const [name, owner, functions] of CLOCKS)
-    for (const f of functions) replaceFunction(owner, f, `${name}.${f}`, refusing(CLOCK));
-  replaceGetter(performance, 'timeOrigin', 'performance.timeOrigin', refusing(CLOCK));
+    for (const f of functions) replaceFunction(owner, f, `${name}.${f}`, refusing(CLOCK_ADVICE));
+  replaceGetter(performance, 'timeOrigin', 'performance.timeOrigin', refusing(CLOCK_ADVICE));
   guardDate();
   guardFormats();
   guardTemporal();
@@ -23,11 +23,11 @@ export function guardClocks(): void {
 function guardDate(): void {
   const { prototype } = Date;
   const construct = (target: object, args: unknown[], newTarget: unknown): object => {
-    if (args.length === 0 && THREAD.watch !== null) refuse('new Date()', CLOCK, construct);
+    if (args.length === 0 && THREAD.watch !== null) refuse('new Date()', CLOCK_ADVICE, construct);
     return Reflect.construct(target as DateConstructor, args, newTarget as DateConstructor);
   };
   const apply = (target: object): string => {
-    if (THREAD.watch !== null) refuse('Date()', CLOCK, apply);
+    if (THREAD.watch !== null) refuse('Date()', CLOCK_ADVICE, apply);
     return (target as DateConstructor)();
   };
   replaceClass(globalThis, 'Date', { construct, apply });
@@ -36,9 +36,9 @@ function guardDate(): void {
 
 /** Forbids formatting without a date argument, which formats the current time. */
 function guardFormats(): void {
-  const present = refusing({ ...CLOCK, when: ([date]) => date === undefined });
+  const forbidWithoutDate = refusing({ ...CLOCK_ADVICE, when: ([date]) => date === undefined });
   for (const f of ['format', 'formatToParts'])
-    replaceFunction(Intl.DateTimeFormat.prototype, f, `Intl.DateTimeFormat.${f}`, present);
+    replaceFunction(Intl.DateTimeFormat.prototype, f, `Intl.DateTimeFormat.${f}`, forbidWithoutDate);
 }
 
 /** Forbids `Temporal.Now`, on engines that have it. */
@@ -46,5 +46,5 @@ function guardTemporal(): void {
   const { Temporal } = globalThis as { readonly Temporal?: { readonly Now: object } };
   if (Temporal === undefined) return;
   for (const f of Object.getOwnPropertyNames(Temporal.Now))
-    if (f !== 'timeZoneId') replaceFunction(Temporal.Now, f, `Temporal.Now.${f}`, refusing(CLOCK));
+    if (f !== 'timeZoneId') replaceFunction(Temporal.Now, f, `Temporal.Now.${f}`, refusing(CLOCK_ADVICE));
 }

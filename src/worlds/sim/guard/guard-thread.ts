@@ -8,9 +8,9 @@ import { guardSurroundings } from './surroundings.ts';
 import { guardTimers } from './timers.ts';
 
 /**
- * Patches this thread's functions for real clocks, randomness, timers, files and the network. Simulated programs get seeded numbers from
- * `node:crypto`, and a `NondeterminismError` for the rest. Other code is not affected. Call this before importing a program, because it may
- * capture the functions at import time (`const now = Date.now`).
+ * Patches this thread's functions for real clocks, randomness, timers, files and the network. In simulated programs, `node:crypto`
+ * returns seeded numbers and the other functions throw a `NondeterminismError`. Other code is not affected. Call this before
+ * importing a program, because the program may capture the functions at import time (`const now = Date.now`).
  */
 export function guardThread(): void {
   if (THREAD.installed) return;
@@ -23,6 +23,6 @@ export function guardThread(): void {
   seedCrypto();
   guardTimers();
   guardSurroundings();
-  // `import { randomUUID } from 'node:crypto'` sees the replacement too.
+  // Propagate the patches to named imports, such as `import { randomUUID } from 'node:crypto'`.
   syncBuiltinESMExports();
 }

@@ -9,7 +9,7 @@ export interface Advice {
   readonly instead?: string;
   /** Whether to forbid the call even when Node.js makes it inside another API, such as `http.request`. The error then names that API. */
   readonly deep?: boolean;
-  /** Selects the forbidden arguments. Default: all. */
+  /** Returns true for the arguments with which the call is forbidden. By default, every call is forbidden. */
   readonly when?: (args: readonly unknown[]) => boolean;
 }
 
@@ -18,13 +18,13 @@ export function refusing(advice: Advice): Replacer {
   const { when = () => true } = advice;
   return (original, call) => {
     // Defined as a method, because a plain function would have a `prototype` property.
-    const { stand } = {
-      stand(this: unknown, ...args: unknown[]): unknown {
-        if (THREAD.watch !== null && when(args)) refuse(call, advice, stand);
+    const { wrapper } = {
+      wrapper(this: unknown, ...args: unknown[]): unknown {
+        if (THREAD.watch !== null && when(args)) refuse(call, advice, wrapper);
         return Reflect.apply(original, this, args);
       },
     };
-    return stand;
+    return wrapper;
   };
 }
 
@@ -40,15 +40,15 @@ export function refuse(call: string, { instead, deep = false }: Advice, callee: 
     const frames = framesAbove(callee);
     if (deep ? isService(frames) : isMachinery(frames)) return undefined;
     const { user, dependency } = placeAbove(callee);
-    const place = user ?? dependency;
-    const by = user !== undefined && dependency !== undefined ? ` by ${dependency}` : '';
+    const location = user ?? dependency;
+    const byDependency = user !== undefined && dependency !== undefined ? ` by ${dependency}` : '';
     const called = (deep && entryPointOf(frames)) || call;
     const advice =
       instead === undefined
         ? 'no run with it could be repeated'
         : `use ${instead}, so that the run can be repeated`;
-    const what = `${called} was called inside a simulation${by}; ${advice}`;
-    return new NondeterminismError(place === undefined ? what : `${place}: ${what}`);
+    const message = `${called} was called inside a simulation${byDependency}; ${advice}`;
+    return new NondeterminismError(location === undefined ? message : `${location}: ${message}`);
   });
   if (error === undefined) return;
   // Test runners show the code at the top of the stack, so hide the guard's frames.

@@ -6,20 +6,21 @@ type AnyClass = abstract new (...args: any[]) => any;
 /** Builds the replacement of a function. `call` is the function's name as users write it. */
 export type Replacer = (original: AnyFunction, call: string) => AnyFunction;
 
-/** Replacements by original, so that aliases, such as `timers.setTimeout` and the global `setTimeout`, stay identical. */
+/** Maps each original function to its replacement, so that aliases (`timers.setTimeout` and the global `setTimeout`) stay identical. */
 const REPLACEMENTS = new WeakMap<object, object>();
 
 /** Replaces a function of `owner` or of its prototypes. Does nothing if there is no such function. */
-export function replaceFunction(owner: object, name: string, call: string, stand: Replacer): void {
+export function replaceFunction(owner: object, name: string, call: string, replacer: Replacer): void {
+  /** Finds a property on `owner` or its prototypes and, if it is configurable, merges the result of `change` into its descriptor. */
   redefine(owner, name, ({ value, get }) => {
-    if (typeof value === 'function') return { value: replacementOf(value, call, stand) };
-    return get && { get: wrapGetter(get, (f) => replacementOf(f, call, stand)) };
+    if (typeof value === 'function') return { value: replacementOf(value, call, replacer) };
+    return get && { get: wrapGetter(get, (f) => replacementOf(f, call, replacer)) };
   });
 }
 
 /** Replaces the getter of a property of `owner` or of its prototypes. */
-export function replaceGetter(owner: object, name: string, call: string, stand: Replacer): void {
-  redefine(owner, name, ({ get }) => get && { get: replacementOf(get, call, stand) });
+export function replaceGetter(owner: object, name: string, call: string, replacer: Replacer): void {
+  redefine(owner, name, ({ get }) => get && { get: replacementOf(get, call, replacer) });
 }
 
 /** Replaces a class by a proxy. */
@@ -34,12 +35,12 @@ export function replaceClass(owner: object, name: string, handler: ProxyHandler<
 }
 
 /** Builds a replacement with the name, the length and the other properties of the original. */
-function replacementOf(original: AnyFunction, call: string, stand: Replacer): AnyFunction {
-  const known = REPLACEMENTS.get(original);
-  if (known !== undefined) return known as AnyFunction;
+function replacementOf(original: AnyFunction, call: string, replacer: Replacer): AnyFunction {
+  const cached = REPLACEMENTS.get(original);
+  if (cached !== undefined) return cached as AnyFunction;
   // Function-valued properties are replaced too, such as `process.hrtime.bigint` and the promisified form of `setTimeout`.
-  return copyProperties(original, remember(original, stand(original, call)), (property, key) =>
-    replacementOf(property, typeof key === 'string' ? `${call}.${key}` : call, stand),
+  return copyProperties(original, remember(original, replacer(original, call)), (property, key) =>
+    replacementOf(property, typeof key === 'string' ? `${call}.${key}` : call, replacer),
   );
 }
 
@@ -57,18 +58,18 @@ function wrapGetter(original: AnyFunction, replacement: (f: AnyFunction) => obje
 function copyProperties(
   from: AnyFunction,
   to: AnyFunction,
-  changed: (property: AnyFunction, key: string | symbol) => AnyFunction = (property) => property,
+  mapFunction: (property: AnyFunction, key: string | symbol) => AnyFunction = (property) => property,
 ): AnyFunction {
   for (const key of Reflect.ownKeys(from)) {
-    const own = Object.getOwnPropertyDescriptor(from, key)!;
-    const { get, value } = own;
-    const part = (property: unknown) =>
+    const descriptor = Object.getOwnPropertyDescriptor(from, key)!;
+    const { get, value } = descriptor;
+    const mapValue = (property: unknown) =>
       typeof property === 'function' && key !== 'prototype'
-        ? changed(property as AnyFunction, key)
+        ? mapFunction(property as AnyFunction, key)
         : property;
     Object.defineProperty(to, key, {
-      ...own,
-      ...(get === undefined ? { value: part(value) } : { get: () => part(get.call(from)) }),
+      ...descriptor,
+      ...(get === undefined ? { value: mapValue(value) } : { get: () => mapValue(get.call(from)) }),
     });
   }
   return to;
@@ -83,11 +84,11 @@ function remember<T extends object>(original: object, replacement: T): T {
 function redefine(
   owner: object,
   name: string,
-  change: (own: PropertyDescriptor) => PropertyDescriptor | undefined,
+  change: (descriptor: PropertyDescriptor) => PropertyDescriptor | undefined,
 ): void {
   let holder: object | null = owner;
   while (holder !== null && !Object.hasOwn(holder, name)) holder = Object.getPrototypeOf(holder);
-  const own = holder && Object.getOwnPropertyDescriptor(holder, name);
-  const changed = own?.configurable && change(own);
-  if (holder && changed) Object.defineProperty(holder, name, { ...own, ...changed });
+  const descriptor = holder && Object.getOwnPropertyDescriptor(holder, name);
+  const overrides = descriptor?.configurable && change(descriptor);
+  if (holder && overrides) Object.defineProperty(holder, name, { ...descriptor, ...overrides });
 }

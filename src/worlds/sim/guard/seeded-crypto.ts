@@ -10,14 +10,15 @@ type Draw = (random: RandomStream, result: any, args: any) => unknown;
 
 type Callback = (error: null, result: unknown) => void;
 
-/** The range of the raw numbers that `randomInt` draws. A double represents each exactly. */
+/** `randomInt` draws raw 48-bit numbers, which a double represents exactly. */
 const RANGE = 2 ** 48;
 
 /** Patches the random functions of `node:crypto` and the global `crypto`, so that simulated programs get seeded numbers. */
 export function seedCrypto(): void {
   const { webcrypto } = crypto;
   const sync = crypto.randomFillSync;
-  const seed = (owner: object, name: string, stand: Replacer) => replaceFunction(owner, name, name, stand);
+  const seed = (owner: object, name: string, replacer: Replacer) =>
+    replaceFunction(owner, name, name, replacer);
   for (const name of ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'])
     seed(crypto, name, seeded(fillWhole));
   seed(crypto, 'randomInt', seeded(integer));
@@ -27,23 +28,23 @@ export function seedCrypto(): void {
   seed(webcrypto, 'getRandomValues', seeded(fillWhole));
 }
 
-/** Builds a seeded replacement. `direct` is the synchronous form, for an original that only takes a callback. */
-function seeded(draw: Draw, direct?: AnyFunction): Replacer {
+/** Builds a seeded replacement. If the original only works with a callback, as `randomFill` does, `syncForm` is its synchronous variant. */
+function seeded(draw: Draw, syncForm?: AnyFunction): Replacer {
   return (original) => {
-    const { stand } = {
-      stand(this: unknown, ...args: unknown[]): unknown {
+    const { wrapper } = {
+      wrapper(this: unknown, ...args: unknown[]): unknown {
         const { watch } = THREAD;
         const callback = args.at(-1);
-        const callsBack = typeof callback === 'function';
-        if (watch === null || (direct !== undefined && !callsBack))
+        const hasCallback = typeof callback === 'function';
+        if (watch === null || (syncForm !== undefined && !hasCallback))
           return Reflect.apply(original, this, args);
-        const rest = callsBack ? args.slice(0, -1) : args;
-        const result = draw(watch.random, Reflect.apply(direct ?? original, this, rest), rest);
-        if (!callsBack) return result;
+        const rest = hasCallback ? args.slice(0, -1) : args;
+        const result = draw(watch.random, Reflect.apply(syncForm ?? original, this, rest), rest);
+        if (!hasCallback) return result;
         return watch.defer(() => (callback as Callback)(null, result));
       },
     };
-    return stand;
+    return wrapper;
   };
 }
 
@@ -58,11 +59,14 @@ function fillPart<T extends ArrayBuffer | Uint16Array>(
   target: T,
   [, offset = 0, size]: readonly [T, number?, number?],
 ): T {
-  const element = ArrayBuffer.isView(target) ? (target.BYTES_PER_ELEMENT ?? 1) : 1;
+  const elementSize = ArrayBuffer.isView(target) ? (target.BYTES_PER_ELEMENT ?? 1) : 1;
   const whole = ArrayBuffer.isView(target)
     ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
     : new Uint8Array(target);
-  fill(random, whole.subarray(offset * element, size === undefined ? undefined : (offset + size) * element));
+  fill(
+    random,
+    whole.subarray(offset * elementSize, size === undefined ? undefined : (offset + size) * elementSize),
+  );
   return target;
 }
 

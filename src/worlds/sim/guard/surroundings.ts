@@ -14,8 +14,8 @@ import { replaceClass, replaceFunction } from './replace.ts';
 const DISK: Advice = { instead: 'context.disk' };
 const MESSAGE: Advice = { instead: 'context.send(), or context.request() in a client' };
 const SOCKET: Advice = { ...MESSAGE, deep: true };
-const NOTHING: Advice = {};
-/** For functions that run on Node.js's thread pool, and so complete at a nondeterministic time. */
+const NO_ALTERNATIVE: Advice = {};
+/** The advice for functions that run on Node.js's thread pool, and so complete at a nondeterministic time. */
 const SYNCHRONOUS: Advice = { instead: 'the synchronous form' };
 const HASH: Advice = { instead: 'the synchronous functions of node:crypto' };
 const KEY: Advice = { instead: 'a key that the program has from the start' };
@@ -26,7 +26,12 @@ type Functions = readonly string[] | ((name: string) => boolean);
 const isFunctionName = (name: string) => /^[a-z]/.test(name);
 const hasSyncForm = (owner: object) => (name: string) => `${name}Sync` in owner;
 
-const REFUSED: readonly (readonly [name: string, owner: object, functions: Functions, advice: Advice])[] = [
+const FORBIDDEN_FUNCTIONS: readonly (readonly [
+  name: string,
+  owner: object,
+  functions: Functions,
+  advice: Advice,
+])[] = [
   ['fs', fs, isFunctionName, DISK],
   ['fs.promises', fs.promises, isFunctionName, DISK],
   ['net.Socket', net.Socket.prototype, ['connect'], SOCKET],
@@ -34,10 +39,10 @@ const REFUSED: readonly (readonly [name: string, owner: object, functions: Funct
   ['dgram.Socket', dgram.Socket.prototype, ['bind', 'connect', 'send'], SOCKET],
   ['dns', dns, (name) => /^(lookup|resolve|reverse)/.test(name), MESSAGE],
   ['dns.promises', dns.promises, (name) => /^(lookup|resolve|reverse)/.test(name), MESSAGE],
-  ['child_process', childProcess, isFunctionName, NOTHING],
+  ['child_process', childProcess, isFunctionName, NO_ALTERNATIVE],
   ['process', process, ['abort', 'exit', 'kill', 'reallyExit'], { instead: 'context.stop(reason)' }],
-  ['process', process, ['availableMemory', 'cpuUsage', 'memoryUsage', 'resourceUsage'], NOTHING],
-  ['os', os, ['cpus', 'freemem', 'hostname', 'loadavg', 'networkInterfaces', 'uptime'], NOTHING],
+  ['process', process, ['availableMemory', 'cpuUsage', 'memoryUsage', 'resourceUsage'], NO_ALTERNATIVE],
+  ['os', os, ['cpus', 'freemem', 'hostname', 'loadavg', 'networkInterfaces', 'uptime'], NO_ALTERNATIVE],
   ['zlib', zlib, hasSyncForm(zlib), SYNCHRONOUS],
   ['crypto', crypto, ['checkPrime', 'hkdf', 'pbkdf2', 'scrypt'], SYNCHRONOUS],
   ['crypto', crypto, (name) => /^generate(Key|Prime)/.test(name), KEY],
@@ -50,8 +55,8 @@ const REFUSED: readonly (readonly [name: string, owner: object, functions: Funct
   ],
 ];
 
-const CLASSES: readonly (readonly [name: string, owners: readonly object[], advice: Advice])[] = [
-  ['Worker', [threads], NOTHING],
+const FORBIDDEN_CLASSES: readonly (readonly [name: string, owners: readonly object[], advice: Advice])[] = [
+  ['Worker', [threads], NO_ALTERNATIVE],
   ['MessageChannel', [threads, globalThis], MESSAGE],
   ['BroadcastChannel', [threads, globalThis], MESSAGE],
   ['WebSocket', [globalThis], MESSAGE],
@@ -60,11 +65,11 @@ const CLASSES: readonly (readonly [name: string, owners: readonly object[], advi
 
 /** Forbids access to files, the network, other processes and threads, and the properties of the real machine. */
 export function guardSurroundings(): void {
-  for (const [name, owner, functions, advice] of REFUSED)
+  for (const [name, owner, functions, advice] of FORBIDDEN_FUNCTIONS)
     for (const f of typeof functions === 'function' ? functionsOf(owner).filter(functions) : functions)
       replaceFunction(owner, f, `${name}.${f}`, refusing(advice));
   replaceFunction(globalThis, 'fetch', 'fetch', refusing(MESSAGE));
-  for (const [name, owners, advice] of CLASSES) {
+  for (const [name, owners, advice] of FORBIDDEN_CLASSES) {
     const construct = (target: object, args: unknown[], newTarget: unknown): object => {
       if (THREAD.watch !== null) refuse(`new ${name}()`, advice, construct);
       return Reflect.construct(target as new () => object, args, newTarget as new () => object);
@@ -75,8 +80,8 @@ export function guardSurroundings(): void {
 
 /** Names of the functions of an object and its prototypes. */
 function functionsOf(owner: object): string[] {
-  const own = Object.entries(Object.getOwnPropertyDescriptors(owner));
-  const functions = own.flatMap(([name, { value }]) => (typeof value === 'function' ? [name] : []));
+  const descriptors = Object.entries(Object.getOwnPropertyDescriptors(owner));
+  const functions = descriptors.flatMap(([name, { value }]) => (typeof value === 'function' ? [name] : []));
   const parent: object | null = Object.getPrototypeOf(owner);
   return parent === null || parent === Object.prototype ? functions : [...functions, ...functionsOf(parent)];
 }

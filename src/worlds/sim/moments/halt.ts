@@ -10,12 +10,12 @@ export interface HaltedRun {
   readonly hosts?: HostsOfRun | undefined;
 }
 
-/** Hosts on which commands can be run next to their programs. */
+/** Access to the hosts of a halted run, for running commands alongside their programs. */
 export interface HostsOfRun {
   readonly names: readonly NodeId[];
-  /** Whether any program, as opposed to a function of the test, was ever started on the host. */
+  /** Whether a program was ever started on the host. Functions of the test that ran there do not count. */
   hasPrograms(host: NodeId): boolean;
-  /** Why a host's programs are down. Null if any is running, or if they have finished normally. */
+  /** The reason why a host's programs are down. Null if a program is running, or if all have finished normally. */
   whyDown(host: NodeId): string | null;
   execute(host: NodeId, command: CommandAtHalt): void;
   /** Evaluates an expression in a host's simulated Node.js program. Returns an error message if it cannot. Absent if the run has no such programs. */
@@ -55,8 +55,8 @@ export function haltIn(run: HaltedRun, halt: Halt | undefined): void {
   );
 }
 
-/** Freezes virtual time until `act`, which may take real time, has settled. An error ends the run. */
-export function holdTime({ sim }: HaltedRun, act: () => Promise<void>): void {
+/** Freezes virtual time until `work`, which may take real time, has settled. An error ends the run. */
+export function holdTime({ sim }: HaltedRun, work: () => Promise<void>): void {
   sim.needsHost = true;
-  sim.hostWork.push(act);
+  sim.hostWork.push(work);
 }

@@ -5,7 +5,7 @@ interface Stop {
   readonly act: () => void;
 }
 
-/** Callbacks at given virtual times, each before any event at its time. They are not events, so they do not affect the run. */
+/** Callbacks scheduled at virtual times. Each runs before the events at its time. Stops are not events, so they do not affect the run. */
 export class Stops {
   private stops: readonly Stop[] = [];
   /** The time of the next stop, or NaN if there is none. NaN fails every comparison, even with the infinite time of an empty queue. */
@@ -21,8 +21,8 @@ export class Stops {
 
   /** Advances to the next stop and runs its callback. Returns true, as `Simulation.step` does. */
   reach(sim: { now: Nanos }): true {
-    const [stop, ...others] = this.stops;
-    this.set(others);
+    const [stop, ...remaining] = this.stops;
+    this.set(remaining);
     sim.now = Math.max(sim.now, stop!.at);
     stop!.act();
     return true;

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { isLoopback, LOOPBACK, LOOPBACK6 } from '../sockets/address.ts';
 
-/** The hosts that a name resolves to, and for whom. */
+/** Maps a name to hosts, optionally for some machines only. */
 export interface Meaning {
   readonly hosts: readonly NodeId[];
   /** The machines that see this mapping. Default: all. */
@@ -32,7 +32,7 @@ function normalized(name: string): string {
 export class HostNames {
   private readonly hosts = new Map<string, NamedHost>();
   private readonly byAddress = new Map<string, NamedHost>();
-  private readonly meanings = new Map<string, readonly Meaning[]>();
+  private readonly mappings = new Map<string, readonly Meaning[]>();
   private readonly random: RandomStream;
 
   constructor(random: RandomStream) {
@@ -44,51 +44,51 @@ export class HostNames {
     const host = { name, address };
     this.hosts.set(normalized(name), host);
     this.byAddress.set(address, host);
-    if (!this.meanings.has(normalized(name))) this.define(name, [{ hosts: [name] }]);
+    if (!this.mappings.has(normalized(name))) this.define(name, [{ hosts: [name] }]);
   }
 
   /** Replaces the mappings of a name. A machine that sees several mappings gets the hosts of all of them. */
-  define(name: string, meanings: readonly Meaning[]): void {
-    this.meanings.set(normalized(name), meanings);
+  define(name: string, mappings: readonly Meaning[]): void {
+    this.mappings.set(normalized(name), mappings);
   }
 
-  /** Resolves a name for the machine `asker`. Several addresses are shuffled at each lookup. An unknown name has none. */
-  lookup(name: string, asker: NodeId): readonly string[] {
+  /** Resolves a name for the machine `requester`. The addresses are shuffled at each lookup. An unknown name gives an empty list. */
+  lookup(name: string, requester: NodeId): readonly string[] {
     if (isLocal(name)) return LOOPBACKS;
-    const addresses = this.hostsOf(name, asker).map(({ address }) => address);
+    const addresses = this.hostsOf(name, requester).map(({ address }) => address);
     return addresses.length > 1 ? this.random.shuffle(addresses) : addresses;
   }
 
   /** The names of the hosts that a name resolves to. */
-  targets(name: string, asker: NodeId): readonly string[] {
-    return isLocal(name) ? [LOCALHOST] : this.hostsOf(name, asker).map((host) => host.name);
+  targets(name: string, requester: NodeId): readonly string[] {
+    return isLocal(name) ? [LOCALHOST] : this.hostsOf(name, requester).map((host) => host.name);
   }
 
   /** Reverse lookup of an address. */
-  nameOf(address: string, asker: NodeId): string | undefined {
+  nameOf(address: string, requester: NodeId): string | undefined {
     if (isLoopback(address)) return LOCALHOST;
     const host = this.byAddress.get(address);
-    return host && (host.name === asker || this.hostsOf(host.name, asker).includes(host))
+    return host && (host.name === requester || this.hostsOf(host.name, requester).includes(host))
       ? host.name
       : undefined;
   }
 
   /** A machine's `/etc/hosts`: localhost, and each name that resolves to exactly one host. */
-  hostsFile(asker: NodeId): string {
+  hostsFile(requester: NodeId): string {
     const lines = [`127.0.0.1 ${LOCALHOST}`, `::1 ${LOCALHOST}`];
-    for (const [key] of this.meanings) {
-      const [host, ...others] = this.hostsOf(key, asker);
+    for (const [key] of this.mappings) {
+      const [host, ...others] = this.hostsOf(key, requester);
       if (host !== undefined && others.length === 0)
         lines.push(`${host.address} ${normalized(host.name) === key ? host.name : key}`);
     }
     return `${lines.join('\n')}\n`;
   }
 
-  private hostsOf(name: string, asker: NodeId): readonly NamedHost[] {
-    const known = (this.meanings.get(normalized(name)) ?? []).filter(
-      ({ knownTo, unknownTo }) => (knownTo?.includes(asker) ?? true) && !unknownTo?.includes(asker),
+  private hostsOf(name: string, requester: NodeId): readonly NamedHost[] {
+    const visible = (this.mappings.get(normalized(name)) ?? []).filter(
+      ({ knownTo, unknownTo }) => (knownTo?.includes(requester) ?? true) && !unknownTo?.includes(requester),
     );
-    const hosts = known.flatMap((meaning) => meaning.hosts).map((host) => this.hosts.get(normalized(host)));
+    const hosts = visible.flatMap((mapping) => mapping.hosts).map((host) => this.hosts.get(normalized(host)));
     return [...new Set(hosts)].filter((host) => host !== undefined);
   }
 }

@@ -11,7 +11,7 @@ import {
   RECURSION_DESIRED,
   TRUNCATED_RESPONSE,
 } from './dns-packet.ts';
-import { LIFETIME, type NameRecord, recordsOf } from './records.ts';
+import { type NameRecord, recordsOf, TTL_SECONDS } from './records.ts';
 
 /** The address of each machine's own DNS server, as in Docker. Programs do not otherwise use this address. */
 export const NAME_SERVER = '127.0.0.11';
@@ -30,14 +30,14 @@ const NOTIMP = 4;
 const OPCODE_MASK = 15 << 11;
 
 /** The size of the packet header. */
-const HEADER = 12;
+const HEADER_SIZE = 12;
 
 /** Finds the records of a name. Returns null if the name does not exist. */
-type Find = (name: string) => readonly NameRecord[] | null;
+type FindRecords = (name: string) => readonly NameRecord[] | null;
 
 /** Starts a machine's DNS server on UDP and TCP. It is part of the machine, so network faults and pauses of the programs do not affect it. */
 export function serveNames(stack: NetworkStack): void {
-  const find: Find = (name) => recordsOf(stack.names, name, stack.name);
+  const find: FindRecords = (name) => recordsOf(stack.names, name, stack.name);
   const claim = { address: NAME_SERVER, port: PORT, only6: false };
 
   const socket = new DatagramSocket(stack, { ...claim, owner: null }, true);
@@ -46,7 +46,7 @@ export function serveNames(stack: NetworkStack): void {
   socket.onReady = () => {
     const query = socket.receive();
     if (query === null || typeof query === 'string') return;
-    const answer = answerTo(query.bytes, find, 'udp');
+    const answer = responseTo(query.bytes, find, 'udp');
     if (answer !== null) socket.send(answer, query.from);
   };
 
@@ -57,15 +57,15 @@ export function serveNames(stack: NetworkStack): void {
 }
 
 /** Serves the length-prefixed queries of a TCP connection. */
-function serveConnection(socket: StreamSocket, find: Find): void {
+function serveConnection(socket: StreamSocket, find: FindRecords): void {
   let received: Uint8Array = new Uint8Array(0);
   const read = () => {
     const bytes = socket.read(65_536);
     if (bytes === 'EAGAIN') return;
     if (typeof bytes === 'string') return socket.close();
     received = Buffer.concat([received, bytes]);
-    for (let end = endOf(received); end <= received.length; end = endOf(received)) {
-      const answer = answerTo(received.subarray(2, end), find, 'tcp');
+    for (let end = queryEnd(received); end <= received.length; end = queryEnd(received)) {
+      const answer = responseTo(received.subarray(2, end), find, 'tcp');
       received = received.subarray(end);
       if (answer === null) return socket.reset();
       const length = Buffer.alloc(2);
@@ -79,12 +79,12 @@ function serveConnection(socket: StreamSocket, find: Find): void {
 }
 
 /** The end offset of the first query in the buffer. Infinite if its length is not known yet. */
-function endOf(received: Uint8Array): number {
+function queryEnd(received: Uint8Array): number {
   return received.length < 2 ? Number.POSITIVE_INFINITY : 2 + received[0]! * 256 + received[1]!;
 }
 
 /** The response to a packet, or null if the packet is not a query. */
-function answerTo(bytes: Uint8Array, find: Find, protocol: 'udp' | 'tcp'): Buffer | null {
+function responseTo(bytes: Uint8Array, find: FindRecords, protocol: 'udp' | 'tcp'): Buffer | null {
   const query = read(bytes);
   if (query === null || query.type === 'response') return null;
   const { id = 0, flags = 0, questions = [], additionals = [] } = query;
@@ -103,23 +103,23 @@ function answerTo(bytes: Uint8Array, find: Find, protocol: 'udp' | 'tcp'): Buffe
   if (question === undefined || questions.length > 1) return answer(FORMERR);
 
   const { name, type } = question;
-  const all = find(name);
-  if (all === null) return answer(NXDOMAIN);
-  const wanted = all.filter((record) => (type as string) === 'ANY' || record.type === type);
-  const whole = answer(
+  const records = find(name);
+  if (records === null) return answer(NXDOMAIN);
+  const matching = records.filter((record) => (type as string) === 'ANY' || record.type === type);
+  const response = answer(
     0,
-    wanted.map((record) => ({ ...record, name, ttl: LIFETIME })),
+    matching.map((record) => ({ ...record, name, ttl: TTL_SECONDS })),
   );
-  const room = Math.min(
+  const sizeLimit = Math.min(
     Math.max(edns?.udpPayloadSize ?? DEFAULT_UDP_LIMIT, DEFAULT_UDP_LIMIT),
     MAX_UDP_LIMIT,
   );
-  return protocol === 'tcp' || whole.length <= room ? whole : answer(0, [], TRUNCATED_RESPONSE);
+  return protocol === 'tcp' || response.length <= sizeLimit ? response : answer(0, [], TRUNCATED_RESPONSE);
 }
 
 /** Decodes a packet. For a malformed packet, only the ID and the type are read. Returns null if even the header is incomplete. */
 function read(bytes: Uint8Array): Packet | null {
-  if (bytes.length < HEADER) return null;
+  if (bytes.length < HEADER_SIZE) return null;
   const packet = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   try {
     return decode(packet);

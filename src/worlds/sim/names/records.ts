@@ -5,7 +5,7 @@ import type { HostNames } from './host-names.ts';
 import { SERVICES } from './services.ts';
 
 /** The TTL of all records, in seconds. */
-export const LIFETIME = 60;
+export const TTL_SECONDS = 60;
 
 /** A DNS record. */
 export type NameRecord =
@@ -20,31 +20,33 @@ export interface ServiceRecord {
   readonly target: string;
 }
 
-/** All records of a name, as the machine `asker` sees them. Returns null if the name does not exist. */
-export function recordsOf(names: HostNames, name: string, asker: NodeId): readonly NameRecord[] | null {
-  const address = reversed(name);
+/** All records of a name, as the machine `requester` sees them. Returns null if the name does not exist. */
+export function recordsOf(names: HostNames, name: string, requester: NodeId): readonly NameRecord[] | null {
+  const address = parseReverseName(name);
   if (address !== null) {
-    const data = names.nameOf(address, asker);
+    const data = names.nameOf(address, requester);
     return data === undefined ? null : [{ type: 'PTR', data }];
   }
   const records = name.startsWith('_')
-    ? servicesOf(names, name, asker)
-    : names.lookup(name, asker).map((data): NameRecord => ({ type: isVersion6(data) ? 'AAAA' : 'A', data }));
+    ? servicesOf(names, name, requester)
+    : names
+        .lookup(name, requester)
+        .map((data): NameRecord => ({ type: isVersion6(data) ? 'AAAA' : 'A', data }));
   return records.length > 0 ? records : null;
 }
 
 /** The SRV records of `_service._proto.name`. Each host of `name` is assumed to offer the service on its well-known port. */
-function servicesOf(names: HostNames, name: string, asker: NodeId): readonly NameRecord[] {
+function servicesOf(names: HostNames, name: string, requester: NodeId): readonly NameRecord[] {
   const [, service = '', machine = ''] = /^_([^.]+)\._(?:tcp|udp)\.(.+)$/i.exec(name) ?? [];
   const port = own(SERVICES, service.toLowerCase());
   if (port === undefined) return [];
   return names
-    .targets(machine, asker)
+    .targets(machine, requester)
     .map((target) => ({ type: 'SRV', data: { priority: 0, weight: 0, port, target } }));
 }
 
 /** Parses a reverse-lookup name such as `2.0.0.10.in-addr.arpa` to its address. Returns null for any other name. */
-function reversed(name: string): string | null {
+function parseReverseName(name: string): string | null {
   const [, labels = '', family] = /^(.*)\.(in-addr|ip6)\.arpa\.?$/i.exec(name) ?? [];
   if (family === undefined) return null;
   const parts = labels.split('.').reverse();

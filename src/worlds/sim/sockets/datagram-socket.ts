@@ -55,8 +55,8 @@ export class DatagramSocket {
   peer: Endpoint | null = null;
   readonly groups = new Set<string>();
   private readonly network: DatagramSender;
-  private readonly waiting: Datagram[] = [];
-  private waitingBytes = 0;
+  private readonly queue: Datagram[] = [];
+  private queuedBytes = 0;
   private error: NetworkError | null = null;
 
   /** With `shared`, other sockets may bind the same port. */
@@ -79,7 +79,7 @@ export class DatagramSocket {
   }
 
   get isReady(): boolean {
-    return this.waiting.length > 0 || this.error !== null;
+    return this.queue.length > 0 || this.error !== null;
   }
 
   /** Whether it has an error that `takeError` will return. */
@@ -96,7 +96,7 @@ export class DatagramSocket {
 
   /** The next datagram, without consuming it. */
   get next(): Datagram | null {
-    return this.waiting[0] ?? null;
+    return this.queue[0] ?? null;
   }
 
   /** Removes the peer, so that it receives from all addresses again. */
@@ -106,7 +106,7 @@ export class DatagramSocket {
 
   /** The length of the next datagram, or 0 if there is none. */
   get nextLength(): number {
-    return this.waiting[0]?.bytes.length ?? 0;
+    return this.queue[0]?.bytes.length ?? 0;
   }
 
   /** Returns the pending error or the next datagram, or null if there is neither. */
@@ -114,12 +114,12 @@ export class DatagramSocket {
     const { error } = this;
     this.error = null;
     if (error !== null) return error;
-    const next = this.waiting.shift() ?? null;
-    if (next !== null) this.waitingBytes -= next.bytes.length;
+    const next = this.queue.shift() ?? null;
+    if (next !== null) this.queuedBytes -= next.bytes.length;
     invariant(
-      this.waiting.length > 0 || this.waitingBytes === 0,
+      this.queue.length > 0 || this.queuedBytes === 0,
       'an empty UDP receive buffer holds no bytes',
-      this.waitingBytes,
+      this.queuedBytes,
     );
     return next;
   }
@@ -142,10 +142,10 @@ export class DatagramSocket {
   }
 
   take(datagram: Datagram): void {
-    if (this.waitingBytes + datagram.bytes.length > RECEIVE_BUFFER) return;
-    this.waiting.push(datagram);
-    this.waitingBytes += datagram.bytes.length;
-    if (this.notifiesAlways || this.waiting.length === 1) this.onReady();
+    if (this.queuedBytes + datagram.bytes.length > RECEIVE_BUFFER) return;
+    this.queue.push(datagram);
+    this.queuedBytes += datagram.bytes.length;
+    if (this.notifiesAlways || this.queue.length === 1) this.onReady();
   }
 
   /** Handles an ICMP "port unreachable", which only connected sockets report. */

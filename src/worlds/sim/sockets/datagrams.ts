@@ -21,7 +21,7 @@ export function sendDatagram(
 ): void {
   const { marks } = socket;
   const content = { protocol: 'udp', ports: `${source.port} > ${to.port}`, ...shown(bytes) } as const;
-  const carry = (at: Nanos) => {
+  const scheduleArrival = (at: Nanos) => {
     const message =
       wires.listener?.sent(host.name, receiver.name, at === LOST ? null : at, content, bytes) ?? 0;
     if (at === LOST) return;
@@ -30,13 +30,13 @@ export function sendDatagram(
       if (!receiver.powered) return;
       wires.listener?.received(message, host.name, receiver.name, content, arrived);
       if (deliver(receiver, to, { from: source, bytes: arrived, to: to.address, at, marks })) return;
-      const back = wires.carry(receiver, host, BARE);
-      if (back !== LOST) wires.at(back, () => socket.unreachable());
+      const icmpAt = wires.carry(receiver, host, BARE);
+      if (icmpAt !== LOST) wires.at(icmpAt, () => socket.unreachable());
     });
   };
-  carry(wires.carryDatagram(host, receiver, bytes));
-  const again = wires.again(host, receiver);
-  if (again !== LOST) carry(again);
+  scheduleArrival(wires.carryDatagram(host, receiver, bytes));
+  const duplicateAt = wires.again(host, receiver);
+  if (duplicateAt !== LOST) scheduleArrival(duplicateAt);
 }
 
 /** Delivers a datagram to the matching sockets. Returns false if a unicast datagram has no receiver. */

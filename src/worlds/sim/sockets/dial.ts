@@ -12,7 +12,7 @@ const RETRIES = 6;
 
 /** A machine that accepts connections. */
 export interface Callee extends Kernel {
-  /** The listener for a connection from the source port `caller`. */
+  /** Finds the listener for a connection to `to`. `caller` is the source port, which selects among listeners that share a port. */
   listenerAt(to: Endpoint, caller: number): Listener | undefined;
   /** Creates the server-side socket of a new connection. */
   answer(listener: Listener, local: Endpoint, remote: Endpoint): StreamSocket;
@@ -24,7 +24,7 @@ export function dial(wires: Wires, caller: StreamSocket, callee: Callee, retries
   const retryAt = wires.now + FIRST_RETRY * 2 ** retries;
   const retry = () =>
     wires.at(retryAt, () => {
-      if (retries < RETRIES && caller.known) dial(wires, caller, callee, retries + 1);
+      if (retries < RETRIES && caller.isOpen) dial(wires, caller, callee, retries + 1);
       else fail(caller, 'ETIMEDOUT');
     });
   const refused = () => fail(caller, 'ECONNREFUSED');
@@ -48,28 +48,28 @@ export function dial(wires: Wires, caller: StreamSocket, callee: Callee, retries
       return;
     }
     wires.listener?.received(message, host.name, callee.name, content);
-    const back = wires.carry(callee, host, BARE);
-    if (back === LOST) retry();
+    const replyAt = wires.carry(callee, host, BARE);
+    if (replyAt === LOST) retry();
     else if (listener === undefined) {
       reportRefusal(false);
-      wires.at(back, refused);
-    } else wires.at(back, () => connect(wires, caller, callee, listener));
+      wires.at(replyAt, refused);
+    } else wires.at(replyAt, () => connect(wires, caller, callee, listener));
   });
 }
 
 function fail(caller: StreamSocket, error: 'ETIMEDOUT' | 'ECONNREFUSED'): void {
-  if (caller.known) caller.broken(error);
+  if (caller.isOpen) caller.broken(error);
 }
 
 /** Connects both ends. The caller can write immediately, and the listener can accept once the final ACK arrives. */
 function connect(wires: Wires, caller: StreamSocket, callee: Callee, listener: Listener): void {
-  if (!caller.known) return;
+  if (!caller.isOpen) return;
   const accepted = callee.answer(listener, caller.remote, caller.local);
-  const forth = new Flow(wires, caller, accepted);
-  const back = new Flow(wires, accepted, caller);
-  caller.join(forth, back);
-  accepted.join(back, forth);
+  const toServer = new Flow(wires, caller, accepted);
+  const toClient = new Flow(wires, accepted, caller);
+  caller.join(toServer, toClient);
+  accepted.join(toClient, toServer);
   if (!callee.powered) accepted.forget();
-  forth.open();
+  toServer.open();
   caller.onReady('connected');
 }

@@ -9,15 +9,15 @@ export class Flight {
   /** The number of payload bytes in flight. */
   bytes = 0;
   private readonly wires: Wires;
-  private readonly arrive: () => void;
+  private readonly onArrival: () => void;
   private segments: Segment[] = [];
   private lastArrival: Nanos = 0;
   private alarm: Alarm | null = null;
 
-  /** `arrive` is called when a segment has arrived. It must consume segments with `next`, and then call `wait`. */
-  constructor(wires: Wires, arrive: () => void) {
+  /** `onArrival` is called when a segment has arrived. It must consume segments with `next`, and then call `wait`. */
+  constructor(wires: Wires, onArrival: () => void) {
     this.wires = wires;
-    this.arrive = arrive;
+    this.onArrival = onArrival;
   }
 
   /** Delays an arrival time so that the segment does not overtake earlier segments. */
@@ -47,6 +47,7 @@ export class Flight {
     return first;
   }
 
+  /** Schedules the arrival event of the first segment, unless it is already scheduled. */
   wait(): void {
     const [first] = this.segments;
     if (first !== undefined) this.alarm ??= this.wires.at(first.at, this.onAlarm);
@@ -71,7 +72,7 @@ export class Flight {
 
   private readonly onAlarm = (): void => {
     this.alarm = null;
-    this.arrive();
+    this.onArrival();
   };
 
   private cancel(): void {

@@ -5,7 +5,7 @@ import type { Release } from '../traffic.ts';
 import { ByteQueue } from './byte-queue.ts';
 import type { End } from './end.ts';
 import { Flight } from './flight.ts';
-import { probe, type Sign } from './probe.ts';
+import { type ProbeResult, probe } from './probe.ts';
 import { RetryTimer } from './retry-timer.ts';
 import { contentOf, DATA, FIN, OPEN, RESET, type Segment, type SegmentKind } from './segment.ts';
 import { BARE, type Wires } from './wires.ts';
@@ -20,8 +20,9 @@ const RETRIES = 15;
 const ORPHAN_RETRIES = 8;
 
 /**
- * One direction of a TCP connection: bytes arrive in order, or the connection breaks. Both ends live in one process, so acknowledgements are
- * simulated as packets only if they could be lost or a writer waits for them, and timers run only while something is outstanding.
+ * One direction of a TCP connection: bytes arrive in order, or the connection breaks.
+ * Both ends live in one process, which allows two shortcuts. An acknowledgement is simulated as a packet only if it could be lost or
+ * a writer is waiting for it, and timers run only while data is outstanding.
  */
 export class Flow {
   private readonly wires: Wires;
@@ -45,9 +46,9 @@ export class Flow {
   private windowProbes = 0;
   /** Whether the writer waits for room in the send buffer. */
   private writerWaits = false;
-  /** Whether a fault keeps written data from being sent. */
+  /** Whether a fault is holding back the written data (`hold`). */
   private isHeld = false;
-  /** Bytes that were written and have not been delivered, and whether some were discarded on purpose. Only assertions read them. */
+  /** For assertions only: the number of written bytes that are not yet delivered, and whether any bytes were discarded on purpose. */
   private undelivered = 0;
   private hasDiscarded = false;
 
@@ -62,17 +63,17 @@ export class Flow {
   /** Sends the final ACK of the handshake, after which the listener can accept the connection. */
   open(): void {
     this.opening = true;
-    this.push();
+    this.sendPending();
   }
 
   /** Buffers as many bytes as fit, and returns their number. After a short write, the writer is notified when there is room again. */
   write(bytes: Uint8Array): number {
-    const taken = Math.max(0, Math.min(this.room, bytes.length));
-    if (taken < bytes.length) this.writerWaits = true;
-    this.undelivered += taken;
-    this.unsent.push(taken === bytes.length ? bytes : bytes.subarray(0, taken));
-    this.push();
-    return taken;
+    const accepted = Math.max(0, Math.min(this.room, bytes.length));
+    if (accepted < bytes.length) this.writerWaits = true;
+    this.undelivered += accepted;
+    this.unsent.push(accepted === bytes.length ? bytes : bytes.subarray(0, accepted));
+    this.sendPending();
+    return accepted;
   }
 
   /** Sends nothing until the returned function is called, as if the writer had not yet made its call. */
@@ -81,14 +82,14 @@ export class Flow {
     return (sends) => {
       this.isHeld = false;
       if (!sends) this.discardUnsent();
-      this.push();
+      this.sendPending();
     };
   }
 
   /** Sends a FIN after the written data. */
   finish(): void {
     this.finishing = true;
-    this.push();
+    this.sendPending();
   }
 
   /** Sends a reset, and discards the unsent data. */
@@ -118,7 +119,7 @@ export class Flow {
   }
 
   /** Probes the other end. If the link resets connections, this one is reset at both ends. */
-  probe(): Sign {
+  probe(): ProbeResult {
     const { wires, from, to } = this;
     if (!wires.resets(from.host, to.host) && !wires.resets(to.host, from.host)) return probe(wires, from, to);
     this.resetBothEnds();
@@ -146,8 +147,8 @@ export class Flow {
     this.hasDiscarded = true;
   }
 
-  private push(): void {
-    while (!this.stalled && !this.isHeld && this.from.known) {
+  private sendPending(): void {
+    while (!this.stalled && !this.isHeld && this.from.isOpen) {
       if (this.opening) {
         this.opening = false;
         this.sendSegment(OPEN, BARE);
@@ -155,7 +156,7 @@ export class Flow {
         const window = this.to.window - this.flight.bytes;
         if (window <= 0) {
           this.isWindowClosed = true;
-          this.retry.start(this.windowProbes++, this.from.patience);
+          this.retry.start(this.windowProbes++, this.from.userTimeout);
           return;
         }
         const maxSegment = this.wires.maxBurst(this.from.host, this.to.host);
@@ -169,8 +170,8 @@ export class Flow {
 
   private sendSegment(kind: SegmentKind, bytes: Uint8Array): void {
     const { wires, from, to, flight } = this;
-    const drawn = wires.carry(from.host, to.host, bytes);
-    if (drawn === LOST) {
+    const arrival = wires.carry(from.host, to.host, bytes);
+    if (arrival === LOST) {
       this.traceSegment(kind, bytes, LOST);
       if (wires.resets(from.host, to.host)) this.resetBothEnds();
       else {
@@ -179,12 +180,12 @@ export class Flow {
       }
       return;
     }
-    const at = flight.inOrder(drawn);
-    const border = kind === DATA ? wires.splitPoint(from.host, to.host, bytes.length, at) : bytes.length;
-    const first = border < bytes.length ? bytes.subarray(0, border) : bytes;
+    const at = flight.inOrder(arrival);
+    const splitAt = kind === DATA ? wires.splitPoint(from.host, to.host, bytes.length, at) : bytes.length;
+    const first = splitAt < bytes.length ? bytes.subarray(0, splitAt) : bytes;
     flight.add({ kind, bytes: first, at, message: this.traceSegment(kind, first, at) });
     if (first === bytes) return;
-    const rest = bytes.subarray(border);
+    const rest = bytes.subarray(splitAt);
     const later = at + wires.gap(to.host, at);
     flight.add({ kind, bytes: rest, at: later, message: this.traceSegment(kind, rest, later) });
   }
@@ -206,8 +207,8 @@ export class Flow {
     let arrived = 0;
     for (let segment = flight.next(); segment !== null; segment = flight.next()) {
       const { kind, bytes } = segment;
-      if (to.host.powered && !to.known && kind !== RESET) {
-        this.refused(segment);
+      if (to.host.powered && !to.isOpen && kind !== RESET) {
+        this.respondWithReset(segment);
         return;
       }
       if (!to.host.powered || !this.deliver(segment)) {
@@ -217,7 +218,7 @@ export class Flow {
       // SYN and FIN count as a byte (RFC 9293, 3.4).
       arrived += kind === DATA ? bytes.length : 1;
     }
-    if (to.known) to.look();
+    if (to.isOpen) to.onReadable();
     this.acknowledge(arrived);
     flight.wait();
   }
@@ -249,7 +250,7 @@ export class Flow {
 
   private acknowledge(arrived: number): void {
     const { wires, from, to } = this;
-    if (!from.known) return;
+    if (!from.isOpen) return;
     if (this.writerWaits || !wires.faultless(to.host, from.host)) {
       const at = wires.carry(to.host, from.host, BARE);
       if (at === LOST && wires.resets(to.host, from.host)) {
@@ -258,7 +259,7 @@ export class Flow {
       }
       if (at === LOST) {
         this.unacknowledged += arrived;
-        this.retry.start(this.retry.tries, this.from.patience);
+        this.retry.start(this.retry.tries, this.from.userTimeout);
         return;
       }
       if (this.writerWaits) wires.at(at, () => this.notifyWriter());
@@ -270,13 +271,13 @@ export class Flow {
     this.unacknowledged = 0;
     this.retry.tries = 0;
     if (!this.stalled && !this.isWindowClosed) this.retry.stop();
-    if (this.isFinDelivered) this.from.delivered();
+    if (this.isFinDelivered) this.from.onFinAcknowledged();
   }
 
   private notifyWriter(): void {
-    if (!this.writerWaits || !this.from.known || this.buffered > SEND_BUFFER / 2) return;
+    if (!this.writerWaits || !this.from.isOpen || this.buffered > SEND_BUFFER / 2) return;
     this.writerWaits = false;
-    this.from.roomy();
+    this.from.onWritable();
   }
 
   private reopen(): void {
@@ -284,7 +285,7 @@ export class Flow {
     this.isWindowClosed = false;
     this.windowProbes = 0;
     if (!this.stalled && this.unacknowledged === 0) this.retry.stop();
-    this.push();
+    this.sendPending();
   }
 
   /** Requeues this segment and all later segments, because the receiver did not accept it. */
@@ -300,16 +301,16 @@ export class Flow {
   }
 
   private stall(): void {
-    if (!this.from.known) {
+    if (!this.from.isOpen) {
       this.stop();
       return;
     }
     this.stalled = true;
-    this.retry.start(this.retry.tries, this.from.patience);
+    this.retry.start(this.retry.tries, this.from.userTimeout);
   }
 
   /** Responds with a reset, because the receiver has dropped the connection. */
-  private refused(segment: Segment): void {
+  private respondWithReset(segment: Segment): void {
     const { wires, from, to } = this;
     const at = wires.carry(to.host, from.host, BARE);
     if (at === LOST) {
@@ -334,27 +335,27 @@ export class Flow {
 
   private retransmit(): void {
     const { from, retry } = this;
-    if (!from.known) return;
-    const hasTimedOut = from.patience > 0 && this.wires.now >= retry.since + from.patience;
+    if (!from.isOpen) return;
+    const hasTimedOut = from.userTimeout > 0 && this.wires.now >= retry.since + from.userTimeout;
     if (hasTimedOut || retry.tries >= (from.orphan ? ORPHAN_RETRIES : RETRIES)) {
       from.broken('ETIMEDOUT');
       return;
     }
     retry.tries++;
     if (this.unacknowledged > 0 || this.isWindowClosed) {
-      const sign = this.probe();
-      if (sign === 'unknown') resetEnd(from);
-      if (sign === 'silent') this.stall();
-      if (sign !== 'alive') return;
+      const result = this.probe();
+      if (result === 'unknown') resetEnd(from);
+      if (result === 'silent') this.stall();
+      if (result !== 'alive') return;
       this.acknowledged();
       this.notifyWriter();
     }
     this.stalled = false;
     this.isWindowClosed = false;
-    this.push();
+    this.sendPending();
   }
 }
 
 function resetEnd(end: End): void {
-  if (end.known) end.broken('ECONNRESET');
+  if (end.isOpen) end.broken('ECONNRESET');
 }

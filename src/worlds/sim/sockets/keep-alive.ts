@@ -1,7 +1,7 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
 import type { NetworkError } from './errors.ts';
-import type { Sign } from './probe.ts';
+import type { ProbeResult } from './probe.ts';
 import type { Wires } from './wires.ts';
 
 /** The settings of TCP keep-alive (tcp(7)). */
@@ -14,27 +14,27 @@ export interface KeepAliveOptions {
   readonly count: number;
 }
 
-interface Watched {
+interface KeepAliveSocket {
   /** The arrival time of the peer's last segment. */
   readonly lastReceived: Nanos;
-  probe(): Sign;
+  probe(): ProbeResult;
   broken(error: NetworkError): void;
 }
 
 /** TCP keep-alive, which detects that the peer of an idle connection is gone. */
 export class KeepAlive {
   private readonly wires: Wires;
-  private readonly socket: Watched;
+  private readonly socket: KeepAliveSocket;
   private readonly options: KeepAliveOptions;
   private alarm: Alarm;
-  private lastAnswer: Nanos;
+  private lastAck: Nanos;
   private unanswered = 0;
 
-  constructor(wires: Wires, socket: Watched, options: KeepAliveOptions) {
+  constructor(wires: Wires, socket: KeepAliveSocket, options: KeepAliveOptions) {
     this.wires = wires;
     this.socket = socket;
     this.options = options;
-    this.lastAnswer = wires.now;
+    this.lastAck = wires.now;
     this.alarm = wires.at(wires.now + options.idle, this.onTimer);
   }
 
@@ -45,7 +45,7 @@ export class KeepAlive {
   private readonly onTimer = (): void => {
     const { wires, socket, options } = this;
     const { now } = wires;
-    const lastActivity = Math.max(this.lastAnswer, socket.lastReceived);
+    const lastActivity = Math.max(this.lastAck, socket.lastReceived);
     if (this.unanswered === 0 && now < lastActivity + options.idle) {
       this.alarm = wires.at(lastActivity + options.idle, this.onTimer);
       return;
@@ -54,15 +54,15 @@ export class KeepAlive {
       socket.broken('ETIMEDOUT');
       return;
     }
-    const answer = socket.probe();
-    if (answer === 'unknown') {
+    const result = socket.probe();
+    if (result === 'unknown') {
       socket.broken('ECONNRESET');
       return;
     }
-    if (answer === 'alive') {
-      this.lastAnswer = now;
+    if (result === 'alive') {
+      this.lastAck = now;
       this.unanswered = 0;
     } else this.unanswered++;
-    this.alarm = wires.at(now + (answer === 'alive' ? options.idle : options.interval), this.onTimer);
+    this.alarm = wires.at(now + (result === 'alive' ? options.idle : options.interval), this.onTimer);
   };
 }

@@ -50,10 +50,10 @@ export class Lan implements Neighbours {
 
   /** Resets every connection between two machines at both ends, as when a proxy restarts or a phone changes its network. */
   reset(a: NodeId, b: NodeId): void {
-    const [one, other] = [this.byName.get(a.toLowerCase()), this.byName.get(b.toLowerCase())];
-    if (one === undefined || other === undefined || one === other) return;
-    for (const socket of one.connectionsWith(other)) resetIfConnected(socket);
-    for (const socket of other.connectionsWith(one)) resetIfConnected(socket);
+    const [first, second] = [this.byName.get(a.toLowerCase()), this.byName.get(b.toLowerCase())];
+    if (first === undefined || second === undefined || first === second) return;
+    for (const socket of first.connectionsWith(second)) resetIfConnected(socket);
+    for (const socket of second.connectionsWith(first)) resetIfConnected(socket);
   }
 
   /** Makes the segments in flight between two machines arrive no later than `by`, after their link has become healthy. */

@@ -10,7 +10,7 @@ export class Listener {
   /** Whether other sockets may listen on the same port and share its connections (SO_REUSEPORT). */
   readonly shares: boolean;
   private readonly backlog: number;
-  private readonly waiting: StreamSocket[] = [];
+  private readonly queue: StreamSocket[] = [];
 
   constructor(backlog: number, shares = false) {
     this.backlog = Math.max(0, backlog);
@@ -19,22 +19,22 @@ export class Listener {
 
   /** Whether the queue is full. Linux keeps one connection more than the backlog. */
   get full(): boolean {
-    return this.waiting.length > this.backlog;
+    return this.queue.length > this.backlog;
   }
 
   get isReady(): boolean {
-    return this.waiting.length > 0;
+    return this.queue.length > 0;
   }
 
   /** Returns the next connection, or null if there is none. */
   accept(): StreamSocket | null {
-    return this.waiting.shift() ?? null;
+    return this.queue.shift() ?? null;
   }
 
   /** Closes the listener, and resets the connections that were not accepted. */
   close(): void {
     this.isOpen = false;
-    for (const socket of this.waiting.splice(0)) socket.reset();
+    for (const socket of this.queue.splice(0)) socket.reset();
   }
 
   /** Queues a new connection. Returns false if the queue is full. */
@@ -44,8 +44,8 @@ export class Listener {
       return true;
     }
     if (this.full) return false;
-    this.waiting.push(socket);
-    if (this.notifiesAlways || this.waiting.length === 1) this.onReady();
+    this.queue.push(socket);
+    if (this.notifiesAlways || this.queue.length === 1) this.onReady();
     return true;
   };
 }

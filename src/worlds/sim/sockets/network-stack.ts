@@ -123,19 +123,20 @@ export class NetworkStack implements Callee, Receiver {
   /** Starts connecting, from the bound port `claim` if there is one. The socket's `onReady` is then called with `connected` or `broken`. */
   connect(to: Endpoint, claim: Claim<Listener> | null = null): StreamSocket | NetworkError {
     const requested = { address: destinationOf(to.address), port: to.port };
-    const forwarded = this.reach(requested.address)?.published.get(requested.port);
+    const forwarded = this.routeTo(requested.address)?.published.get(requested.port);
     const remote = forwarded ?? requested;
     const callee =
-      forwarded === undefined ? this.reach(requested.address) : this.neighbours.at(forwarded.address);
+      forwarded === undefined ? this.routeTo(requested.address) : this.neighbours.at(forwarded.address);
     if (callee === undefined && !isNearby(remote.address)) return 'ENETUNREACH';
-    const source = claim !== null && !isAny(claim.address) ? claim.address : this.sourceFor(remote.address);
+    const source =
+      claim !== null && !isWildcard(claim.address) ? claim.address : this.sourceFor(remote.address);
     if (isLoopback(source) && callee !== this) return 'EINVAL';
     const port = claim ?? this.ports.claim(source, 0, false, () => false);
     if (port === null) return 'EADDRNOTAVAIL';
     const socket = new StreamSocket(this.wires, this, { address: source, port: port.port }, remote);
     this.connections.set(socket, port);
     if (callee !== undefined) dial(this.wires, socket, callee);
-    else this.wires.at(this.wires.now + ARP_TIMEOUT, () => socket.known && socket.broken('EHOSTUNREACH'));
+    else this.wires.at(this.wires.now + ARP_TIMEOUT, () => socket.isOpen && socket.broken('EHOSTUNREACH'));
     return socket;
   }
 
@@ -160,9 +161,9 @@ export class NetworkStack implements Callee, Receiver {
 
   listenerAt({ address, port }: Endpoint, caller = 0): Listener | undefined {
     if (port !== 0) {
-      const all = this.ports.at(address, port);
-      // Connections are spread over sockets that share the port, by the caller's port.
-      const sharing = all.filter((claim) => claim.address === all[0]!.address);
+      const claims = this.ports.at(address, port);
+      // If several listeners share the port (SO_REUSEPORT), the caller's port selects the listener.
+      const sharing = claims.filter((claim) => claim.address === claims[0]!.address);
       return sharing[caller % sharing.length]?.owner ?? undefined;
     }
     const listener = this.unix.listenerAt(address);
@@ -184,7 +185,7 @@ export class NetworkStack implements Callee, Receiver {
   send(socket: DatagramSocket, to: Endpoint, bytes: Uint8Array): NetworkError | null {
     const remote = { address: destinationOf(to.address), port: to.port };
     const { claim } = socket;
-    const address = isAny(claim.address) ? this.sourceFor(remote.address) : claim.address;
+    const address = isWildcard(claim.address) ? this.sourceFor(remote.address) : claim.address;
     const from = { socket, host: this, source: { address, port: claim.port } };
     if (isMulticast(remote.address) || isBroadcast(remote.address)) {
       for (const receiver of this.neighbours.all())
@@ -192,7 +193,7 @@ export class NetworkStack implements Callee, Receiver {
           sendDatagram(this.wires, from, receiver, remote, bytes);
       return null;
     }
-    const receiver = this.reach(remote.address);
+    const receiver = this.routeTo(remote.address);
     if (receiver !== undefined) sendDatagram(this.wires, from, receiver, remote, bytes);
     return receiver !== undefined || isNearby(remote.address) ? null : 'ENETUNREACH';
   }
@@ -218,15 +219,15 @@ export class NetworkStack implements Callee, Receiver {
   /** The connections to another machine. */
   *connectionsWith(other: Peer): Iterable<StreamSocket> {
     for (const socket of [...this.connections.keys()])
-      if (this.reach(socket.remote.address) === other) yield socket;
+      if (this.routeTo(socket.remote.address) === other) yield socket;
   }
 
   /** Whether an address is local or a wildcard. */
   has(address: string): boolean {
-    return isAny(address) || isLoopback(address) || address === this.address;
+    return isWildcard(address) || isLoopback(address) || address === this.address;
   }
 
-  private reach(address: string): NetworkStack | undefined {
+  private routeTo(address: string): NetworkStack | undefined {
     if (this.has(address)) return this;
     return this.apart.has(address) ? undefined : this.neighbours.at(address);
   }
@@ -238,7 +239,7 @@ export class NetworkStack implements Callee, Receiver {
   }
 }
 
-function isAny(address: string): boolean {
+function isWildcard(address: string): boolean {
   return address === ANY || address === ANY6;
 }
 

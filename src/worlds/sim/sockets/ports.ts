@@ -12,13 +12,13 @@ export interface Claim<Owner> {
 }
 
 /** The range of ephemeral ports (`ip_local_port_range`). */
-const EPHEMERAL = 32_768;
+const EPHEMERAL_START = 32_768;
 const EPHEMERAL_END = 61_000;
 
 /** The bound ports of a machine, for one protocol. */
 export class Ports<Owner> {
   private readonly claims = new Map<number, Claim<Owner>[]>();
-  private next = EPHEMERAL;
+  private next = EPHEMERAL_START;
   /** An address and port that is intercepted, as by a packet filter rule. Other sockets may still bind it, but receive none of its packets. */
   private redirected: Claim<Owner> | null = null;
 
@@ -40,12 +40,12 @@ export class Ports<Owner> {
   }
 
   release(claim: Claim<Owner>): void {
-    const left = (this.claims.get(claim.port) ?? []).filter((other) => other !== claim);
-    if (left.length > 0) this.claims.set(claim.port, left);
+    const remaining = (this.claims.get(claim.port) ?? []).filter((other) => other !== claim);
+    if (remaining.length > 0) this.claims.set(claim.port, remaining);
     else this.claims.delete(claim.port);
   }
 
-  /** Other claims to the port whose addresses overlap with this one's. */
+  /** Returns the other claims on the same port whose addresses overlap with the address of `claim`. */
   overlapping(claim: Claim<Owner>): Claim<Owner>[] {
     const others = this.claims.get(claim.port) ?? [];
     return others.filter(
@@ -58,13 +58,13 @@ export class Ports<Owner> {
     this.redirected = claim;
   }
 
-  /** The owned claims that match this address and port. Exact matches precede wildcards. */
+  /** Returns the claims that match this address and port and have an owner. Exact matches precede wildcards. */
   at(address: string, port: number): Claim<Owner>[] {
     const { redirected } = this;
     if (redirected?.port === port && redirected.address === address) return [redirected];
-    const all = this.claims.get(port);
-    if (all === undefined) return [];
-    const matching = all.filter((claim) => claim.owner !== null && covers(claim, address));
+    const claims = this.claims.get(port);
+    if (claims === undefined) return [];
+    const matching = claims.filter((claim) => claim.owner !== null && covers(claim, address));
     return matching.sort((a, b) => Number(b.address === address) - Number(a.address === address));
   }
 
@@ -81,15 +81,16 @@ export class Ports<Owner> {
   }
 
   private freePort(): number | null {
-    for (let tried = EPHEMERAL; tried < EPHEMERAL_END; tried++) {
+    for (let tried = EPHEMERAL_START; tried < EPHEMERAL_END; tried++) {
       const port = this.next++;
-      if (this.next === EPHEMERAL_END) this.next = EPHEMERAL;
+      if (this.next === EPHEMERAL_END) this.next = EPHEMERAL_START;
       if (!this.claims.has(port)) return port;
     }
     return null;
   }
 }
 
+/** Whether a claim receives the packets for the address `other`, either exactly or through a wildcard. */
 function covers({ address, only6 }: Claim<unknown>, other: string): boolean {
   if (address === other || address === ANY6) return address === other || isVersion6(other) || !only6;
   return address === ANY && !isVersion6(other);

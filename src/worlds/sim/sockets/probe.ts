@@ -3,12 +3,12 @@ import type { End } from './end.ts';
 import { BARE, type Wires } from './wires.ts';
 
 /** The result of a probe: an acknowledgement (`alive`), a reset because the peer has no such connection (`unknown`), or nothing (`silent`). */
-export type Sign = 'alive' | 'unknown' | 'silent';
+export type ProbeResult = 'alive' | 'unknown' | 'silent';
 
 /** Sends an empty packet. The result is available immediately, since both ends live in one process. */
-export function probe(wires: Wires, from: End, to: End): Sign {
+export function probe(wires: Wires, from: End, to: End): ProbeResult {
   const passes = (sender: End, receiver: End) =>
     wires.faultless(sender.host, receiver.host) || wires.carry(sender.host, receiver.host, BARE) !== LOST;
   if (!passes(from, to) || !to.host.powered || !passes(to, from)) return 'silent';
-  return to.known ? 'alive' : 'unknown';
+  return to.isOpen ? 'alive' : 'unknown';
 }

@@ -10,18 +10,18 @@ const MAX_TIMEOUT: Nanos = 120 * SECOND;
 export class RetryTimer {
   /** Retransmissions since the last acknowledgement. */
   tries = 0;
-  /** The time of the first unacknowledged segment. */
+  /** The time at which the timer was first armed for the oldest unacknowledged segment. */
   since: Nanos = 0;
   private readonly wires: Wires;
-  private readonly act: () => void;
+  private readonly onTimeout: () => void;
   private alarm: Alarm | null = null;
 
-  constructor(wires: Wires, act: () => void) {
+  constructor(wires: Wires, onTimeout: () => void) {
     this.wires = wires;
-    this.act = act;
+    this.onTimeout = onTimeout;
   }
 
-  /** Arms the timer with the backoff for `tries`, unless it is already armed. A nonzero `userTimeout` makes it fire no later than that long after `since`. */
+  /** Arms the timer with the backoff for `tries`, unless it is armed. With a nonzero `userTimeout`, it fires by `since + userTimeout`. */
   start(tries = this.tries, userTimeout: Nanos = 0): void {
     const { now } = this.wires;
     if (this.alarm === null && tries === 0) this.since = now;
@@ -32,7 +32,7 @@ export class RetryTimer {
     );
     this.alarm ??= this.wires.at(now + Math.max(1, delay), () => {
       this.alarm = null;
-      this.act();
+      this.onTimeout();
     });
   }
 

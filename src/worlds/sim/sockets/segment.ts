@@ -21,7 +21,7 @@ export interface Segment {
 const FLAGS = ['ACK', undefined, 'FIN', 'RST'] as const;
 
 /** The number of payload bytes that a trace shows. */
-const SHOWN = 200;
+const TRACED_BYTES = 200;
 
 export function contentOf(from: number, to: number, kind: SegmentKind, bytes: Uint8Array): PacketContent {
   const flag = FLAGS[kind];
@@ -29,7 +29,7 @@ export function contentOf(from: number, to: number, kind: SegmentKind, bytes: Ui
   return flag === undefined ? { ...content, ...shown(bytes) } : { ...content, flag };
 }
 
-/** Data as a trace shows it. */
+/** Summarizes a payload for the trace: its length and its first bytes as text. */
 export function shown(bytes: Uint8Array): { readonly bytes: number; readonly text: string } {
-  return { bytes: bytes.length, text: Buffer.from(bytes.subarray(0, SHOWN)).toString('latin1') };
+  return { bytes: bytes.length, text: Buffer.from(bytes.subarray(0, TRACED_BYTES)).toString('latin1') };
 }

@@ -7,73 +7,73 @@ import type { End } from './end.ts';
 import type { NetworkError } from './errors.ts';
 import { type Flow, RECEIVE_BUFFER } from './flow.ts';
 import { KeepAlive, type KeepAliveOptions } from './keep-alive.ts';
-import type { Sign } from './probe.ts';
+import type { ProbeResult } from './probe.ts';
 import { DATA, FIN, OPEN, type SegmentKind } from './segment.ts';
 import type { Peer, Wires } from './wires.ts';
 
 /**
- * State of a socket that its owner is notified of, once each time that it begins: the owner can read (data, the end, or an
- * error) until `EAGAIN`, or write again; the connection is open, or broken.
+ * The edge-triggered notifications that a socket's owner receives. After `readable`, the owner can read data, EOF or an error until
+ * it gets `EAGAIN`.
  */
 export type Readiness = 'connected' | 'readable' | 'writable' | 'broken';
 
 /** The part of a network stack that its connections use. */
 export interface Kernel extends Peer {
   readonly traffic: Traffic;
-  /** Drops a connection that is over. */
+  /** Removes a closed connection and frees its port. */
   forget(socket: StreamSocket): void;
 }
 
 /**
- * One end of a TCP or Unix connection, as read(2) and write(2) use it. It belongs to the machine's kernel, which receives and
- * sends even while the process is busy or paused. A process that is killed closes its sockets.
+ * One end of a TCP or Unix connection, with the semantics of read(2) and write(2). The socket belongs to the machine's kernel, which
+ * receives and sends even while the process is busy or paused. Killing a process closes its sockets.
  */
 export class StreamSocket implements End {
   readonly host: Kernel;
   readonly local: Endpoint;
   readonly remote: Endpoint;
   onReady: (what: Readiness) => void = () => {};
-  known = true;
+  isOpen = true;
   orphan = false;
   lastReceived: Nanos = 0;
-  patience: Nanos = 0;
+  userTimeout: Nanos = 0;
   private readonly wires: Wires;
   private outgoing: Flow | null = null;
   private incoming: Flow | null = null;
   private readonly received = new ByteQueue();
-  /** Whether its owner is notified of all new data, even if it has not read the data before (edge-triggered epoll). */
+  /** Whether the owner is notified of every arrival, even if earlier data is still unread (as with edge-triggered epoll). */
   notifiesAlways = false;
-  /** Whether its owner was notified of the data that it has not read. */
+  /** Whether the owner has already been notified of the unread data. */
   private notifiedReadable = false;
   /** Whether the other end has sent its FIN. */
-  private ended = false;
+  private finReceived = false;
   /** Whether this end has sent its FIN. */
-  private finished = false;
-  /** Whether that FIN has arrived. */
-  private over = false;
+  private finSent = false;
+  /** Whether this end's FIN has been acknowledged. */
+  private finAcknowledged = false;
   private error: NetworkError | null = null;
-  private keptAlive: KeepAlive | null = null;
-  private readonly queued: ((socket: StreamSocket) => boolean) | null;
-  /** Whether another machine opened the connection, so that its owner reads requests and writes responses. */
-  private readonly serves: boolean;
-  /** Whether its owner has read data since it last wrote. */
+  private keepAliveTimer: KeepAlive | null = null;
+  private readonly enqueue: ((socket: StreamSocket) => boolean) | null;
+  /** Whether another machine opened the connection. If so, reads count as requests and writes as responses (`Traffic`). */
+  private readonly isServerSide: boolean;
+  /** Whether the owner has read data since it last wrote. */
   private hasRequest = false;
 
-  /** `queued`: queues the socket of a listener once the handshake is over; false if the queue is full. */
+  /** A server-side socket has `enqueue`, which adds it to the accept queue after the handshake and returns false if that queue is full. */
   constructor(
     wires: Wires,
     host: Kernel,
     local: Endpoint,
     remote: Endpoint,
-    queued: ((socket: StreamSocket) => boolean) | null = null,
+    enqueue: ((socket: StreamSocket) => boolean) | null = null,
   ) {
     this.wires = wires;
     this.host = host;
     this.local = local;
     this.remote = remote;
-    this.queued = queued;
+    this.enqueue = enqueue;
     const isLocal = local.port === 0 || remote.address === local.address || isLoopback(remote.address);
-    this.serves = queued !== null && !isLocal;
+    this.isServerSide = enqueue !== null && !isLocal;
   }
 
   get port(): number {
@@ -81,83 +81,86 @@ export class StreamSocket implements End {
   }
 
   get isConnected(): boolean {
-    return this.outgoing !== null && this.known;
+    return this.outgoing !== null && this.isOpen;
   }
 
-  /** Whether `read` returns data, the end or an error. */
+  /** Whether `read` would return data, EOF or an error. */
   get isReadable(): boolean {
-    return this.received.size > 0 || this.ended || this.error !== null || !this.known;
+    return this.received.size > 0 || this.finReceived || this.error !== null || !this.isOpen;
   }
 
   /** Whether the other end will send nothing more. */
   get isOver(): boolean {
-    return this.ended;
+    return this.finReceived;
   }
 
-  /** Whether `write` would take bytes. */
+  /** Whether `write` would accept at least one byte. */
   get hasRoom(): boolean {
-    return this.known && !this.finished && (this.outgoing?.hasRoom ?? false);
+    return this.isOpen && !this.finSent && (this.outgoing?.hasRoom ?? false);
   }
 
-  /** Number of bytes that `write` would take. */
+  /** The number of bytes that `write` would accept. */
   get room(): number {
-    return this.known && !this.finished && this.error === null ? (this.outgoing?.room ?? 0) : 0;
+    return this.isOpen && !this.finSent && this.error === null ? (this.outgoing?.room ?? 0) : 0;
   }
 
-  /** Number of bytes that were received and not read. */
+  /** The number of unread bytes in the receive buffer. */
   get waiting(): number {
     return this.received.size;
   }
 
-  /** Copies the received bytes, which can still be read. */
+  /** Copies the received bytes without consuming them. */
   copy(into: Uint8Array): void {
     this.received.copy(into);
   }
 
   get window(): number {
-    return this.known && !this.orphan ? RECEIVE_BUFFER - this.received.size : RECEIVE_BUFFER;
+    return this.isOpen && !this.orphan ? RECEIVE_BUFFER - this.received.size : RECEIVE_BUFFER;
   }
 
-  /** Both directions of the connection, which the other end has in reverse. */
+  /** The outgoing and the incoming flow. The peer holds the same two flows in the opposite order. */
   get directions(): readonly [Flow | null, Flow | null] {
     return [this.outgoing, this.incoming];
   }
 
-  /** Gives it the directions of its connection. */
+  /** Attaches the two flows of a newly established connection. */
   join(outgoing: Flow, incoming: Flow): void {
     this.outgoing = outgoing;
     this.incoming = incoming;
     this.lastReceived = this.wires.now;
   }
 
-  /** Takes at most `limit` received bytes. `EAGAIN`: there are none yet; `EOF`: the other end has sent all. */
+  /** Consumes at most `limit` received bytes. Returns `EAGAIN` if no data has arrived yet, and `EOF` if the peer has finished sending. */
   read(limit: number): Uint8Array | NetworkError | 'EAGAIN' | 'EOF' {
     if (this.received.size > 0) {
       const bytes = this.received.take(limit);
       if (this.received.size === 0) this.notifiedReadable = false;
       this.incoming?.drained();
-      if (this.serves) this.noteRequest(bytes);
+      if (this.isServerSide) this.noteRequest(bytes);
       return bytes;
     }
-    // After the other end's FIN, later errors don't matter to readers.
-    if (this.ended) return 'EOF';
+    // Once the peer's FIN has arrived, a reader sees EOF even if an error followed.
+    if (this.finReceived) return 'EOF';
     if (this.error !== null) return this.takeError()!;
-    return this.known ? 'EAGAIN' : 'EOF';
+    return this.isOpen ? 'EAGAIN' : 'EOF';
   }
 
-  /** Received bytes, at most `limit`, which can still be read. */
+  /** Returns at most `limit` received bytes without consuming them. */
   peek(limit: number): Uint8Array {
     const bytes = this.received.take(limit);
     this.received.putBack(bytes);
     return bytes;
   }
 
-  /** Returns how many of the bytes the kernel took. The owner is notified when it takes more. They must not change from now on. */
+  /**
+   * Returns the number of bytes accepted. After a short write, the owner is notified when there is room. The bytes must not be
+   * modified later.
+   */
   write(bytes: Uint8Array): number | NetworkError {
     if (this.error !== null) return this.takeError()!;
     if (this.outgoing === null) return 'ENOTCONN';
-    if (!this.known || this.finished) return 'EPIPE';
-    if (this.serves && bytes.length > 0) this.noteResponse(this.outgoing, bytes);
+    if (!this.isOpen || this.finSent) return 'EPIPE';
+    if (this.isServerSide && bytes.length > 0) this.noteResponse(this.outgoing, bytes);
     return this.outgoing.write(bytes);
   }
 
@@ -176,13 +179,13 @@ export class StreamSocket implements End {
 
   /** Sends a FIN. The other end may go on writing. */
   shutdown(): NetworkError | null {
-    if (this.outgoing === null || !this.known) return 'ENOTCONN';
-    if (!this.finished) this.outgoing.finish();
-    this.finished = true;
+    if (this.outgoing === null || !this.isOpen) return 'ENOTCONN';
+    if (!this.finSent) this.outgoing.finish();
+    this.finSent = true;
     return null;
   }
 
-  /** Closes it; written data are still sent. If received data were not read, the other end gets a reset. */
+  /** Closes the socket. Buffered data is still sent, unless there is unread received data, in which case the peer gets a reset. */
   close(): void {
     if (this.orphan) return;
     if (!this.isConnected || this.received.size > 0) {
@@ -192,20 +195,20 @@ export class StreamSocket implements End {
     this.orphan = true;
     this.keepAlive(null);
     this.shutdown();
-    this.forgetOnceOver();
+    this.forgetIfFullyClosed();
   }
 
-  /** Closes it by a reset; written data may be lost. */
+  /** Closes the socket with a reset. Buffered data may be lost. */
   reset(): void {
     this.orphan = true;
-    const { known } = this;
+    const { isOpen: wasOpen } = this;
     this.forget();
-    if (known) this.outgoing?.abort();
+    if (wasOpen) this.outgoing?.abort();
   }
 
   keepAlive(options: KeepAliveOptions | null): void {
-    this.keptAlive?.stop();
-    this.keptAlive = options && this.known ? new KeepAlive(this.wires, this, options) : null;
+    this.keepAliveTimer?.stop();
+    this.keepAliveTimer = options && this.isOpen ? new KeepAlive(this.wires, this, options) : null;
   }
 
   /** Returns the error that broke the connection, and clears it (SO_ERROR). */
@@ -215,16 +218,16 @@ export class StreamSocket implements End {
     return error;
   }
 
-  probe(): Sign {
+  probe(): ProbeResult {
     return this.outgoing?.probe() ?? 'alive';
   }
 
   accept(kind: SegmentKind, bytes: Uint8Array): boolean {
-    if (kind === OPEN) return this.queued!(this);
+    if (kind === OPEN) return this.enqueue!(this);
     this.lastReceived = this.wires.now;
     if (kind === FIN) {
-      this.ended = true;
-      this.forgetOnceOver();
+      this.finReceived = true;
+      this.forgetIfFullyClosed();
       return true;
     }
     if (kind === DATA && this.orphan) {
@@ -241,8 +244,8 @@ export class StreamSocket implements End {
     return true;
   }
 
-  look(): void {
-    const readable = this.received.size > 0 || this.ended;
+  onReadable(): void {
+    const readable = this.received.size > 0 || this.finReceived;
     if (readable && (this.notifiesAlways || !this.notifiedReadable) && !this.orphan) {
       this.notifiedReadable = true;
       this.onReady('readable');
@@ -250,34 +253,34 @@ export class StreamSocket implements End {
   }
 
   broken(error: NetworkError): void {
-    this.error = this.ended && error === 'ECONNRESET' ? 'EPIPE' : error;
+    this.error = this.finReceived && error === 'ECONNRESET' ? 'EPIPE' : error;
     this.forget();
     if (!this.orphan) this.onReady('broken');
   }
 
-  roomy(): void {
+  onWritable(): void {
     if (!this.orphan) this.onReady('writable');
   }
 
-  delivered(): void {
-    this.over = true;
-    this.forgetOnceOver();
+  onFinAcknowledged(): void {
+    this.finAcknowledged = true;
+    this.forgetIfFullyClosed();
   }
 
-  /** Drops this end without a packet to the other one, as when the power goes. */
+  /** Drops this end without sending a packet to the peer, as in a power loss. */
   forget(): void {
-    this.known = false;
+    this.isOpen = false;
     this.outgoing?.stop();
     this.keepAlive(null);
     this.host.forget(this);
   }
 
-  /** Makes segments under way to this end arrive at `by` at the latest. */
+  /** Makes the incoming segments in flight arrive no later than `by`. */
   hasten(by: Nanos): void {
     this.incoming?.hasten(by);
   }
 
-  private forgetOnceOver(): void {
-    if (this.orphan && this.ended && this.over) this.forget();
+  private forgetIfFullyClosed(): void {
+    if (this.orphan && this.finReceived && this.finAcknowledged) this.forget();
   }
 }

@@ -43,21 +43,21 @@ export class UnixSockets {
   private readonly abstract: AbstractNames;
   private readonly listeners: Map<object, Listener>;
 
-  /** `others` belongs to another container in the same network namespace, which shares the abstract names. */
-  constructor(others?: UnixSockets) {
-    this.abstract = others?.abstract ?? new AbstractNames();
-    this.listeners = others?.listeners ?? new Map();
+  /** Pass `peer` to share the abstract names with another container in the same network namespace. */
+  constructor(peer?: UnixSockets) {
+    this.abstract = peer?.abstract ?? new AbstractNames();
+    this.listeners = peer?.listeners ?? new Map();
   }
 
   /** Creates the socket file and returns its identity. */
   bind(path: string): object | NetworkError {
-    return this.fresh(this.namesFor(path).create(path));
+    return this.dropStaleListener(this.namesFor(path).create(path));
   }
 
   /** Like `bind`, for a traced program, whose file the real kernel has already created. */
   bindMade(path: string): object | NetworkError {
     const names = this.namesFor(path);
-    return this.fresh(names === this.abstract ? names.create(path) : names.find(path));
+    return this.dropStaleListener(names === this.abstract ? names.create(path) : names.find(path));
   }
 
   /** Listens on a bound file, even if it has been renamed since. */
@@ -92,8 +92,8 @@ export class UnixSockets {
     this.listeners.clear();
   }
 
-  /** Drops any stale listener of a new file, which may have reused the inode of a removed file. */
-  private fresh(file: object | NetworkError): object | NetworkError {
+  /** Drops any stale listener of a newly created file, which may have reused the inode of a removed file. Returns its argument. */
+  private dropStaleListener(file: object | NetworkError): object | NetworkError {
     if (typeof file === 'object') this.listeners.delete(file);
     return file;
   }

@@ -14,7 +14,7 @@ export interface Peer {
   readonly powered: boolean;
 }
 
-/** A packet without data: the headers of TCP and IP. */
+/** A placeholder for a packet without payload. Its size is that of the TCP and IP headers. */
 export const BARE = new Uint8Array(40);
 
 /** The minimum loopback latency, and the maximum random addition (ns). */
@@ -22,31 +22,31 @@ const LOOPBACK_LATENCY = 15_000;
 const LOOPBACK_JITTER = 10_000;
 
 /** The maximum segment size on Ethernet, and on loopback. */
-const SEGMENT = 1448;
-const LOOPBACK_SEGMENT = 65_483;
+const ETHERNET_MSS = 1448;
+const LOOPBACK_MSS = 65_483;
 
 /** The payload of one IP fragment of a datagram (bytes). */
-const FRAGMENT = 1480;
+const FRAGMENT_SIZE = 1480;
 
 /** The delay before a link in 'reset' mode responds with a reset (ns). */
 const RESET_DELAY = 500_000;
 
-/** The maximum that the kernel hands to the network card at once (bytes). */
+/** The maximum number of bytes that the kernel passes to the network card at once. */
 const MAX_BURST = 65_160;
 
 /** The maximum time between the arrivals of the two parts of a split write (ns). */
 const MAX_GAP = 100_000;
 
-/** Transport of packets between machines, over the simulator's links, and within one machine. */
+/** Transports packets between machines over the simulator's links, and within a machine over loopback. */
 export class Wires {
-  /** Trace of packets, if the run has one. */
+  /** Receives all packets if the run is traced. */
   listener: PacketListener | null = null;
   onRefused: RefusalListener = () => {};
   private readonly surroundings: Surroundings;
   private readonly links: Links;
   private readonly chance: SteadyChance;
   /** The arrival time of each machine's last loopback datagram, by machine index. */
-  private readonly lastWithin = new Map<number, Nanos>();
+  private readonly lastLoopbackArrival = new Map<number, Nanos>();
 
   constructor(surroundings: Surroundings) {
     this.surroundings = surroundings;
@@ -62,7 +62,7 @@ export class Wires {
     return this.surroundings.at(time, act);
   }
 
-  /** Calls `act` after the delay of a reset. */
+  /** Calls `act` after `RESET_DELAY`. */
   soon(act: () => void): void {
     this.at(this.now + RESET_DELAY, act);
   }
@@ -70,7 +70,7 @@ export class Wires {
   /** The arrival time of a TCP packet that is sent now, or `LOST`. A corrupted packet fails its checksum, so it is lost too. */
   carry(from: Peer, to: Peer, packet: Uint8Array): Nanos {
     const { now } = this.surroundings;
-    if (from === to) return this.within(from);
+    if (from === to) return this.loopbackArrival(from);
     const at = this.links.arrival(from.number, to.number, now, packet);
     if (at === LOST) return LOST;
     return this.links.carried(from.number, to.number, packet, now) === packet ? at : LOST;
@@ -80,14 +80,14 @@ export class Wires {
   carryDatagram(from: Peer, to: Peer, bytes: Uint8Array): Nanos {
     if (from === to) {
       // Loopback never reorders.
-      const at = Math.max(this.within(from), this.lastWithin.get(from.number) ?? 0);
-      this.lastWithin.set(from.number, at);
+      const at = Math.max(this.loopbackArrival(from), this.lastLoopbackArrival.get(from.number) ?? 0);
+      this.lastLoopbackArrival.set(from.number, at);
       return at;
     }
     const { now } = this.surroundings;
     let last = 0;
-    for (let at = 0; at === 0 || at < bytes.length; at += FRAGMENT) {
-      const fragment = bytes.subarray(at, at + FRAGMENT);
+    for (let at = 0; at === 0 || at < bytes.length; at += FRAGMENT_SIZE) {
+      const fragment = bytes.subarray(at, at + FRAGMENT_SIZE);
       const arrival = this.links.arrival(from.number, to.number, now, fragment);
       if (arrival === LOST) return LOST;
       last = Math.max(last, arrival);
@@ -107,7 +107,7 @@ export class Wires {
   }
 
   /** The arrival time of a loopback packet that is sent now. */
-  within(host: Peer): Nanos {
+  loopbackArrival(host: Peer): Nanos {
     const { now } = this.surroundings;
     return now + LOOPBACK_LATENCY + this.chance.at(host.number, now).int(LOOPBACK_JITTER);
   }
@@ -128,7 +128,9 @@ export class Wires {
   maxBurst(from: Peer, to: Peer): number {
     if (from === to) return MAX_BURST;
     const { bandwidth } = this.links.policy(from.number, to.number);
-    return bandwidth === 0 ? MAX_BURST : Math.min(MAX_BURST, Math.max(SEGMENT, Math.floor(bandwidth / 100)));
+    return bandwidth === 0
+      ? MAX_BURST
+      : Math.min(MAX_BURST, Math.max(ETHERNET_MSS, Math.floor(bandwidth / 100)));
   }
 
   /**
@@ -136,7 +138,7 @@ export class Wires {
    * the second part arrives later. This exposes programs that assume that one read returns a whole message, as real networks do.
    */
   splitPoint(from: Peer, to: Peer, length: number, at: Nanos): number {
-    const segment = from === to ? LOOPBACK_SEGMENT : SEGMENT;
+    const segment = from === to ? LOOPBACK_MSS : ETHERNET_MSS;
     const packets = Math.ceil(length / segment);
     if (packets === 1) return length;
     return Math.min(length, segment * (1 + this.chance.at(to.number, at).int(2 * packets)));

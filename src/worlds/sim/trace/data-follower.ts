@@ -10,16 +10,16 @@ import type { Simulation } from '../simulation.ts';
 import { FileCopies } from './file-copies.ts';
 import { ValuePattern } from './value-pattern.ts';
 
-/** A short value is searched for everywhere until this long after its operation. Later matches would mostly be coincidences. */
-const SPREADS_WITHIN: Nanos = 2 * SECOND;
+/** A short value is searched for on all nodes until this long after its operation ends. Later matches would mostly be coincidences. */
+const REPLICATION_WINDOW: Nanos = 2 * SECOND;
 
-/** The number of bytes before a short value that identify later copies of the same record. */
-const CONTEXT = 6;
+/** A short value is recognized again by its context, which is this many bytes before its first copy in a file. */
+const CONTEXT_BYTES = 6;
 
 /** The maximum number of tracked copies. A program may rewrite a whole file for every request. */
 const MAX_COPIES = 20_000;
 
-/** Follows a value from the beginning of a run. It only observes, so the run stays the same. */
+/** Starts following a value, from a halt at the beginning of a run. The follower only observes, so the run does not change. */
 export const atHalt: AtHalt = ({ sim }, task) => {
   const follower = new DataFollower(sim, task as FollowedValue);
   sim.tracer!.onPayload = (...message) => follower.message(...message);
@@ -31,6 +31,7 @@ class DataFollower {
   private readonly sim: Simulation;
   private readonly followed: FollowedValue;
   private readonly pattern: ValuePattern;
+  /** The nodes that have sent or received the value. */
   private readonly holders = new Set<NodeId>();
   private readonly reported = new Set<string>();
   /** The bytes before the first copy of a short value in each file, by node. */
@@ -55,9 +56,11 @@ class DataFollower {
     if (typeof to === 'number' || from === to || this.holders.has(to) || !this.isFollowing()) return;
     const link = `${from} ${to} ${isDelivered}`;
     if (this.reported.has(link)) return;
-    // A short value counts only on its way from the client, or from a node that has it.
+    // A short value can match by coincidence, so it counts only during its operation, or soon after when sent by a node that holds it.
     const isPlausible =
-      this.holders.size === 0 ? this.isInFlight() : this.holders.has(from) && this.isFresh();
+      this.holders.size === 0
+        ? this.isOperationPending()
+        : this.holders.has(from) && this.isInReplicationWindow();
     if (this.pattern.isAmbiguous && !isPlausible) return;
     if (this.pattern.find(latin1(bytes ?? Buffer.from(jsonOf(content)))) === undefined) return;
     this.reported.add(link);
@@ -85,7 +88,7 @@ class DataFollower {
     const observer = (event: DiskEvent) => {
       if (!this.isFollowing()) return;
       copies.observe(event, disk, sim.now);
-      // After a fault, the same few bytes are more likely a new record in the place of the lost one.
+      // After data is lost, the same few bytes probably belong to a new record at the same offset, so stop matching this context.
       if (event.call === 'lost' && this.contexts.get(node)?.has(event.file))
         this.contexts.get(node)!.set(event.file, '');
       if (event.call === 'write' && this.copies < MAX_COPIES) this.search(node, event, copies);
@@ -100,7 +103,7 @@ class DataFollower {
     copies: FileCopies,
   ): void {
     const found = this.find(node, file, latin1(bytes));
-    if (found === undefined && !this.isInFlight()) return;
+    if (found === undefined && !this.isOperationPending()) return;
     const [from, to] = found ?? [0, bytes.length];
     const copy = { id: this.copies++, file, isMatch: found !== undefined, written: this.sim.now };
     copies.add({ kind: 'copy', ...copy }, [at + from, at + to]);
@@ -112,13 +115,16 @@ class DataFollower {
     const contexts = this.contexts.get(node) ?? new Map<string, string>();
     this.contexts.set(node, contexts);
     for (const context of contexts.values()) {
-      const again = context === '' ? undefined : pattern.find(text, true, context);
-      if (again !== undefined) return again;
+      const repeated = context === '' ? undefined : pattern.find(text, true, context);
+      if (repeated !== undefined) return repeated;
     }
-    if (contexts.has(file) || !(this.isInFlight() || (this.holders.has(node) && this.isFresh())))
+    if (
+      contexts.has(file) ||
+      !(this.isOperationPending() || (this.holders.has(node) && this.isInReplicationWindow()))
+    )
       return undefined;
     const found = pattern.find(text, /[^\t\n\r -~]/.test(text));
-    if (found !== undefined) contexts.set(file, text.slice(Math.max(0, found[0] - CONTEXT), found[0]));
+    if (found !== undefined) contexts.set(file, text.slice(Math.max(0, found[0] - CONTEXT_BYTES), found[0]));
     return found;
   }
 
@@ -127,13 +133,13 @@ class DataFollower {
     return this.sim.now >= (operation?.start ?? 0) && this.sim.now <= missed;
   }
 
-  private isInFlight(): boolean {
+  private isOperationPending(): boolean {
     return this.sim.now <= (this.followed.operation?.end ?? -1);
   }
 
-  private isFresh(): boolean {
+  private isInReplicationWindow(): boolean {
     const { operation } = this.followed;
-    return operation !== undefined && this.sim.now <= operation.end + SPREADS_WITHIN;
+    return operation !== undefined && this.sim.now <= operation.end + REPLICATION_WINDOW;
   }
 }
 

@@ -10,7 +10,7 @@ interface Tracked {
   readonly ranges: Range[];
 }
 
-/** Tracks byte ranges of one disk through syncs, renames and faults, until they are gone. */
+/** Tracks the byte ranges that hold copies of a value on one disk, through syncs, renames and faults, until the copies are gone. */
 export class FileCopies {
   private live: Tracked[] = [];
   private readonly report: (copy: FileCopy) => void;
@@ -22,11 +22,11 @@ export class FileCopies {
 
   /** Starts tracking a range. Unconfirmed ranges, which might hold the value, are merged into one copy per file. */
   add(copy: FileCopy, range: Range): void {
-    const same = this.live.find(
-      (tracked) => !tracked.copy.isMatch && nameOf(tracked.copy) === copy.file && isUnsynced(tracked),
+    const mergeable = this.live.find(
+      (tracked) => !tracked.copy.isMatch && currentName(tracked.copy) === copy.file && isUnsynced(tracked),
     );
-    if (!copy.isMatch && same !== undefined) {
-      same.ranges.push(range);
+    if (!copy.isMatch && mergeable !== undefined) {
+      mergeable.ranges.push(range);
       return;
     }
     this.live.push({ copy, ranges: [range] });
@@ -35,10 +35,10 @@ export class FileCopies {
 
   observe(event: DiskEvent, disk: MachineDisk, time: Nanos): void {
     if (this.live.length === 0) return;
-    const inFile = (file: string) => this.live.filter(({ copy }) => nameOf(copy) === file);
-    const end = (gone: readonly Tracked[], how: NonNullable<FileCopy['gone']>['how']) => {
-      for (const tracked of gone) this.change(tracked, { gone: { time, how } });
-      this.live = this.live.filter((tracked) => !gone.includes(tracked));
+    const inFile = (file: string) => this.live.filter(({ copy }) => currentName(copy) === file);
+    const end = (removed: readonly Tracked[], how: NonNullable<FileCopy['gone']>['how']) => {
+      for (const tracked of removed) this.change(tracked, { gone: { time, how } });
+      this.live = this.live.filter((tracked) => !removed.includes(tracked));
     };
     switch (event.call) {
       case 'write': {
@@ -72,9 +72,11 @@ export class FileCopies {
         break;
       case 'lost': {
         // A fault that undoes a rename may report either name. An event without ranges means that the whole file is lost.
-        const named = this.live.filter(({ copy }) => copy.file === event.file || nameOf(copy) === event.file);
+        const affected = this.live.filter(
+          ({ copy }) => copy.file === event.file || currentName(copy) === event.file,
+        );
         end(
-          named.filter(({ ranges }) => event.ranges.length === 0 || overlap(ranges, event.ranges)),
+          affected.filter(({ ranges }) => event.ranges.length === 0 || overlap(ranges, event.ranges)),
           'lost',
         );
         break;
@@ -84,12 +86,12 @@ export class FileCopies {
 
   /** Asks the disk which copies are now durable, since a sync may also cover other files. */
   private noteSynced(disk: MachineDisk, time: Nanos): void {
-    const waiting = this.live.filter(isUnsynced);
-    if (waiting.length === 0) return;
+    const unsyncedCopies = this.live.filter(isUnsynced);
+    if (unsyncedCopies.length === 0) return;
     const unsynced = disk.unsyncedData();
-    const isSafe = ({ copy, ranges }: Tracked) =>
-      !unsynced.some((data) => data.file === nameOf(copy) && overlap(ranges, data.ranges));
-    for (const tracked of waiting.filter(isSafe)) this.change(tracked, { synced: time });
+    const isDurable = ({ copy, ranges }: Tracked) =>
+      !unsynced.some((data) => data.file === currentName(copy) && overlap(ranges, data.ranges));
+    for (const tracked of unsyncedCopies.filter(isDurable)) this.change(tracked, { synced: time });
   }
 
   private change(tracked: Tracked, change: Partial<FileCopy>): void {
@@ -102,10 +104,10 @@ function isUnsynced({ copy }: Tracked): boolean {
   return copy.synced === undefined && copy.syncFailed === undefined;
 }
 
-function nameOf({ file, renamed }: FileCopy): string {
+function currentName({ file, renamed }: FileCopy): string {
   return renamed?.to ?? file;
 }
 
-function overlap(some: readonly Range[], others: readonly Range[]): boolean {
-  return some.some(([from, to]) => others.some(([begin, end]) => from < end && begin < to));
+function overlap(ranges: readonly Range[], others: readonly Range[]): boolean {
+  return ranges.some(([from, to]) => others.some(([begin, end]) => from < end && begin < to));
 }

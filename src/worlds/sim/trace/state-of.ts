@@ -19,16 +19,16 @@ export function stateOf(
 }
 
 function collectFields(
-  holder: object,
+  object: object,
   depth: number,
   fields: Record<string, unknown>,
   sizes: Record<string, number>,
 ): void {
   const nested: object[] = [];
-  const entries = holder instanceof Map ? holder.entries() : Object.entries(holder);
+  const entries = object instanceof Map ? object.entries() : Object.entries(object);
   for (const [name, value] of entries) {
     if (Object.keys(fields).length >= MAX_FIELDS) return;
-    if (typeof name === 'symbol' || typeof value === 'function' || isSurroundings(value)) continue;
+    if (typeof name === 'symbol' || typeof value === 'function' || isHidden(value)) continue;
     const key = String(name);
     // If two fields have the same name, the outer field wins.
     if (key in fields) continue;
@@ -47,7 +47,7 @@ function collectFields(
 }
 
 /** Whether a value is a node's context, an RNG or a byte array, none of which is shown as state. */
-function isSurroundings(value: unknown): boolean {
+function isHidden(value: unknown): boolean {
   return (
     value instanceof RandomStream ||
     ArrayBuffer.isView(value) ||
@@ -70,9 +70,9 @@ function sizeOf(value: unknown): number | undefined {
 }
 
 /** Formats a per-node counter, such as a vector clock, as one value: `n1:3 n2:5`. */
-function vectorText(holder: object): string | undefined {
+function vectorText(object: object): string | undefined {
   const entries: readonly (readonly [unknown, unknown])[] =
-    holder instanceof Map ? [...holder] : Object.entries(holder);
+    object instanceof Map ? [...object] : Object.entries(object);
   const isVector = entries.every(([name, n]) => /^n\d+$/.test(String(name)) && typeof n === 'number');
   return isVector && entries.length > 0
     ? entries

@@ -22,7 +22,7 @@ type Program = NodeProgram<unknown, unknown>;
 const HANDLERS = ['onStart', 'onMessage', 'onRequest', 'onTimer', 'onSynced', 'onMember'] as const;
 
 /** The part of a simulation that a tracer reads. */
-interface Traced {
+interface TracedSimulation {
   readonly now: Nanos;
   readonly queue: EventQueue;
   readonly nodeIds: readonly NodeId[];
@@ -51,23 +51,23 @@ interface ReportedState {
 type Untimed<H = Happening> = H extends Happening ? Omit<H, 'time'> : never;
 
 /**
- * Trace of a simulation: passes each event to a listener as it happens. It draws no random numbers and queues no events, so
- * a run is the same with and without it.
+ * Passes each event of a simulation to a listener as it happens. The tracer draws no random numbers and queues no events, so a run
+ * is the same with and without it.
  */
 export class Tracer {
   /** Receives each message when it is delivered or dropped, with all its bytes if it is a packet. */
   onPayload: PayloadListener | undefined;
-  private readonly sim: Traced;
+  private readonly sim: TracedSimulation;
   private readonly listener: HappeningListener;
   private readonly watchesStates: boolean;
   private messages = 0;
-  /** The numbers of the messages in flight, by the sequence numbers of their events. */
+  /** Maps the sequence number of each queued delivery event to its message number in the trace. */
   private readonly inFlight = new Map<number, number>();
   /** The node whose handler is running, even across an `await`. */
   private readonly currentNode = new AsyncLocalStorage<NodeId>();
   private readonly reported = new Map<NodeId, ReportedState>();
 
-  constructor(sim: Traced, listener: HappeningListener, watchesStates: boolean) {
+  constructor(sim: TracedSimulation, listener: HappeningListener, watchesStates: boolean) {
     this.sim = sim;
     this.listener = listener;
     this.watchesStates = watchesStates;
@@ -121,8 +121,8 @@ export class Tracer {
   }
 
   /** Creates a node's program, and wraps its handlers for tracing. */
-  watched(node: NodeId, make: () => Program): Program {
-    const program = this.currentNode.run(node, make);
+  watched(node: NodeId, createProgram: () => Program): Program {
+    const program = this.currentNode.run(node, createProgram);
     const report = () => this.reportState(node, program);
     this.reported.delete(node);
     const handlers = HANDLERS.flatMap((name) => {
@@ -187,8 +187,8 @@ export class Tracer {
 
   private reportState(node: NodeId, program: Program): void {
     if (!this.watchesStates) return;
-    const all: Record<string, number> = {};
-    const state = stateOrError('state()', () => stateOf(program, all));
+    const allSizes: Record<string, number> = {};
+    const state = stateOrError('state()', () => stateOf(program, allSizes));
     const leads = stateOrError('leads()', () =>
       program.leads === undefined ? {} : { leads: program.leads() },
     );
@@ -202,7 +202,7 @@ export class Tracer {
       if (texts.get(name) === text) continue;
       texts.set(name, text);
       changed[name] = value;
-      if (all[name] !== undefined) sizes[name] = all[name];
+      if (allSizes[name] !== undefined) sizes[name] = allSizes[name];
     }
     if (Object.keys(changed).length === 0) return;
     this.record({ what: 'state', node, changed, ...(Object.keys(sizes).length > 0 && { sizes }) });
@@ -210,9 +210,9 @@ export class Tracer {
 }
 
 /** Reads a program's state. An exception must not change the run, so it is shown in place of the state. */
-function stateOrError(call: string, ask: () => ProgramState): ProgramState {
+function stateOrError(call: string, read: () => ProgramState): ProgramState {
   try {
-    return ask();
+    return read();
   } catch (error) {
     return { [call]: `threw ${thrownBy(error).error}` };
   }

@@ -1,8 +1,8 @@
-/** Values with fewer characters also occur by coincidence, such as in counters and checksums. */
-const DISTINCTIVE = 6;
+/** A value shorter than this may also occur by coincidence, for example in a counter or a checksum. */
+const MIN_DISTINCTIVE_LENGTH = 6;
 
-/** The names of fields and headers whose numbers are bookkeeping, not data. */
-const BOOKKEEPING =
+/** Matches the text before a number that is protocol metadata rather than data, such as `"term":` or `HTTP/`. */
+const METADATA_PREFIX =
   /((term|index|commit|seq|sequence|\bid|_id|[a-z]Id|length|ballot|round|time|stamp|clock|version|revision|slot|view|epoch|counter|client|process|timeout|port)\\?"?\s*[:=]\s*\\?"?|\r\n[*$]|^[*$]|\d[.:-]|HTTP\/)$/i;
 
 /** Recognizes a value in payloads, which are given as Latin-1 text. It knows JSON, URL, hex and base64 encoding. */
@@ -15,12 +15,14 @@ export class ValuePattern {
   constructor(value: string) {
     const bytes = Buffer.from(value);
     const latin1 = (text: string) => Buffer.from(text).toString('latin1');
-    this.isAmbiguous = bytes.length < DISTINCTIVE && !/[a-z].*\d/i.test(value);
+    this.isAmbiguous = bytes.length < MIN_DISTINCTIVE_LENGTH && !/[a-z].*\d/i.test(value);
     const escaped = [JSON.stringify(value).slice(1, -1), encodeURIComponent(bytes.toString())];
     this.plain = [...new Set([value, ...escaped].map(latin1))];
     const base64 = bytes.toString('base64');
     this.encoded =
-      bytes.length < DISTINCTIVE ? [`"${base64}"`] : [bytes.toString('hex'), ...base64Parts(bytes)];
+      bytes.length < MIN_DISTINCTIVE_LENGTH
+        ? [`"${base64}"`]
+        : [bytes.toString('hex'), ...base64Parts(bytes)];
   }
 
   /**
@@ -31,7 +33,7 @@ export class ValuePattern {
     for (const form of this.plain)
       for (let at = text.indexOf(prefix + form); at >= 0; at = text.indexOf(prefix + form, at + 1)) {
         const [from, to] = [at + prefix.length, at + prefix.length + form.length];
-        if (this.standsAlone(text, from, to, isBinary)) return [from, to];
+        if (this.isWholeToken(text, from, to, isBinary)) return [from, to];
       }
     for (const form of this.encoded) {
       const at = text.indexOf(form);
@@ -40,12 +42,15 @@ export class ValuePattern {
     return undefined;
   }
 
-  private standsAlone(text: string, from: number, to: number, isBinary: boolean): boolean {
+  private isWholeToken(text: string, from: number, to: number, isBinary: boolean): boolean {
     const isDigit = (at: number) => /\d/.test(text[at] ?? '');
-    // `order-1` is not in `order-17`.
+    // A number must match completely: `order-1` does not occur in `order-17`.
     if ((isDigit(from) && isDigit(from - 1)) || (isDigit(to - 1) && isDigit(to))) return false;
     if (!this.isAmbiguous) return true;
-    if (BOOKKEEPING.test(text.slice(Math.max(0, from - 24), from)) || /^[.:]\d/.test(text.slice(to, to + 2)))
+    if (
+      METADATA_PREFIX.test(text.slice(Math.max(0, from - 24), from)) ||
+      /^[.:]\d/.test(text.slice(to, to + 2))
+    )
       return false;
     return isBinary || !/[a-z]/i.test((text[from - 1] ?? '') + (text[to] ?? ''));
   }

@@ -271,7 +271,7 @@ export class StreamDescription extends Description implements Socket {
   /** How long it sends what nobody acknowledges; 0: as usual (TCP_USER_TIMEOUT). */
   waitForAnswers(patience: Nanos): void {
     this.patience = patience;
-    if (this.socket !== null) this.socket.patience = patience;
+    if (this.socket !== null) this.socket.userTimeout = patience;
   }
 
   get local(): Buffer {
@@ -320,7 +320,7 @@ export class StreamDescription extends Description implements Socket {
   private take(socket: StreamSocket): void {
     this.socket = socket;
     socket.notifiesAlways = true;
-    socket.patience = this.patience;
+    socket.userTimeout = this.patience;
     socket.onReady = (what: Readiness) => {
       this.idleRoom = 0;
       if (what === 'connected') {

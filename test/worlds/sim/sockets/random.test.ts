@@ -146,7 +146,7 @@ test('whatever happens, what arrives is the beginning of what was sent, and who 
       toy.pass(5 * MINUTE);
       const broken = client.socket.write(new Uint8Array(1)) === 'EPIPE';
       if (gone) expect(broken).toBe(true);
-      if (!broken) expect(client.socket.known && server.socket.known).toBe(true);
+      if (!broken) expect(client.socket.isOpen && server.socket.isOpen).toBe(true);
     }),
     fuzz(120, 1),
   );

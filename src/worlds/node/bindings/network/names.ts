@@ -1,6 +1,6 @@
 import type { Question } from 'dns-packet';
 import { NAME_SERVER, PORT } from '../../../sim/names/name-server.ts';
-import { LIFETIME, recordsOf, reverseName } from '../../../sim/names/records.ts';
+import { recordsOf, reverseName, TTL_SECONDS } from '../../../sim/names/records.ts';
 import { serviceAt } from '../../../sim/names/services.ts';
 import { isLoopback, isNearby, isVersion6, mapped } from '../../../sim/sockets/address.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
@@ -85,7 +85,7 @@ export function names(owner: Owner, real: Binding): Binding {
       }
       const { network } = owner.here;
       const records = recordsOf(network.names, name, network.name);
-      const found = records?.map((record) => ({ ...record, ttl: LIFETIME })) ?? 'ENOTFOUND';
+      const found = records?.map((record) => ({ ...record, ttl: TTL_SECONDS })) ?? 'ENOTFOUND';
       return answer(request, ...resultsOf(found, type));
     }
   }
