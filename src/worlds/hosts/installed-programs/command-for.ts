@@ -7,7 +7,7 @@ import { fileAt, pathOfTests } from './test-path.ts';
 const SCRIPT = /\.[cm]?js$/;
 const TYPESCRIPT = /\.[cm]?ts$/;
 
-/** A command that runs a program of this machine. */
+/** The command line that runs a program on this machine. */
 export interface Command {
   /** The program's path if it is a file next to the test, and otherwise its name. */
   readonly file: string;
@@ -15,8 +15,8 @@ export interface Command {
 }
 
 /**
- * Resolves the command for a `start(...)` that does not name a known server: a file next to the test, or any installed
- * program. Returns an error message with advice if there is none. `path` lists the directories to search.
+ * Resolves the command for a `start(...)` that does not name a known server: a file next to the test, or any installed program. If
+ * the program is not found or cannot run, returns an error message with advice. `path` lists the directories to search.
  */
 export function commandFor(
   name: string,
@@ -26,14 +26,14 @@ export function commandFor(
 ): Command | string {
   const file = fileAt(resolve(folder, name));
   if (file === null) {
-    const missing = `there is no file ${resolve(folder, name)}`;
-    if (name.includes('/') || SCRIPT.test(name) || TYPESCRIPT.test(name)) return missing;
-    // Always use this Node.js. The simulator can run no other, and a program must be the same whether simulated or
-    // traced.
-    const found = name === 'node' ? process.execPath : inFolders(name, path);
-    return found === null
-      ? `${missing}, and no program "${name}${NOT_INSTALLED}`
-      : { file: name, command: [found, ...args] };
+    const notFound = `there is no file ${resolve(folder, name)}`;
+    if (name.includes('/') || SCRIPT.test(name) || TYPESCRIPT.test(name)) return notFound;
+    // `node` always means the running Node.js. The simulator cannot run another version, and a program must behave the same whether it
+    // is simulated or traced.
+    const executable = name === 'node' ? process.execPath : inFolders(name, path);
+    return executable === null
+      ? `${notFound}, and no program "${name}${NOT_INSTALLED}`
+      : { file: name, command: [executable, ...args] };
   }
   if (SCRIPT.test(file)) return { file, command: [process.execPath, file, ...args] };
   if (TYPESCRIPT.test(file)) {

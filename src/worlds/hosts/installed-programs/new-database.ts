@@ -9,21 +9,26 @@ data=$1 statement=$2; shift 2
 "$0/initdb" "$@" --no-sync && echo '${OPEN_TO_ALL}' >>"$data/pg_hba.conf" &&
 { [ -z "$statement" ] || echo "$statement" | "$0/postgres" --single -D "$data" postgres; }`;
 
-/** The user and database names, as the variables of PostgreSQL's container image. The server accepts any password. */
+/** The user and database names, under the variable names of PostgreSQL's container image. The server accepts any password. */
 export interface DatabaseNames {
   readonly POSTGRES_USER?: string;
   readonly POSTGRES_DB?: string;
 }
 
-/**
- * Returns the command that creates a PostgreSQL data directory. `programs` is the directory of PostgreSQL's
- * executables.
- */
+/** Returns the command that creates a PostgreSQL data directory. `binDirectory` contains PostgreSQL's executables. */
 export function makeDatabase(
-  programs: string,
-  folder: string,
+  binDirectory: string,
+  dataDirectory: string,
   { POSTGRES_USER: user = 'postgres', POSTGRES_DB: name = user }: DatabaseNames,
 ): [string, ...string[]] {
   const statement = name === 'postgres' ? '' : `CREATE DATABASE "${name.replaceAll('"', '""')}"`;
-  return ['sh', '-c', INIT_SCRIPT, programs, folder, statement, ...initdbFlags(folder, user)];
+  return [
+    'sh',
+    '-c',
+    INIT_SCRIPT,
+    binDirectory,
+    dataDirectory,
+    statement,
+    ...initdbFlags(dataDirectory, user),
+  ];
 }

@@ -14,8 +14,8 @@ export interface ServerDirectories {
 }
 
 /**
- * How `host.start(name)` starts an installed server, traced or in real time. Its data is on the disk that faults hit.
- * Changing a recipe changes the fingerprints of traced runs.
+ * Describes how `host.start(name)` starts an installed server, whether traced or in real time. The server keeps its data on the disk
+ * that faults affect. Changing a recipe changes the fingerprints of traced runs.
  */
 export interface ServerRecipe {
   readonly program: ServerBinary;
@@ -25,7 +25,7 @@ export interface ServerRecipe {
   readonly user?: string;
   /** Configuration files, keyed by their names in `home`. */
   readonly files?: Readonly<Record<string, string>>;
-  /** How the server's data directory is created before its first start. */
+  /** Returns the command that creates the server's data directory before its first start. */
   setup?(binary: string, directories: ServerDirectories, env: Readonly<Record<string, string>>): ServerSetup;
   /** The arguments that precede the test's own. */
   args(directories: ServerDirectories): readonly string[];
@@ -35,7 +35,7 @@ export interface ServerSetup {
   readonly command: readonly [string, ...string[]];
   /** The directory that the command creates. */
   readonly creates: string;
-  /** The executables on which the result depends. */
+  /** The executables that the command runs. A cached result is valid only while they are unchanged. */
   readonly uses: readonly string[];
 }
 
@@ -47,18 +47,18 @@ export const SERVERS: Readonly<Record<string, ServerRecipe>> = {
     user: 'nobody',
     // As with PostgreSQL's container image, `env` may name the user and the database.
     setup(binary, { data }, env) {
-      const [programs, creates] = [dirname(binary), join(data, 'postgres')];
+      const [binDirectory, creates] = [dirname(binary), join(data, 'postgres')];
       return {
-        command: makeDatabase(programs, creates, env),
+        command: makeDatabase(binDirectory, creates, env),
         creates,
-        uses: [join(programs, 'initdb'), binary],
+        uses: [join(binDirectory, 'initdb'), binary],
       };
     },
     args: ({ data, sockets }) => postgresFlags(join(data, 'postgres'), sockets),
   },
   redis: {
     program: { binary: 'redis-server', package: 'redis-server' },
-    // The case of the first letter depends on the version.
+    // The first letter is omitted because its case depends on the Redis version.
     ready: 'eady to accept connections',
     args: () => ['--protected-mode', 'no'],
   },

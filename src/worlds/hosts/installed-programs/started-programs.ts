@@ -13,7 +13,7 @@ export class StartedPrograms {
   /** Maps each path to its version, if known. */
   private readonly started = new Map<string, string | undefined>();
   /** Maps each error that the test received to the usage error to report if the test fails with it. */
-  private readonly mistakes = new Map<string, string>();
+  private readonly usageErrors = new Map<string, string>();
 
   add(path: string): void {
     if (!this.started.has(path)) this.started.set(path, undefined);
@@ -23,24 +23,25 @@ export class StartedPrograms {
    * Adds a command's program, and its first argument if that is a file, as in `python3 client.py`. `name` is the name
    * that the test used.
    */
-  addCommand(name: string, [program, first]: readonly string[], folder: string): void {
+  addCommand(name: string, [program, firstArgument]: readonly string[], folder: string): void {
     const server = own(SERVER_PROGRAMS, name);
     const path = server && placeOf(server);
     if (path) this.started.set(path, versionOf(server));
     else if (program !== undefined) {
       this.add(program);
-      if (first !== undefined && /\.\w+$/.test(first)) this.add(resolve(folder, first));
+      if (firstArgument !== undefined && /\.\w+$/.test(firstArgument))
+        this.add(resolve(folder, firstArgument));
     }
   }
 
   /**
-   * Records that a program cannot be started. `error` is the message that the test receives. It may enter the history,
-   * so only the usage error lists the directories searched. `why` is the reason, if `error` does not give it.
+   * Records that a program cannot be started. `error` is the message that the test receives. Because that message may enter the
+   * history, the searched directories are added only to the usage error. Pass `why` if `error` does not give the reason.
    */
   cannotStart(error: string, folder: string, why = error): void {
     const searched = why.endsWith(NOT_INSTALLED) ? pathOfTests(folder) : [];
-    const where = `; Momus searched your PATH, the system's directories and node_modules/.bin: ${searched.join(', ')}`;
-    this.mistakes.set(error, searched.length === 0 ? why : why + where);
+    const searchNote = `; Momus searched your PATH, the system's directories and node_modules/.bin: ${searched.join(', ')}`;
+    this.usageErrors.set(error, searched.length === 0 ? why : why + searchNote);
   }
 
   describe(): UsedProgram[] {
@@ -48,10 +49,10 @@ export class StartedPrograms {
   }
 
   /**
-   * Returns the usage error behind a test's failure, or undefined if the test failed for another reason. A test may
-   * catch such errors and pass.
+   * Returns the usage error that caused a test's failure, or undefined if the test failed for another reason. A failed start is not
+   * reported earlier, because the test may catch the error and pass.
    */
   mistakeBehind(failure: string | undefined): string | undefined {
-    return [...this.mistakes].find(([error]) => failure?.includes(error))?.[1];
+    return [...this.usageErrors].find(([error]) => failure?.includes(error))?.[1];
   }
 }

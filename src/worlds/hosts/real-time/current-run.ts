@@ -14,9 +14,9 @@ export interface CurrentRun {
   here(): string | undefined;
 }
 
-/** A key on `globalThis`, since a test file may import another copy of Momus than the one that runs it. */
-const RUN = Symbol.for('momus/run');
-const shared = globalThis as { [RUN]?: AsyncLocalStorage<CurrentRun> };
+/** The storage is kept on `globalThis` under this key, because a test file may import a different copy of Momus from the running copy. */
+const RUN_KEY = Symbol.for('momus/run');
+const globals = globalThis as { [RUN_KEY]?: AsyncLocalStorage<CurrentRun> };
 
 /** The run to which the current code belongs. Several tests may run concurrently. */
-export const currentRun: AsyncLocalStorage<CurrentRun> = (shared[RUN] ??= new AsyncLocalStorage());
+export const currentRun: AsyncLocalStorage<CurrentRun> = (globals[RUN_KEY] ??= new AsyncLocalStorage());

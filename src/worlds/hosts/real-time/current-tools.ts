@@ -3,7 +3,7 @@ import { specInvariants } from '../../../core/function-test/program-messages/spe
 import type { TestTools } from '../../../core/function-test/tools/test-tools.ts';
 import { currentRun } from '../real-time/current-run.ts';
 
-/** Advice for a program that calls a tool although Momus did not start it. */
+/** Extra advice, by tool name, for the error that is thrown when a tool is called outside a test. */
 const ADVICE: Readonly<Partial<Record<keyof TestTools, string>>> = {
   record: '. Momus has not started this program: let the test record what it asks of it',
 };
@@ -47,13 +47,13 @@ export const clients = toolProxy('clients');
  * Asserts an invariant. Does nothing outside a test, so it can stay in production code. See
  * `TestTools.always`.
  */
-export const always: TestTools['always'] = (...said: unknown[]) =>
-  (currentTools() ?? specInvariants())?.always(...(said as Parameters<TestTools['always']>));
+export const always: TestTools['always'] = (...args: unknown[]) =>
+  (currentTools() ?? specInvariants())?.always(...(args as Parameters<TestTools['always']>));
 /** Declares an event that some run should reach. Does nothing outside a test. See `TestTools.sometimes`. */
-export const sometimes: TestTools['sometimes'] = (...said) =>
-  (currentTools() ?? specInvariants())?.sometimes(...said);
+export const sometimes: TestTools['sometimes'] = (...args) =>
+  (currentTools() ?? specInvariants())?.sometimes(...args);
 /** Asserts a liveness property. Does nothing outside a test. See `TestTools.eventually`. */
-export const eventually: TestTools['eventually'] = async (...said) => currentTools()?.eventually(...said);
+export const eventually: TestTools['eventually'] = async (...args) => currentTools()?.eventually(...args);
 
 /** Returns the tools of the calling code's run, or of this process if Momus started it as a program. */
 function currentTools(): TestTools | undefined {

@@ -8,7 +8,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
 import type { ProgramLine, ProgramMessage, StartedProgram } from '../../local/hosts/program-messages.ts';
 
-/** Receives the events that hosts report on their own, as opposed to the results of calls. */
+/** Receives the events that hosts report asynchronously, as opposed to the results of calls. */
 export interface HostsListener {
   /** Called when a fault has killed everything on a host. */
   onKilled(host: NodeId): void;

@@ -18,15 +18,17 @@ export function inOrder(
   sent: readonly (ProgramMessage | ProgramLine)[],
   recorder: Pick<MessageRecorder, 'read'>,
 ): TimedMessage[] {
-  const received = sent.flatMap((one): (TimedMessage & { readonly since?: Nanos })[] => {
-    if ('message' in one) return [{ ...one, message: one.message as Message }];
-    const { program, since, at, line } = one;
+  const received = sent.flatMap((item): (TimedMessage & { readonly since?: Nanos })[] => {
+    if ('message' in item) return [{ ...item, message: item.message as Message }];
+    const { program, since, at, line } = item;
     const message = recorder.read(program, program.name, line);
     if (message === null) return [];
     return [{ program, at, message, ...('asked' in message && { since }) }];
   });
   const isOrderKnown =
-    sent.every((one) => 'message' in one) || new Set(sent.map(({ program }) => program)).size === 1;
+    sent.every((item) => 'message' in item) || new Set(sent.map(({ program }) => program)).size === 1;
   if (isOrderKnown) return received;
-  return received.map(({ since, ...one }) => ({ ...one, at: since ?? one.at })).sort((a, b) => a.at - b.at);
+  return received
+    .map(({ since, ...item }) => ({ ...item, at: since ?? item.at }))
+    .sort((a, b) => a.at - b.at);
 }

@@ -9,29 +9,31 @@ import { runTypeScript } from '../../../core/runtime/run-typescript.ts';
 import * as tools from './current-tools.ts';
 
 /** The global symbol key under which the substituted modules are stored. */
-const GIVEN = 'momus/given';
+const MODULES_KEY = 'momus/given';
 
 /** Loads an unmodified test file in this process, and returns the tests that it declares. */
 export async function loadTests(file: string): Promise<readonly Declared[]> {
   const suites = createSuites();
   const { exports, declared } = createModule(tools, suites);
-  const beside = createRequire(file);
-  const given = {
+  const requireFromTest = createRequire(file);
+  const substitutes = {
     'momus/test': exports,
     'momus/checkers': checkers,
     'momus/histories': histories,
-    vitest: createVitest(suites, (name) => createRequire(beside.resolve('vitest/package.json'))(name)),
+    vitest: createVitest(suites, (name) =>
+      createRequire(requireFromTest.resolve('vitest/package.json'))(name),
+    ),
     'node:test': createNodeTest(suites),
   };
-  Object.assign(globalThis, { [Symbol.for(GIVEN)]: given });
-  await provide(given);
+  Object.assign(globalThis, { [Symbol.for(MODULES_KEY)]: substitutes });
+  await substituteImports(substitutes);
   if (/\.[cm]?tsx?$/.test(file)) await runTypeScript(file);
   await import(pathToFileURL(file).href);
   return declared;
 }
 
 /** Makes imports of these module names resolve to the given objects. */
-async function provide(modules: Readonly<Record<string, object>>): Promise<void> {
+async function substituteImports(modules: Readonly<Record<string, object>>): Promise<void> {
   const sources = Object.fromEntries(
     Object.entries(modules).map(([name, exports]) => [name, sourceFor(name, exports)]),
   );
@@ -41,23 +43,24 @@ async function provide(modules: Readonly<Record<string, object>>): Promise<void>
   if ('registerHooks' in module) (module as unknown as HooksInThread).registerHooks(await import(hooks));
   else {
     module.register(hooks);
-    provideRequired(modules);
+    substituteRequires(modules);
   }
 }
 
 /** Substitutes the modules for `require`, which bypasses the hooks in older versions of Node. */
-function provideRequired(modules: Readonly<Record<string, object>>): void {
+function substituteRequires(modules: Readonly<Record<string, object>>): void {
   const loader = module as unknown as { _load(name: string, ...rest: unknown[]): unknown };
   const { _load: load } = loader;
   loader._load = (name, ...rest) =>
     Object.hasOwn(modules, name) ? modules[name] : load.call(module, name, ...rest);
 }
 
+/** Generates the source of an ES module that re-exports a substituted module from `globalThis`. */
 function sourceFor(name: string, exports: object): string {
-  const of = `globalThis[Symbol.for('${GIVEN}')]['${name}']`;
+  const moduleExpression = `globalThis[Symbol.for('${MODULES_KEY}')]['${name}']`;
   const named = Object.keys(exports).filter((key) => key !== 'default');
   return [
-    `const all = ${of};`,
+    `const all = ${moduleExpression};`,
     ...named.map((key) => `export const ${key} = all.${key};`),
     'export default all.default ?? all;',
   ].join('\n');

@@ -28,7 +28,7 @@ export function isReal(world: WorldKind | undefined): world is RealWorld {
   return world !== undefined && Object.hasOwn(PROVIDERS, world);
 }
 
-/** Returns the opener of a world's provider. `started` records the programs that the hosts start. */
+/** Returns the function that opens a world's provider. `started` records the programs that the hosts start. */
 export function providerFor(world: RealWorld, test: Declared, started = new StartedPrograms()): OpenProvider {
   if (test.date !== undefined)
     throw new UsageError(`test "${test.name}" sets its own date, but the ${world} world runs in real time`);

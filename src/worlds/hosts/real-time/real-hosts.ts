@@ -32,13 +32,13 @@ import { inOrder } from './in-order.ts';
 import { TestWork } from './test-work.ts';
 import { Visits } from './visits.ts';
 
-/** Interval for recording programs' messages when nothing else happens. */
+/** The interval at which programs' messages are polled when nothing else happens. */
 const RECEIVE_INTERVAL: Nanos = 100 * MILLISECOND;
 
 /** How long a timed-out test keeps running, so that Momus can find the line at which it waits. */
 const WATCH_DURATION: Nanos = 5 * SECOND;
 
-/** Node's own `setImmediate`, kept before a test can replace it, because the end of a run depends on it. */
+/** Node's own `setImmediate`, captured before a test can replace it with a fake timer, because ending a run depends on it. */
 const { setImmediate } = globalThis;
 
 export interface RealHostsOptions {
@@ -66,14 +66,14 @@ export class RealHosts implements Hosts {
   /** The send time of the message being recorded, or null. */
   private sentAt: Nanos | null = null;
   /** The time of the last event. */
-  private last: Nanos = 0;
+  private lastEventTime: Nanos = 0;
   private isOver = false;
-  /** The failure of a test that has timed out. It applies even if the test ends while Momus looks for its line. */
-  private late: TestFailure | undefined;
+  /** The failure of a test that has timed out. It applies even if the test returns during `WATCH_DURATION`. */
+  private timeoutFailure: TestFailure | undefined;
   /** A usage error or missing capability that prevents the run. */
-  private refusal: UsageError | undefined;
+  private usageError: UsageError | undefined;
   /** Removes the promise hook that records at which lines the test waits. */
-  private unhook = () => {};
+  private removePromiseHook = () => {};
 
   constructor(run: TestRun, options: RealHostsOptions) {
     this.run = run;
@@ -90,8 +90,8 @@ export class RealHosts implements Hosts {
    * test.
    */
   now(): Nanos {
-    this.last = Math.max(this.last, this.sentAt ?? this.provider.now());
-    return this.last;
+    this.lastEventTime = Math.max(this.lastEventTime, this.sentAt ?? this.provider.now());
+    return this.lastEventTime;
   }
 
   after(delay: Nanos, wake: () => void): Cancel {
@@ -164,7 +164,7 @@ export class RealHosts implements Hosts {
         (error) => {
           // A usage error is not the services' fault, so it cancels the run instead of failing the test.
           if (!(error instanceof UsageError)) return done(errorMessage(error), []);
-          this.refusal = error;
+          this.usageError = error;
           run.end();
         },
       );
@@ -188,8 +188,8 @@ export class RealHosts implements Hosts {
 
   asWorld(): World {
     const { provider, timers, run } = this;
-    /** Fails the test if a fault cannot be injected. It would otherwise pass without having been tested. */
-    const orFail = async <T>(effect: Promise<T>): Promise<T> => {
+    /** Fails the test if a fault cannot be injected, since the test would otherwise pass without that fault. */
+    const failOnError = async <T>(effect: Promise<T>): Promise<T> => {
       effect.catch((error) => run.fail(error));
       return effect;
     };
@@ -204,8 +204,8 @@ export class RealHosts implements Hosts {
         throw new Error('a function test has its own clients');
       },
       primaries: () => [],
-      inject: (fault) => orFail(provider.inject(fault)),
-      healAll: () => orFail(provider.healAll()),
+      inject: (fault) => failOnError(provider.inject(fault)),
+      healAll: () => failOnError(provider.healAll()),
       start: async () => {},
       stop: async () => ({ counts: {} }),
       run: (body) => body(),
@@ -223,9 +223,9 @@ export class RealHosts implements Hosts {
     const backend = TestWork.untracked(run.backendFor(this.caller()));
     const tools = createTools(backend, connections);
     connectByHostNames();
-    this.keepReceiving();
+    this.pollMessages();
     const limit = timeLimit ?? usualTimeLimit(provider.kind);
-    timers.after(limit, () => this.endLate(`the test has not ended after ${formatDuration(limit)}`));
+    timers.after(limit, () => this.endAfterTimeout(`the test has not ended after ${formatDuration(limit)}`));
     aborted(signal).catch((error) => run.fail(error));
     const current = {
       tools,
@@ -239,20 +239,22 @@ export class RealHosts implements Hosts {
         TestWork.outside(() =>
           thrown
             ? run.fail(thrown.error)
-            : run.returned(this.late ?? (ownsProcess ? failureByExitCode(process.exitCode) : undefined)),
+            : run.returned(
+                this.timeoutFailure ?? (ownsProcess ? failureByExitCode(process.exitCode) : undefined),
+              ),
         ),
       );
     currentRun.run(current, () => this.work.run(call, !ownsProcess));
     await ended;
-    if (this.refusal !== undefined) throw this.refusal;
+    if (this.usageError !== undefined) throw this.usageError;
   }
 
   /** Ends a test that has timed out, after watching it for a while to find the line at which it waits. */
-  private endLate(error: string): void {
-    this.late = { error, code: 'test-timeout', at: null, stack: [] };
+  private endAfterTimeout(error: string): void {
+    this.timeoutFailure = { error, code: 'test-timeout', at: null, stack: [] };
     const lines = new AwaitedLines();
     const unhook = promiseHooks.onInit(() => lines.add(new Error()));
-    this.unhook = () => unhook();
+    this.removePromiseHook = () => unhook();
     this.timers.after(WATCH_DURATION, () => {
       const { at = null, stack = [] } = lines.last() ?? {};
       this.run.end({
@@ -270,7 +272,7 @@ export class RealHosts implements Hosts {
 
   async stop(): Promise<Readonly<Record<string, number>>> {
     if (this.provider === undefined) return {};
-    this.unhook();
+    this.removePromiseHook();
     this.receiveMessages();
     this.isOver = true;
     this.work.close();
@@ -279,9 +281,9 @@ export class RealHosts implements Hosts {
     return this.provider.stop();
   }
 
-  private keepReceiving(): void {
+  private pollMessages(): void {
     this.receiveMessages();
-    if (!this.isOver) this.timers.after(RECEIVE_INTERVAL, () => this.keepReceiving());
+    if (!this.isOver) this.timers.after(RECEIVE_INTERVAL, () => this.pollMessages());
   }
 
   private listener(): HostsListener {
@@ -335,6 +337,7 @@ export class RealHosts implements Hosts {
   }
 }
 
+/** Reports the outcome of a promise to a `Done` callback. */
 function callBack(promise: Promise<unknown>, done: Done): void {
   promise.then(
     () => done(null),

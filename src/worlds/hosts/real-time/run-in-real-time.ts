@@ -8,7 +8,7 @@ import type { RealWorld } from './providers.ts';
 
 const PROGRAM = new URL('./serve.js', import.meta.url);
 
-/** Time that a stopped run gets to undo its faults. */
+/** How long a stopped run may take to undo its faults before its process is killed. */
 const GRACE_MS = 15_000;
 
 /** Runs one test with one seed in real time, in a separate process. Rejects if the run is aborted. */

@@ -37,14 +37,14 @@ watchProcess(GRACE_MS);
 setInterval(() => void THREAD.signs[EVENTS]!++, HEARTBEAT_MS);
 
 const stopping = new AbortController();
-/** Set once there may be faults to undo. */
+/** Whether a test is running, so that there may be faults to undo before exiting. */
 let isRunning = false;
-/** The file of the test. */
+/** The path of the test file. */
 let file = '';
-const began = performance.now();
+const startTime = performance.now();
 const printed = new Outputs();
-const failures: Parameters<TestRun['fail']>[] = [];
-let fail: TestRun['fail'] = (...failure) => void failures.push(failure);
+const earlyFailures: Parameters<TestRun['fail']>[] = [];
+let fail: TestRun['fail'] = (...failure) => void earlyFailures.push(failure);
 
 const send = process.send!.bind(process);
 const notify = (notification: Notification) => void (process.connected && send(notification));
@@ -52,7 +52,7 @@ const exit = process.exit.bind(process);
 
 // Ctrl-C at the terminal reaches this process too, but its parent decides when it ends.
 process.on('SIGINT', () => {});
-process.on('disconnect', leave);
+process.on('disconnect', onParentExit);
 process.on('uncaughtException', (error) => fail(error, uncaughtIn(file)));
 process.on('unhandledRejection', (error) => fail(error, uncaughtIn(file, 'unhandled rejection')));
 process.exit = (code) => {
@@ -62,7 +62,7 @@ process.exit = (code) => {
 };
 for (const stream of [process.stdout, process.stderr])
   stream.write = ((text: string | Uint8Array, ...rest: unknown[]) => {
-    printed.add(TESTER, Buffer.from(text as string).toString(), (performance.now() - began) * 1e6);
+    printed.add(TESTER, Buffer.from(text as string).toString(), (performance.now() - startTime) * 1e6);
     const done = rest.at(-1);
     if (typeof done === 'function') done();
     return true;
@@ -77,10 +77,10 @@ process.on('message', (message: ParentMessage) => {
     .then((response) => (process.connected ? send(response, () => exit(0)) : exit(0)));
 });
 
-if (!process.connected) leave();
+if (!process.connected) onParentExit();
 
-/** Ends this process after its parent has exited. */
-function leave(): void {
+/** Ends this process because its parent has exited. A running test first undoes its faults. */
+function onParentExit(): void {
   if (isRunning) stopping.abort();
   else exit(0);
 }
@@ -108,11 +108,11 @@ async function handle(request: Request): Promise<ResultOf> {
   };
   const testRun = new TestRun(
     { ...task, onEvent: (event: Op) => notify({ type: 'events', events: [event] }) },
-    (of) => new RealHosts(of, options),
+    (run) => new RealHosts(run, options),
     printed,
   );
   fail = (...failure) => testRun.fail(...failure);
-  for (const failure of failures) fail(...failure);
+  for (const failure of earlyFailures) fail(...failure);
   const { history: _, ...result } = await testRun.perform();
   const mistake = shell.mistake() ?? started.mistakeBehind(testRun.failure?.error);
   return { ...result, programs: started.describe(), variables: shell.toStore(), mistake };

@@ -19,16 +19,16 @@ const REQUEST = 'a network request';
 const CALL = 'an asynchronous call';
 
 /**
- * Async resource types that last until they are closed (`LASTING`), and types that end with their only callback
- * (`SINGLE`).
+ * Map async resource types to descriptions of pending work. A `LONG_LIVED` resource stays active until it is closed, and a
+ * `ONE_SHOT` resource ends with its only callback.
  */
-const LASTING: Readonly<Record<string, string>> = {
+const LONG_LIVED: Readonly<Record<string, string>> = {
   Timeout: TIMER,
   TCPWRAP: REQUEST,
   PROCESSWRAP: CALL,
   WORKER: CALL,
 };
-const SINGLE: Readonly<Record<string, string>> = {
+const ONE_SHOT: Readonly<Record<string, string>> = {
   Immediate: TIMER,
   TCPCONNECTWRAP: REQUEST,
   GETADDRINFOREQWRAP: REQUEST,
@@ -36,7 +36,7 @@ const SINGLE: Readonly<Record<string, string>> = {
   FSREQPROMISE: CALL,
 };
 
-const current = new AsyncLocalStorage<TestWork | undefined>();
+const currentWork = new AsyncLocalStorage<TestWork | undefined>();
 
 /** Tracks the asynchronous work that a test starts in a real process, which a test runner may share with other tests. */
 export class TestWork {
@@ -47,14 +47,14 @@ export class TestWork {
   private readonly onUncaught: (error: unknown, how: string) => void;
   private readonly hook = createHook({
     init: (id, type, _, resource) => {
-      if (!(type in LASTING || type in SINGLE) || current.getStore() !== this) return;
+      if (!(type in LONG_LIVED || type in ONE_SHOT) || currentWork.getStore() !== this) return;
       this.tracked.set(id, { type, resource, writtenAtLastRead: 0 });
       if (this.tracked.size > this.pruneAt) this.prune();
     },
     before: (id) => {
-      const one = this.tracked.get(id);
-      if (one?.type === 'TCPWRAP') one.writtenAtLastRead = one.resource.bytesWritten ?? 0;
-      else if (one !== undefined && one.type in SINGLE) this.tracked.delete(id);
+      const entry = this.tracked.get(id);
+      if (entry?.type === 'TCPWRAP') entry.writtenAtLastRead = entry.resource.bytesWritten ?? 0;
+      else if (entry !== undefined && entry.type in ONE_SHOT) this.tracked.delete(id);
     },
   });
 
@@ -68,12 +68,12 @@ export class TestWork {
     this.hook.enable();
     if (isShared)
       process.on('uncaughtExceptionMonitor', this.onException).on('unhandledRejection', this.onRejection);
-    current.run(this, test);
+    currentWork.run(this, test);
   }
 
-  /** Calls `act` without tracking its work, which is Momus's own. */
-  static outside<T>(act: () => T): T {
-    return current.run(undefined, act);
+  /** Calls `action` without tracking the asynchronous work that it starts. This is for Momus's own work. */
+  static outside<T>(action: () => T): T {
+    return currentWork.run(undefined, action);
   }
 
   /** Wraps an object's methods so that their work is not tracked. Other properties are copied. */
@@ -89,7 +89,7 @@ export class TestWork {
   get pending(): string[] {
     const kinds = [...this.tracked.values()]
       .filter(isPending)
-      .map(({ type }) => LASTING[type] ?? SINGLE[type]!);
+      .map(({ type }) => LONG_LIVED[type] ?? ONE_SHOT[type]!);
     return [...new Set([...kinds, ...(this.calls > 0 ? [CALL] : [])])];
   }
 
@@ -99,11 +99,11 @@ export class TestWork {
   }
 
   private readonly onException = (error: unknown): void => {
-    if (current.getStore() === this) this.onUncaught(error, 'uncaught exception');
+    if (currentWork.getStore() === this) this.onUncaught(error, 'uncaught exception');
   };
 
   private readonly onRejection = (error: unknown): void => {
-    if (current.getStore() === this) this.onUncaught(error, 'unhandled rejection');
+    if (currentWork.getStore() === this) this.onUncaught(error, 'unhandled rejection');
   };
 
   private prune(): void {
@@ -113,9 +113,10 @@ export class TestWork {
   }
 }
 
+/** Whether a resource keeps the test busy. A connection counts only while it awaits a response: it has written since its last read. */
 function isPending({ type, resource, writtenAtLastRead }: Tracked): boolean {
   if (resource._destroyed === true) return false;
-  if (type in SINGLE) return true;
+  if (type in ONE_SHOT) return true;
   return (
     resource.hasRef?.() === true && (type !== 'TCPWRAP' || (resource.bytesWritten ?? 0) > writtenAtLastRead)
   );

@@ -1,39 +1,39 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 
 /**
- * Tracks the test's functions that run on behalf of a host, through `host(name).run(...)`, until they end or the host
- * is killed.
+ * Tracks the calls of `host(name).run(fn)` in progress. Such a call, a visit, runs a function of the test on behalf of a host until
+ * the function ends or the host is killed.
  */
 export class Visits {
-  private readonly open = new Map<NodeId, Set<() => void>>();
-  private readonly hosts = new Set<NodeId>();
-  private where: () => NodeId | undefined = () => undefined;
+  private readonly killCallbacks = new Map<NodeId, Set<() => void>>();
+  private readonly visitedHosts = new Set<NodeId>();
+  private currentHost: () => NodeId | undefined = () => undefined;
 
   /** Returns the host on whose behalf the current code runs, or undefined for the test's own host. */
   here(): NodeId | undefined {
-    return this.where();
+    return this.currentHost();
   }
 
-  setWhere(where: () => NodeId | undefined): void {
-    this.where = where;
+  setWhere(currentHost: () => NodeId | undefined): void {
+    this.currentHost = currentHost;
   }
 
-  /** Registers a function. `killed` is called if its host is killed. Returns a function that unregisters it. */
-  begin(host: NodeId, killed: () => void): () => void {
-    this.hosts.add(host);
-    const open = this.open.get(host) ?? new Set();
-    this.open.set(host, open.add(killed));
-    return () => void open.delete(killed);
+  /** Registers a visit. `onKilled` is called if the host is killed. Returns a function that unregisters the visit. */
+  begin(host: NodeId, onKilled: () => void): () => void {
+    this.visitedHosts.add(host);
+    const callbacks = this.killCallbacks.get(host) ?? new Set();
+    this.killCallbacks.set(host, callbacks.add(onKilled));
+    return () => void callbacks.delete(onKilled);
   }
 
   /** Whether any function has run on behalf of this host. */
   were(host: NodeId): boolean {
-    return this.hosts.has(host);
+    return this.visitedHosts.has(host);
   }
 
   kill(host: NodeId): void {
-    const open = this.open.get(host) ?? new Set();
-    this.open.delete(host);
-    for (const killed of open) killed();
+    const callbacks = this.killCallbacks.get(host) ?? new Set();
+    this.killCallbacks.delete(host);
+    for (const onKilled of callbacks) onKilled();
   }
 }

@@ -1,9 +1,9 @@
 import { type Frame, framesOf } from '../../../core/errors/stack-frames.ts';
 
-/** Enough frames to get from a configuration library to the file that called it. */
-const DEPTH = 40;
+/** The number of stack frames to capture, which is enough to get from a configuration library to the file that called it. */
+const MAX_FRAMES = 40;
 
-/** The code that accesses `process.env`. */
+/** Describes the code that is accessing `process.env`. */
 export interface Callers {
   /** The user's frame, if the user's own code makes the access; undefined if a package or Node does. */
   readonly direct: Frame | undefined;
@@ -14,14 +14,15 @@ export interface Callers {
 /** Returns the callers of the current function, ignoring Momus's own code. */
 export function callers(): Callers {
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = DEPTH;
+  Error.stackTraceLimit = MAX_FRAMES;
   const lines = String(new Error().stack).split('\n');
   Error.stackTraceLimit = stackTraceLimit;
   const frames = lines.map((line) => (/[ (]node:/.test(line) ? 'node' : framesOf(line, '')[0]));
   const first = frames.find((frame) => frame === 'node' || (frame !== undefined && frame.of !== 'momus'));
-  const isUsers = (frame: typeof first): frame is Frame => typeof frame === 'object' && frame.of === 'user';
+  const isUserFrame = (frame: typeof first): frame is Frame =>
+    typeof frame === 'object' && frame.of === 'user';
   return {
-    direct: isUsers(first) ? first : undefined,
-    files: frames.filter(isUsers).map(({ file }) => file),
+    direct: isUserFrame(first) ? first : undefined,
+    files: frames.filter(isUserFrame).map(({ file }) => file),
   };
 }

@@ -2,13 +2,13 @@ import type { UsedVariables } from '../../../core/spec/test-spec.ts';
 import { Mentions } from './mentions.ts';
 import { ShellVariables } from './shell-variables.ts';
 
-/** Variables that describe this machine and are not recorded, since a replay elsewhere needs its own values. */
+/** Variables that describe this machine. They are not recorded, since a replay on another machine needs that machine's values. */
 const MACHINE_VARIABLES = /^(PATH|HOME|TMPDIR|LANG|TZ|USER|SHELL|PWD|NODE_OPTIONS|MOMUS_.*)$/;
 
 /**
- * Prepares the environment of a real-time test process, which sees the whole shell. Sets the `recorded` variables of a
- * replay, and records the variables that the test `file` mentions. Reads are not intercepted, because native code such
- * as `structuredClone` rejects a proxy.
+ * Prepares the environment of a real-time test process, which inherits all of the shell's variables. Sets the `recorded` variables
+ * of a replay, and records the variables that the test `file` mentions. Reads are not intercepted, because that would need a proxy
+ * for `process.env`, which native code such as `structuredClone` rejects.
  */
 export function recordEnvironment(file: string, recorded: UsedVariables = {}): ShellVariables {
   const { env } = process;

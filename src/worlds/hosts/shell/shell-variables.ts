@@ -9,7 +9,10 @@ const ALL_OTHERS = '*';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A pseudo-variable with the name of the project's root directory, after which Compose names containers. A clone may have another name. */
+/**
+ * A pseudo-variable that records the name of the project's root directory. Compose names containers after that directory, and a
+ * clone of the project may have a different name.
+ */
 export const PROJECT_DIRECTORY = '(project directory)';
 
 /**
@@ -21,7 +24,7 @@ export class ShellVariables {
   private readonly recorded: ReadonlyMap<string, string | null>;
   private readonly used = new Map<string, string | null>();
   /** Secrets that the recorded run had but this shell lacks. */
-  private readonly missing = new Set<string>();
+  private readonly missingSecrets = new Set<string>();
 
   /** `recorded` holds the spec's variables if the run is a replay. */
   constructor(shell: Environment, recorded: UsedVariables = {}) {
@@ -38,7 +41,7 @@ export class ShellVariables {
 
   read(name: string): string | undefined {
     const value = this.peek(name);
-    if (value === undefined && this.recorded.get(name) === NOT_STORED) this.missing.add(name);
+    if (value === undefined && this.recorded.get(name) === NOT_STORED) this.missingSecrets.add(name);
     this.used.set(name, value === undefined ? null : isSecret(name, value) ? NOT_STORED : value);
     return value;
   }
@@ -46,24 +49,24 @@ export class ShellVariables {
   /** Returns the names that an enumeration may list. They are sorted, since their order differs between shells. */
   list(): string[] {
     this.used.set(ALL_OTHERS, null);
-    const own = this.recorded.has(ALL_OTHERS) ? [] : Object.keys(this.shell);
-    const names = new Set([...own, ...this.recorded.keys()]);
+    const shellNames = this.recorded.has(ALL_OTHERS) ? [] : Object.keys(this.shell);
+    const names = new Set([...shellNames, ...this.recorded.keys()]);
     names.delete(PROJECT_DIRECTORY);
     return [...names].filter((name) => this.recorded.get(name) !== null).sort();
   }
 
   /**
-   * Returns the variables for the run's spec, merged with `others` that Compose files read. Undefined if there are
-   * none.
+   * Returns the variables to store in the run's spec, merged with the variables that Compose files read. Returns undefined if no
+   * variable was read.
    */
-  toStore(others: UsedVariables = {}): UsedVariables | undefined {
-    const all = { ...Object.fromEntries(this.used), ...others };
-    return Object.keys(all).length === 0 ? undefined : all;
+  toStore(composeVariables: UsedVariables = {}): UsedVariables | undefined {
+    const variables = { ...Object.fromEntries(this.used), ...composeVariables };
+    return Object.keys(variables).length === 0 ? undefined : variables;
   }
 
   /** Returns a usage error if a replay lacks a secret. */
   mistake(): string | undefined {
-    if (this.missing.size === 0) return undefined;
-    return `the recorded run read ${[...this.missing].join(', ')} from its shell, and Momus stores no value that looks like a secret: set it in this shell, or give it a value under "variables" in the spec`;
+    if (this.missingSecrets.size === 0) return undefined;
+    return `the recorded run read ${[...this.missingSecrets].join(', ')} from its shell, and Momus stores no value that looks like a secret: set it in this shell, or give it a value under "variables" in the spec`;
   }
 }

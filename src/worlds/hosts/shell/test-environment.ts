@@ -4,33 +4,33 @@ import { Mentions } from './mentions.ts';
 import type { ShellVariables } from './shell-variables.ts';
 
 /**
- * After this many reads of an unset variable, its callers are no longer examined. Some packages read `NODE_ENV` on
- * every call.
+ * After this many reads of an unset variable, the stack is no longer inspected for it. Inspection is slow, and some packages read
+ * `NODE_ENV` on every call.
  */
 const MAX_PROBES = 20;
 
 type Variables = Record<string, string | undefined>;
 
-/** Translates between real paths and the ones that the test sees. */
+/** Translates between real paths and the paths that the test sees. */
 interface Paths {
   real(path: string): string;
   seenIn(value: string): string;
 }
 
 /**
- * Decides which shell variables a test's simulated process sees: the ones that the user's code reads, or that the test
- * file or a calling file mentions. Packages and Node probe many others, such as `PGPORT`, `HTTP_PROXY` and
+ * Decides which shell variables a test's simulated process sees. A variable is visible if the user's code reads it, or if the test
+ * file or a user file on the stack mentions it. Packages and Node probe many other variables, such as `PGPORT`, `HTTP_PROXY` and
  * `FORCE_COLOR`, which describe the real machine and stay hidden.
  */
 export class TestEnvironment {
-  /** Notes for the user; they do not depend on the shell. */
+  /** Notes for the user. Their text does not depend on the shell. */
   readonly notes = new Set<string>();
   private readonly shell: ShellVariables;
   private readonly file: string;
   private readonly paths: Paths;
   private readonly mentions = new Mentions();
   /** Variables that were taken from the shell, or that the test has set or deleted. */
-  private readonly settled = new Set<string | symbol>();
+  private readonly resolvedNames = new Set<string | symbol>();
   private readonly probes = new Map<string, number>();
 
   /** `file` is the test file. */
@@ -40,28 +40,31 @@ export class TestEnvironment {
     this.file = file;
   }
 
-  /** Creates `process.env` from `own`, the variables that every simulated process has. */
-  around(own: Variables): Variables {
-    const { settled } = this;
-    for (const name of Object.keys(own)) settled.add(name);
-    const seen = (name: string | symbol): Variables => {
-      if (typeof name === 'string' && !settled.has(name) && !(name in own) && this.mayRead(name))
-        this.take(name, own);
-      return own;
+  /**
+   * Creates the proxy for `process.env`. `env` holds the variables that every simulated process has, and visible shell variables are
+   * copied into it on first use.
+   */
+  around(env: Variables): Variables {
+    const { resolvedNames } = this;
+    for (const name of Object.keys(env)) resolvedNames.add(name);
+    const beforeRead = (name: string | symbol): Variables => {
+      if (typeof name === 'string' && !resolvedNames.has(name) && !(name in env) && this.mayRead(name))
+        this.copyFromShell(name, env);
+      return env;
     };
-    const changed = (name: string | symbol): Variables => {
-      settled.add(name);
-      return own;
+    const beforeWrite = (name: string | symbol): Variables => {
+      resolvedNames.add(name);
+      return env;
     };
-    return new Proxy(own, {
-      get: (_, name) => Reflect.get(seen(name), name),
-      has: (_, name) => Reflect.has(seen(name), name),
-      getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(seen(name), name),
-      set: (_, name, value) => Reflect.set(changed(name), name, value),
-      deleteProperty: (_, name) => Reflect.deleteProperty(changed(name), name),
+    return new Proxy(env, {
+      get: (_, name) => Reflect.get(beforeRead(name), name),
+      has: (_, name) => Reflect.has(beforeRead(name), name),
+      getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(beforeRead(name), name),
+      set: (_, name, value) => Reflect.set(beforeWrite(name), name, value),
+      deleteProperty: (_, name) => Reflect.deleteProperty(beforeWrite(name), name),
       ownKeys: () => {
-        for (const name of this.listed()) this.take(name, own);
-        return Reflect.ownKeys(own);
+        for (const name of this.enumerableNames()) this.copyFromShell(name, env);
+        return Reflect.ownKeys(env);
       },
     });
   }
@@ -70,14 +73,14 @@ export class TestEnvironment {
     return this.mentions.has(this.paths.real(file), name);
   }
 
-  private take(name: string, own: Variables): void {
-    this.settled.add(name);
+  private copyFromShell(name: string, env: Variables): void {
+    this.resolvedNames.add(name);
     const value = this.shell.read(name);
-    if (value !== undefined) own[name] = this.paths.seenIn(value);
+    if (value !== undefined) env[name] = this.paths.seenIn(value);
   }
 
   private mayRead(name: string): boolean {
-    // `JSON.stringify` and `await` look for these.
+    // `JSON.stringify` and `await` probe these properties, which are not variables.
     if (name === 'toJSON' || name === 'then') return false;
     if (this.mentions.has(this.file, name)) return true;
     const probes = this.probes.get(name) ?? 0;
@@ -88,15 +91,16 @@ export class TestEnvironment {
   }
 
   /**
-   * Returns the variables that an enumeration adds. Listing all of them would make the run depend on the whole shell.
+   * Returns the shell variables that an enumeration of `process.env` reveals. Only mentioned variables are listed, because listing
+   * all would make the run depend on the whole shell.
    */
-  private listed(): string[] {
+  private enumerableNames(): string[] {
     const { direct, files } = callers();
     if (direct !== undefined)
       this.notes.add(
         `${basename(direct.file)}:${direct.line} enumerates process.env, which lists only those variables of your shell that this file or the test file mentions. To pass on another one, name it: { NAME: process.env.NAME }`,
       );
     const isMentioned = (name: string) => [this.file, ...files].some((file) => this.isMentioned(file, name));
-    return this.shell.list().filter((name) => !this.settled.has(name) && isMentioned(name));
+    return this.shell.list().filter((name) => !this.resolvedNames.has(name) && isMentioned(name));
   }
 }

@@ -35,8 +35,8 @@ export class Commands {
   }
 
   /**
-   * Reports the end of a command. Returns false if `running` is not a command. `how` describes a failure and follows
-   * the name in the message. `exitCode` is null if a fault killed the command.
+   * Reports the end of a command. Returns false if `running` is not a command. `how` describes a failure, and is appended to the
+   * command's name in the error message. `exitCode` is null if a fault killed the command.
    */
   end(running: Running, how: string | null, exitCode: number | null): boolean {
     const command = this.running.get(running);

@@ -16,7 +16,7 @@ export interface StartListener {
 
 /** Starts one kind of program on the hosts of a run: `NodeLauncher` or `TracedLauncher`. */
 export interface Launcher {
-  /** Starts a program or a named server. `program` is as the test gave it. */
+  /** Starts a program or a named server. `program` is unresolved, as the test specified it. */
   start(host: Host, program: ProgramToRun, listener: StartListener): void;
 }
 

@@ -15,7 +15,7 @@ import { TestEnvironment } from '../shell/test-environment.ts';
 
 type Task = Pick<TestTask, 'file' | 'variables' | 'semantics'>;
 
-/** Gives a run in virtual time the programs and the variables of the real machine, and records which of them it used. */
+/** Supplies the real machine's programs and environment variables to a run in virtual time, and records which the run used. */
 export class MachineInputs {
   /** Directories in which programs are searched. */
   readonly path: readonly string[];
@@ -40,7 +40,7 @@ export class MachineInputs {
     this.started.add(task.file);
   }
 
-  /** Locates the project for a simulation, and keeps the real machine's paths from its programs and its history. */
+  /** Sets up the project's paths for a simulation, so that neither the programs nor the history see the real machine's paths. */
   attach(sim: Simulation, recording: Recording): ProgramPaths {
     const inputs = inputsOf(sim);
     this.inputs = inputs;
@@ -52,7 +52,7 @@ export class MachineInputs {
     return this.paths;
   }
 
-  /** Replaces the fixed paths in a message for the user. */
+  /** Translates the fixed paths that programs see back to real paths, in a message for the user. */
   realIn(text: string): string {
     return this.paths?.realIn(text) ?? text;
   }
@@ -62,7 +62,7 @@ export class MachineInputs {
     if (!this.ignoresShell) realm.process.env = copiedAsPlain(this.environment.around(realm.process.env));
   }
 
-  /** Completes the result of the run. `failure`: the error with which the test failed. */
+  /** Adds the used programs, files and variables to the run's result. `failure` is the error with which the test failed. */
   addTo(result: TestResult, failure: string | undefined): TestResult {
     const { started, shell, environment } = this;
     const { thrown } = result;

@@ -5,8 +5,8 @@ import type { Process } from '../../node/process/process.ts';
 import type { ProcessObserver } from '../../node/process/process-end.ts';
 
 /**
- * Connects every simulated process and thread to the run. `provide` gives it the tools of `momus/test`, and its failed
- * assertions and uncaught errors enter the ledger.
+ * Connects every simulated process and thread to the run. `provide` gives a process the tools of `momus/test`. Failed assertions and
+ * uncaught errors are recorded in the ledger.
  */
 export function observeProcesses(
   { ledger, recording }: Pick<TestRun, 'ledger' | 'recording'>,
@@ -15,9 +15,9 @@ export function observeProcesses(
   return {
     onStart: (process) => provide(process, isDescendant(process)),
     onStack(process, error, stack) {
-      // Ignore assertions in a killed process or function, which fail only because its calls do.
+      // Ignore assertions in a killed process or `host.run` function, because they fail only as a result of the kill.
       if (!process.alive || !isAssertion(error) || process.cutOff?.()?.()) return;
-      // The stack is not stored in the error yet.
+      // The error has no `stack` property yet, so pass a copy that includes the stack.
       ledger.raise(
         { name: 'AssertionError', message: messageOf(error), stack },
         'caught',

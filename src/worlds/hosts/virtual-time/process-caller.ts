@@ -13,7 +13,7 @@ export interface CallerOptions {
   readonly recording: Recording;
 }
 
-/** Wraps a simulated process on `host` as a caller of the test's tools. */
+/** Creates the `Caller` through which a simulated process on `host` uses the test's tools. */
 export function processCaller(
   process: Process,
   host: NodeId,
@@ -24,10 +24,10 @@ export function processCaller(
     program: process,
     isAlive: () => process.alive,
     killsOf: (name) => sim.machines.killsOf(name),
-    setWhere(where, cutOff) {
+    setWhere(currentHost, cutOff) {
       process.cutOff = cutOff;
       process.elsewhere = () => {
-        const name = where();
+        const name = currentHost();
         return name === undefined ? undefined : hosts.add(name);
       };
     },
@@ -38,12 +38,12 @@ export function processCaller(
         sim.machines.afterFault(() => process.enter(killed));
       }),
     entering(done) {
-      const waiting = { keepsAlive: host === TESTER, abandon() {} };
-      process.handles.add(waiting);
-      return (...answer) =>
+      const pendingCall = { keepsAlive: host === TESTER, abandon() {} };
+      process.handles.add(pendingCall);
+      return (...results) =>
         sim.machines.afterFault(() => {
-          process.handles.delete(waiting);
-          process.enter(() => done(...answer));
+          process.handles.delete(pendingCall);
+          process.enter(() => done(...results));
         });
     },
     inject(fault, begin, done) {

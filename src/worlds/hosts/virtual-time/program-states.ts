@@ -38,10 +38,10 @@ export class ProgramStates {
   /** Callbacks for programs that are not ready yet. */
   private readonly waiting = new Map<Running, Done>();
   /** Programs that have been ready at least once. */
-  private readonly wereReady = new WeakSet<Running>();
+  private readonly everReady = new WeakSet<Running>();
   /** Why each program ended, keyed by host and file; null for exit code 0. */
   private readonly ends = new Map<NodeId, Map<string, string | null>>();
-  /** The programs that ran for the servers that the test named. */
+  /** For each host, the binaries or emulators that ran for the servers that the test started by name. */
   private readonly startedServers = new Map<NodeId, Set<StartedServer>>();
 
   constructor(sim: Simulation, runningOn: (host: Host) => readonly Running[]) {
@@ -64,12 +64,12 @@ export class ProgramStates {
         listener.onOutput(host, running, stream, text);
       },
       onEnd: (host, running, end) => {
-        const how = (when: string) => (end.code === 0 ? null : howItFailed(host.name, end, when));
+        const how = (when: string) => (end.code === 0 ? null : describeFailure(host.name, end, when));
         if (this.commands.end(running, how(''), end.code)) {
           listener.onEnd(host, running, end, true);
           return;
         }
-        const isAwaited = this.settleStart(running, nameBefore(running, how(BEFORE_READY)));
+        const isAwaited = this.settleStart(running, prefixWithName(running, how(BEFORE_READY)));
         this.noteEnd(host, running, end.code === 0 ? null : `has ended with exit code ${end.code}`);
         listener.onEnd(host, running, end, isAwaited);
       },
@@ -100,10 +100,10 @@ export class ProgramStates {
   stateOf(host: Host): 'idle' | 'starting' | 'running' {
     const running = this.runningOn(host);
     if (running.length === 0) return 'idle';
-    return running.some((one) => this.waiting.has(one)) ? 'starting' : 'running';
+    return running.some((program) => this.waiting.has(program)) ? 'starting' : 'running';
   }
 
-  /** Whether a program is a server that the test started by name and that is not ready yet. Its output until then is the same in every run. */
+  /** Whether a program is a named server, such as `postgres`, that is not ready yet. Its startup output is the same in every run. */
   isStartingServer(running: Running): boolean {
     return this.waiting.has(running) && Object.hasOwn(SERVER_PROGRAMS, running.program.file);
   }
@@ -125,7 +125,7 @@ export class ProgramStates {
       return;
     }
     this.awaitEach(
-      running.filter((one) => recheck(one) || !this.wereReady.has(one)),
+      running.filter((candidate) => recheck(candidate) || !this.everReady.has(candidate)),
       done,
     );
   }
@@ -135,10 +135,7 @@ export class ProgramStates {
     return this.ends.has(host.name) || this.startedOn(host).length > 0;
   }
 
-  /**
-   * Explains why nothing is running on a host that had programs. Null if one is still running or all exited with code
-   * 0.
-   */
+  /** Explains why nothing is running on a host that had programs. Returns null if a program is still running or all exited with code 0. */
   whyDown(host: Host): string | null {
     if (this.startedOn(host).length > 0) return null;
     const [file, why] = [...(this.ends.get(host.name) ?? [])].find(([, why]) => why !== null) ?? [];
@@ -147,16 +144,16 @@ export class ProgramStates {
 
   /** The programs running on a host, excluding commands. */
   private startedOn(host: Host): Running[] {
-    return this.runningOn(host).filter((one) => !this.commands.has(one));
+    return this.runningOn(host).filter((program) => !this.commands.has(program));
   }
 
   private awaitEach(running: readonly Running[], done: Done): void {
-    let left = running.length;
-    if (left === 0) done(null);
-    for (const one of running)
-      this.waiting.set(one, (error) => {
-        if (error !== null) left = 0;
-        if (--left <= 0) done(error);
+    let remaining = running.length;
+    if (remaining === 0) done(null);
+    for (const program of running)
+      this.waiting.set(program, (error) => {
+        if (error !== null) remaining = 0;
+        if (--remaining <= 0) done(error);
       });
   }
 
@@ -171,18 +168,18 @@ export class ProgramStates {
   /** Reports the result of a program's start. Returns false if nothing was waiting for it. */
   private settleStart(running: Running, error: string | null): boolean {
     const done = this.waiting.get(running);
-    if (error === null) this.wereReady.add(running);
+    if (error === null) this.everReady.add(running);
     this.waiting.delete(running);
     done?.(error);
     return done !== undefined;
   }
 }
 
-function nameBefore({ program }: Running, how: string | null): string | null {
+function prefixWithName({ program }: Running, how: string | null): string | null {
   return how && `${basename(program.file)} ${how}`;
 }
 
-function howItFailed(host: NodeId, { code, error, how, printed }: ProcessEnd, when: string): string {
+function describeFailure(host: NodeId, { code, error, how, printed }: ProcessEnd, when: string): string {
   const ended = `on ${host} ended with exit code ${code}${when}`;
   if (printed !== undefined) return `${ended}: ${printed.error}`;
   if (error === undefined) return ended;

@@ -18,8 +18,8 @@ import { watchAssertions } from './watch-assertions.ts';
 /** A test file that is loaded in its simulated process. */
 export interface TestFile {
   readonly declared: readonly Declared[];
-  /** Runs one of its tests. `done` receives the error, if it throws. */
-  run(test: Declared, given: Counts, done: Parameters<typeof runTest>[4]): void;
+  /** Runs a test of this file. `done` receives the error if the test throws. */
+  run(test: Declared, parameters: Counts, done: Parameters<typeof runTest>[4]): void;
 }
 
 const moduleAt = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -34,10 +34,10 @@ const FILES = {
   runnerImports: moduleAt('../../../core/function-test/test-file/runner-imports.js'),
 } as const;
 
-/** The `test` function as a program sees it: a no-op that declares nothing. */
+/** The `test` export for a program other than the test file. Calling it, or any of its properties, does nothing. */
 const IGNORED_TEST: object = new Proxy(() => {}, { get: () => IGNORED_TEST, apply: () => IGNORED_TEST });
 
-/** Provides the modules of Momus that a program of a test can import. */
+/** Registers the Momus modules that a program started by a test can import. */
 export function provideModules(
   { modules, realm, kernel }: Process,
   backend: Backend,
@@ -48,16 +48,17 @@ export function provideModules(
   modules.provide('momus/histories', () => historiesFor(paths));
   modules.provide('momus/test', () => {
     const file: string = realm.process.argv[1] ?? '';
-    // A test file may start itself as a worker. Its other tests are not part of this run.
+    // Announce the invariants in the program's source, unless the test file has started itself as a worker: the invariants of its other
+    // tests are not part of this run.
     if (file !== paths.seen(testFile))
-      modules.load(FILES.promises).announcePromises(backend, textOf(paths.real(file)));
+      modules.load(FILES.promises).announcePromises(backend, readSource(paths.real(file)));
     return { ...toolsOf(modules, backend), test: IGNORED_TEST };
   });
 }
 
 /**
- * Like `provideModules`, for a test file, in which `momus/test` also declares tests and passes them to `onLoad`.
- * Imports of test runners are replaced, because the real runners run outside the simulation.
+ * Like `provideModules`, but for the test file. There, `momus/test` also declares tests and passes them to `onLoad`. Imports of test
+ * runners (`vitest`, `node:test`) are replaced, because the real runners cannot run inside the simulation.
  */
 export function provideTestModules(
   process: Process,
@@ -69,26 +70,26 @@ export function provideTestModules(
   provideModules(process, backend, file);
   const { modules } = process;
   let suites: Suites | undefined;
-  const groups = () => (suites ??= modules.load(FILES.suites).createSuites() as Suites);
+  const getSuites = () => (suites ??= modules.load(FILES.suites).createSuites() as Suites);
   modules.provide('momus/test', () => {
     const { createModule, runTest } = modules.load(FILES.declaredTests);
     const tools = toolsOf(modules, backend);
-    const { exports, declared } = createModule(tools, groups());
-    const run: TestFile['run'] = (test, given, done) => {
-      const others = (declared as readonly Declared[]).map(({ text }) => text);
+    const { exports, declared } = createModule(tools, getSuites());
+    const run: TestFile['run'] = (test, parameters, done) => {
+      const testSources = (declared as readonly Declared[]).map(({ text }) => text);
       lastFault.mayCheckUnseen = () =>
-        mayCheckUnseen({ file, text: test.text, others, reportsAssertions: true });
+        mayCheckUnseen({ file, text: test.text, others: testSources, reportsAssertions: true });
       watchAssertions(process, lastFault);
-      runTest(test, tools, backend, given, done);
+      runTest(test, tools, backend, parameters, done);
     };
     onLoad({ declared, run });
     return exports;
   });
   const runner = () => modules.load(FILES.runnerImports);
   modules.provide('vitest', () =>
-    runner().createVitest(groups(), packagesOf('vitest', process, file), () => backend.verified()),
+    runner().createVitest(getSuites(), dependencyLoader('vitest', process, file), () => backend.verified()),
   );
-  modules.provide('test', () => runner().createNodeTest(groups()));
+  modules.provide('test', () => runner().createNodeTest(getSuites()));
 }
 
 /** `momus/histories` reads and writes files on the real disk, so its functions need real paths. */
@@ -106,7 +107,7 @@ function historiesFor(paths: ProgramPaths): typeof histories {
 }
 
 /** Reads a program's source. Returns '' if it exists only on its simulated machine. */
-function textOf(file: string): string {
+function readSource(file: string): string {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
@@ -120,8 +121,14 @@ function toolsOf(modules: Process['modules'], backend: Backend): TestTools {
 }
 
 /** Returns a loader for the dependencies of one of the user's packages, inside the simulated process. */
-function packagesOf(name: string, { realm, kernel }: Process, file: string): (dependency: string) => unknown {
-  const { createRequire: within } = realm.requireBuiltin('internal/modules/cjs/loader').Module;
-  const beside = createRequire(file).resolve(`${name}/package.json`);
-  return (dependency) => within(kernel.files.paths.seen(beside))(dependency);
+function dependencyLoader(
+  name: string,
+  { realm, kernel }: Process,
+  file: string,
+): (dependency: string) => unknown {
+  const { createRequire: createSimulatedRequire } = realm.requireBuiltin(
+    'internal/modules/cjs/loader',
+  ).Module;
+  const manifestPath = createRequire(file).resolve(`${name}/package.json`);
+  return (dependency) => createSimulatedRequire(kernel.files.paths.seen(manifestPath))(dependency);
 }

@@ -53,7 +53,7 @@ interface FailedProgram {
   readonly node: NodeId;
   readonly file: string;
   readonly end: ProcessEnd;
-  /** The test was waiting for the program to start, so the test decides what the failure means. */
+  /** Whether the test was waiting for the program to start, in which case the test decides what the failure means. */
   readonly isAwaited: boolean;
 }
 
@@ -92,7 +92,7 @@ function crashOf(
     const value = { process, code, log, ...expected, ...hintFor(why) };
     return { f: 'process/exit', node, value, error: why };
   }
-  const { error: what, at = null, stack } = thrownBy(error);
-  const value = { at, stack, ...expected, ...(how && { how: `${how} in ${process}` }), ...hintFor(what) };
-  return { f: 'process/crash', node, value, error: what };
+  const { error: message, at = null, stack } = thrownBy(error);
+  const value = { at, stack, ...expected, ...(how && { how: `${how} in ${process}` }), ...hintFor(message) };
+  return { f: 'process/crash', node, value, error: message };
 }

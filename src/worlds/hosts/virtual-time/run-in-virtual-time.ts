@@ -12,7 +12,10 @@ import { VirtualHosts } from './virtual-hosts.ts';
 
 type Task = TestTask & TestListeners & { readonly hooks?: SnapshotHooks | undefined };
 
-/** The tracer, or why this machine has none. Undefined until a run needs it, since loading it takes longer than a small run. */
+/**
+ * The launcher for traced programs, or the reason why this machine cannot trace. It is loaded on first use, because loading takes
+ * longer than a small run.
+ */
 let tracer: Pick<TracingOptions, 'launcher' | 'unsupported'> | undefined;
 
 async function loadTracer(): Promise<void> {
@@ -26,15 +29,16 @@ async function loadTracer(): Promise<void> {
 
 /** Runs a test with one seed. The calling thread must have access to Node's internals. */
 export async function runInVirtualTime(task: Task): Promise<TestResult> {
-  const asked = task.world === 'virtual' ? 'all' : task.traced;
-  // A command at a halt may need the tracer, and cannot wait for another attempt.
-  if (asked !== undefined && task.halt !== undefined) await loadTracer();
-  if (asked === 'as needed') return runTracingAsNeeded(task);
+  const requested = task.world === 'virtual' ? 'all' : task.traced;
+  // Load the tracer now if the run will halt: a command at the halt may need it, and the run cannot restart at that point.
+  if (requested !== undefined && task.halt !== undefined) await loadTracer();
+  if (requested === 'as needed') return runTracingAsNeeded(task);
   const mayRunCommand = task.halt !== undefined && tracer?.launcher !== undefined;
-  if (asked === undefined || (asked.length === 0 && !mayRunCommand)) return attempt(task, new Tracing());
+  if (requested === undefined || (requested.length === 0 && !mayRunCommand))
+    return attempt(task, new Tracing());
   await refuseWithoutSupport();
   await loadTracer();
-  return attempt(task, new Tracing({ asked, ...tracer }));
+  return attempt(task, new Tracing({ asked: requested, ...tracer }));
 }
 
 /**
@@ -56,16 +60,16 @@ async function runTracingAsNeeded(task: Task): Promise<TestResult> {
       run?.end();
     };
     // Buffer trace events until it is certain that this attempt counts.
-    const held: Happening[] = [];
+    const buffered: Happening[] = [];
     const result = await attempt(
-      { ...task, hooks, ...(onHappening && { onHappening: (happening) => void held.push(happening) }) },
+      { ...task, hooks, ...(onHappening && { onHappening: (happening) => void buffered.push(happening) }) },
       new Tracing({ asked: 'as needed', rejected, onNeeded, ...tracer }),
-      (begun) => {
-        run = begun;
+      (startedRun) => {
+        run = startedRun;
       },
     );
     if (!isDiscarded) {
-      for (const happening of held) onHappening?.(happening);
+      for (const happening of buffered) onHappening?.(happening);
       return result;
     }
     task.onRestart?.();
@@ -81,18 +85,18 @@ async function attempt(
 ): Promise<TestResult> {
   const findPlace = async (): Promise<Place> => {
     hooks?.onUnsupported();
-    const { onEvent: _, onHappening: __, halt: ___, ...same } = task;
+    const { onEvent: _, onHappening: __, halt: ___, ...plainTask } = task;
     const options = { inputs: new MachineInputs(task), tracing, isWatched: true };
-    const again = new TestRun(same, (run) => new VirtualHosts(run, options));
-    await again.perform();
-    const { at = null, stack = [] } = again.failure ?? {};
+    const rerun = new TestRun(plainTask, (run) => new VirtualHosts(run, options));
+    await rerun.perform();
+    const { at = null, stack = [] } = rerun.failure ?? {};
     return { at, stack };
   };
   const inputs = new MachineInputs(task);
   const onNewHost = hooks?.onTracedHost.bind(hooks);
-  const hostsOf = (of: TestRun) => {
-    const hosts = new VirtualHosts(of, { inputs, tracing, findPlace, onNewHost });
-    hooks?.attach(of, hosts.sim);
+  const hostsOf = (testRun: TestRun) => {
+    const hosts = new VirtualHosts(testRun, { inputs, tracing, findPlace, onNewHost });
+    hooks?.attach(testRun, hosts.sim);
     return hosts;
   };
   const run = new TestRun(task, hostsOf, undefined, hooks?.random);
@@ -113,8 +117,8 @@ export async function declaredIn(
 ): Promise<readonly DeclaredTest[]> {
   const options = { inputs: new MachineInputs({ file, variables }), tracing: new Tracing(), onlyLoads: true };
   let hosts!: VirtualHosts;
-  const run = new TestRun({ file, test: '', seed: 1 }, (of) => {
-    hosts = new VirtualHosts(of, options);
+  const run = new TestRun({ file, test: '', seed: 1 }, (testRun) => {
+    hosts = new VirtualHosts(testRun, options);
     return hosts;
   });
   await run.perform();

@@ -11,7 +11,7 @@ const TITLES: Readonly<Record<string, string>> = {
 /** Formats a server with its version, as in `PostgreSQL 15.18`. */
 export function serverText(server: StartedServer): string {
   if (typeof server === 'string') return server;
-  // Drop the distribution's suffix.
+  // Keep only the numeric version, without the distribution's suffix.
   const [version = ''] = /^\d+(\.\d+)*/.exec(versionOf(server)) ?? [];
   return `${TITLES[server.binary] ?? server.binary} ${version}`.trimEnd();
 }

@@ -16,7 +16,7 @@ const NOTHING_LEFT = 'the test waits for ever: no timer, request or connection i
 
 /** Ends a test that would never finish, and finds the line at which it waits. */
 export class StuckTest {
-  /** Whether the test was ended, in which case a second run may find its line. */
+  /** Whether the test was ended by force. A second run may then find the line at which it waited. */
   isEnded = false;
   /** The failure of a test that finishes after its time limit; null until the limit has passed. */
   late: TestFailure | null = null;
@@ -33,14 +33,14 @@ export class StuckTest {
   /** Starts recording where the test awaits. This is slow, so it is used only for tests that do not finish. */
   watch(process: Process): void {
     const lines = new AwaitedLines();
-    const before = process.promiseHooks ?? [];
-    const [init, ...others] = [0, 1, 2, 3].map((i) => before[i]);
+    const previousHooks = process.promiseHooks ?? [];
+    const [init, ...otherHooks] = [0, 1, 2, 3].map((i) => previousHooks[i]);
     process.setPromiseHooks([
       (promise: unknown, parent: unknown) => {
         (init as Untyped)?.(promise, parent);
         if (process.alive) lines.add(new process.realm.global.Error());
       },
-      ...others,
+      ...otherHooks,
     ]);
     this.findPlace = () => process.enter(() => lines.last());
   }
@@ -55,14 +55,14 @@ export class StuckTest {
   }
 
   /**
-   * Ends a test that has nothing to wait for at two consecutive checks. One is not enough, because a fault may be about
-   * to wake it. `stays` is the handle that only keeps the process alive, and is ignored.
+   * Ends the test if it has nothing to wait for at two consecutive checks. A single check is not enough, because a fault may be
+   * about to wake the test. `keepAlive` is the handle that only keeps the process alive, and is ignored.
    */
-  endWithoutHope(process: Process, stays: Handle, wasIdle = false): void {
+  endWhenIdle(process: Process, keepAlive: Handle, wasIdle = false): void {
     this.sim.at(this.sim.now + CHECK_INTERVAL, () => {
-      const isIdle = hasNothingLeft(process, stays);
+      const isIdle = hasNothingLeft(process, keepAlive);
       if (isIdle && wasIdle) this.endNow(NOTHING_LEFT, 'test-stuck');
-      else this.endWithoutHope(process, stays, isIdle);
+      else this.endWhenIdle(process, keepAlive, isIdle);
     });
   }
 
@@ -75,6 +75,9 @@ export class StuckTest {
 
 function hasNothingLeft({ alive, handles, loop, isPending }: Process, except: Handle): boolean {
   return (
-    alive && !isPending && !loop.isWaiting && [...handles].every((one) => one === except || !one.keepsAlive)
+    alive &&
+    !isPending &&
+    !loop.isWaiting &&
+    [...handles].every((handle) => handle === except || !handle.keepsAlive)
   );
 }

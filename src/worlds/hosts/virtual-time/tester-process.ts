@@ -41,7 +41,7 @@ export class TesterProcess {
     this.sim.at(timeLimit, () => this.stuck.endSoon(this.process, tooLong));
   }
 
-  /** Takes over the process before it loads the test file. */
+  /** Connects the process to the run. Call this before the process loads the test file. */
   attach(process: Process, backend: Backend): void {
     this.process = process;
     process.handles.add(this.keepAlive);
@@ -50,12 +50,12 @@ export class TesterProcess {
     });
   }
 
-  /** Calls the test's function. If `isWatched`, records the lines at which it waits from the start. */
+  /** Calls the test's function. With `isWatched`, the lines at which the test waits are recorded from the very beginning. */
   callTest(isWatched: boolean): void {
     const { testFile, process, run, stuck } = this;
     const { file, test, parameters = {} } = run.task;
     if (isWatched) stuck.watch(process);
-    stuck.endWithoutHope(process, this.keepAlive);
+    stuck.endWhenIdle(process, this.keepAlive);
     const declared = testFile.declared.find(({ name }) => name === test);
     if (declared === undefined) throw new Error(`${file} has no test "${test}"`);
     this.allowsSerialTransactions = declared.serialTransactions === true;

@@ -10,7 +10,7 @@ import { nodeProgram } from './simulated/node-program.ts';
 import type { TracedLauncher } from './traced/traced-launcher.ts';
 
 export interface TracingOptions {
-  /** The programs to trace: all, none (undefined), a list of names, or the ones that the simulator cannot run. */
+  /** The programs to trace: all, none (undefined), a list of names, or with 'as needed' every program that the simulator cannot run. */
   readonly asked?: TestTask['traced'] | 'all';
   /** Programs that needed an unsupported feature of the simulator in an earlier attempt at the run. */
   readonly rejected?: ReadonlySet<string>;
@@ -18,21 +18,21 @@ export interface TracingOptions {
   readonly launcher?: typeof TracedLauncher | undefined;
   /** Why this machine cannot trace programs, if that is known. */
   readonly unsupported?: string | undefined;
-  /** Called with the name of a program that needs tracing and cannot get it in this attempt. */
+  /** Called with the name of a program that needs tracing but cannot be traced in this attempt. */
   readonly onNeeded?: (name: string) => void;
 }
 
 /** Decides which programs of one attempt at a run are traced, and records their names. */
 export class Tracing {
-  /** The programs that were traced, as a spec names them. */
+  /** The names of the programs that were traced, in the form that specs use (`nameOf`). */
   readonly names = new Set<string>();
   readonly options: TracingOptions;
-  private readonly named: ReadonlySet<string>;
+  private readonly listedNames: ReadonlySet<string>;
 
   constructor(options: TracingOptions = {}) {
     const { asked, rejected = new Set<string>() } = options;
     this.options = options;
-    this.named = typeof asked === 'object' ? new Set(asked) : rejected;
+    this.listedNames = typeof asked === 'object' ? new Set(asked) : rejected;
   }
 
   /** Whether the run was asked to simulate every program. */
@@ -66,11 +66,11 @@ export class Tracing {
     return outside(() => {
       const name = nameOf(program);
       const server = own(SERVER_PROGRAMS, program.file);
-      // A stored spec may name a program by its path on another machine, so check again. It names a server only if the
-      // real one ran, not its emulator.
+      // A stored spec may name a program by its path on another machine, so do not rely on the list, and check the program again.
+      // Servers are not checked again, because the spec lists a server exactly if the real server ran, and not its emulator.
       const isNeeded =
-        server === undefined ? isForeign(program) : asked === 'as needed' && placeOf(server) !== null;
-      const isTraced = this.named.has(name) || isNeeded;
+        server === undefined ? cannotBeSimulated(program) : asked === 'as needed' && placeOf(server) !== null;
+      const isTraced = this.listedNames.has(name) || isNeeded;
       if (isTraced) this.names.add(name);
       return isTraced;
     });
@@ -90,7 +90,7 @@ export function nameOf(program: ProgramToRun): string {
 }
 
 /** Whether it is clear before starting a program, other than a named server, that the simulator cannot run it. */
-function isForeign(program: ProgramToRun): boolean {
+function cannotBeSimulated(program: ProgramToRun): boolean {
   const { file, cwd } = program;
   const found = nodeProgram(program);
   if (typeof found === 'string') return true;

@@ -50,11 +50,11 @@ import { nameOf, type Tracing } from './tracing.ts';
 export interface VirtualHostsOptions extends Pick<TracedOptions, 'onNewHost'> {
   readonly inputs: MachineInputs;
   readonly tracing: Tracing;
-  /** Whether the file of the test is loaded, to know its tests, and none is run. */
+  /** Whether to only load the test file, in order to list its tests, without running any. */
   readonly onlyLoads?: boolean;
-  /** Whether the lines at which the test waits are noted from its beginning. */
+  /** Whether to record, from the beginning of the run, the lines at which the test waits. */
   readonly isWatched?: boolean;
-  /** Finds the line at which the test waits by a repetition of its run. */
+  /** Reruns the test to find the line at which it waits. */
   readonly findPlace?: () => Promise<Place>;
 }
 
@@ -80,8 +80,8 @@ export class VirtualHosts implements Hosts {
   private readonly simulated: NodeLauncher;
   /** Created for the first traced program, since many runs have none. */
   private traced: TracedLauncher | undefined;
-  /** Simulated programs other than emulators, each as the test named it. */
-  private readonly asked = new Map<ProgramToRun, ProgramToRun>();
+  /** Maps each resolved simulated program to the program as the test specified it. Emulators are not included. */
+  private readonly requests = new Map<ProgramToRun, ProgramToRun>();
   /** Images of the services that `compose` has started. */
   private usedImages: TestSpec['images'];
   private usedVariables: TestSpec['variables'];
@@ -135,8 +135,8 @@ export class VirtualHosts implements Hosts {
 
   /** Returns the host with this name, and creates it if it is new. */
   add(name: NodeId): Host {
-    const known = this.hosts.get(name);
-    if (known !== undefined) return known;
+    const existing = this.hosts.get(name);
+    if (existing !== undefined) return existing;
     const { sim, date, paths, listener, options } = this;
     const host = new Host(sim, {
       name,
@@ -158,12 +158,13 @@ export class VirtualHosts implements Hosts {
     return this.add(host).network.address;
   }
 
-  setRoot(name: NodeId, given: string, kept: readonly string[]): string | null {
-    const folder = this.paths.real(given);
+  setRoot(name: NodeId, path: string, kept: readonly string[]): string | null {
+    const folder = this.paths.real(path);
     if (!outside(() => lookBehind(folder))?.isDirectory()) return `there is no folder ${folder}`;
     const host = this.add(name);
-    const known = this.roots.get(host)?.root.folder;
-    if (known !== undefined) return known === folder ? null : `${name} has another root already: ${known}`;
+    const existing = this.roots.get(host)?.root.folder;
+    if (existing !== undefined)
+      return existing === folder ? null : `${name} has another root already: ${existing}`;
     if (host.isUsed) return `${name} can't get a root any more: something has run there`;
     if (this.options.tracing.isOff) {
       const why = 'its programs are real ones, and here all are simulated: leave out --world sim';
@@ -247,7 +248,7 @@ export class VirtualHosts implements Hosts {
     const paths = files.map((path) => resolve(dirname(run.task.file), this.paths.real(path)));
     sim.needsHost = true;
     sim.hostWork.push(async () => {
-      // Loaded only here, since few tests have services of compose files.
+      // Imported lazily, since few tests use Compose.
       const { composeIn } = await import('./composed/compose-in.ts');
       const { recording, task } = run;
       const stack = await composeIn(
@@ -282,7 +283,7 @@ export class VirtualHosts implements Hosts {
     const { file } = run.task;
     return runSimulation(this.sim, () => {
       tester.limitTime();
-      // A file that cannot be loaded is reported when the process ends.
+      // If the file cannot be loaded, the process ends, and `TesterProcess.onEnd` reports the error.
       this.states.awaitReady(
         this.add(TESTER).run({ file, args: [], env: {}, cwd: dirname(file) }),
         (error) => {
@@ -311,23 +312,23 @@ export class VirtualHosts implements Hosts {
   }
 
   /** Hands a program to the launcher that can run it. */
-  private launch(host: Host, given: ProgramToRun, { begun, refused: reject }: StartListener): void {
+  private launch(host: Host, request: ProgramToRun, { begun, refused: reject }: StartListener): void {
     const { inputs, tracing } = this.options;
     const isInRoot = this.roots.has(host) || this.traced?.isContainer(host);
-    const program = isInRoot ? given : withRealPaths(given, this.paths);
+    const program = isInRoot ? request : withRealPaths(request, this.paths);
     const refused = (reason: string) => {
       const why = worded(reason, this.sim.semantics);
       outside(() => inputs.started.cannotStart(why, program.cwd));
       reject(why);
     };
-    // A program in an image differs from one of the same name elsewhere, which may be simulated.
+    // Prefix the host's name, because a program in an image differs from a program of the same name elsewhere, which may be simulated.
     const inRoot = isInRoot ? `${host.name}: ${program.file}` : null;
     if (inRoot !== null) tracing.names.add(inRoot);
     if (inRoot === null && !tracing.traces(program))
       this.simulated.start(host, program, {
         refused,
         begun: (running, server) => {
-          if (server === undefined && tracing.isMixed) this.asked.set(running.program, program);
+          if (server === undefined && tracing.isMixed) this.requests.set(running.program, program);
           begun(running, server);
         },
       });
@@ -336,7 +337,7 @@ export class VirtualHosts implements Hosts {
     else this.tracedLauncher(() => inRoot ?? nameOf(program))?.start(host, program, { begun, refused });
   }
 
-  /** Returns undefined if the tracer is not loaded yet. The run then restarts, with the named program traced. */
+  /** Returns the traced launcher, or undefined if the tracer is not loaded yet. The run then restarts with the named program traced. */
   private tracedLauncher(name: () => string): TracedLauncher | undefined {
     const { sim, run, date, listener, roots } = this;
     const { launcher: Launcher, onNeeded } = this.options.tracing.options;
@@ -370,13 +371,13 @@ export class VirtualHosts implements Hosts {
       ...recordPrograms(run, { sim, states, hints, tester }),
       observer: observeProcesses(this.run, (process, isDescendant) => this.provide(process, isDescendant)),
       onRefused: (_, { program }) => {
-        const asked = this.asked.get(program);
-        if (asked !== undefined) this.options.tracing.options.onNeeded?.(nameOf(asked));
+        const request = this.requests.get(program);
+        if (request !== undefined) this.options.tracing.options.onNeeded?.(nameOf(request));
       },
     };
   }
 
-  /** Gives a process the modules of Momus that it can import. */
+  /** Gives a process the Momus modules that it can import. */
   private provide(process: Process, isDescendant: boolean): void {
     const { run, sim } = this;
     const host = process.kernel.name;

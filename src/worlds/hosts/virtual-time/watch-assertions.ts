@@ -11,15 +11,15 @@ export function watchAssertions({ realm }: Process, lastFault: LastFault): void 
   const { loaded, exports: assert } = BuiltinModule.map.get('assert');
   if (!loaded) return;
   for (const methods of [assert, assert.strict])
-    for (const name of Object.keys(methods).filter((one) => /^(?!strict$)[a-z]/.test(one))) {
+    for (const name of Object.keys(methods).filter((key) => /^(?!strict$)[a-z]/.test(key))) {
       let method: unknown = methods[name];
       const get = () => {
-        // Node's own `fetch` and packages use assertions too.
+        // Count only the user's calls, because Node's own `fetch` and packages use assertions too.
         if (lastFault.unchecked !== undefined && isThrownByUser(callerOf(get))) lastFault.onVerification();
         return method;
       };
-      const set = (other: unknown) => {
-        method = other;
+      const set = (replacement: unknown) => {
+        method = replacement;
       };
       Object.defineProperty(methods, name, { get, set, enumerable: true, configurable: true });
     }
@@ -27,7 +27,7 @@ export function watchAssertions({ realm }: Process, lastFault: LastFault): void 
 
 /** Returns an object with the stack of the code that called `callee`. */
 function callerOf(callee: () => unknown): object {
-  const place = {};
-  Error.captureStackTrace(place, callee);
-  return place;
+  const trace = {};
+  Error.captureStackTrace(trace, callee);
+  return trace;
 }

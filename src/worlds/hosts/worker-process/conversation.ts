@@ -5,7 +5,7 @@ import type { Notification, ParentMessage } from './protocol.ts';
 
 let flushEvents = () => {};
 
-/** Sets the function that sends all buffered events of the run before each message. */
+/** Sets the function that sends the run's buffered events. It is called before each message, so that the parent sees both in order. */
 export function flushBeforeMessages(flush: () => void): void {
   flushEvents = flush;
 }
@@ -18,7 +18,7 @@ export function sendToParent(value: unknown): void {
 
 /** Sends a message, and resolves to the parent's reply. */
 export function askParent<Reply>(value: unknown): Promise<Reply> {
-  // Waiting for the user is not a hang.
+  // Keep the progress counter moving, so that the watchdog does not mistake waiting for the user for a hang.
   const heartbeat = setInterval(() => Atomics.add(THREAD.signs, EVENTS, 1), 1_000);
   return new Promise((resolve) => {
     const listener = (message: ParentMessage) => {

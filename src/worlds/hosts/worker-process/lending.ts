@@ -1,5 +1,5 @@
-// Lets another thread use this thread's worker processes. They have already loaded and compiled the tests; a run takes
-// twice as long in a new process.
+// Lets another thread use this thread's worker processes, which have already loaded and compiled the tests. A run takes twice as long in
+// a new process.
 import { randomUUID } from 'node:crypto';
 import { deserialize, serialize } from 'node:v8';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -13,8 +13,8 @@ import {
 } from './protocol.ts';
 import type { WorkerHandle } from './test-process.ts';
 
-/** Calls `act` with exclusive use of a worker process that has this time zone. */
-export type InProcess = <T>(timeZone: string, act: (process: WorkerHandle) => Promise<T>) => Promise<T>;
+/** Calls `use` with exclusive access to a worker process that has this time zone. */
+export type InProcess = <T>(timeZone: string, use: (process: WorkerHandle) => Promise<T>) => Promise<T>;
 
 /** A message from the borrowing thread. In the other direction, the worker's messages are forwarded unchanged. */
 type BorrowerMessage =
@@ -32,11 +32,11 @@ export interface Loan {
 /** Lends processes to one thread, which sends one request at a time. */
 export function lend(inProcess: InProcess): Loan {
   const name = `momus-${randomUUID()}`;
-  let lent: WorkerHandle | undefined;
+  let activeProcess: WorkerHandle | undefined;
   let isOver = false;
-  const channel = open<WorkerMessage, BorrowerMessage>(name, (message) => {
-    if (message.type === 'kill') lent?.kill();
-    else if (message.type === 'reply') lent?.reply(message.value);
+  const channel = openChannel<WorkerMessage, BorrowerMessage>(name, (message) => {
+    if (message.type === 'kill') activeProcess?.kill();
+    else if (message.type === 'reply') activeProcess?.reply(message.value);
     else void forward(message.request, message.timeZone).then(send);
   });
   const send = (message: WorkerMessage) => {
@@ -45,10 +45,10 @@ export function lend(inProcess: InProcess): Loan {
   const forward = (request: Request, timeZone: string) =>
     inProcess(timeZone, async (process): Promise<Response> => {
       if (isOver) throw new Error('stopped');
-      lent = process;
+      activeProcess = process;
       return {
         type: 'result',
-        result: await process.request(request, send).finally(() => (lent = undefined)),
+        result: await process.request(request, send).finally(() => (activeProcess = undefined)),
       };
     }).catch((error: Error) => errorResponse(error, error.message));
   return {
@@ -56,16 +56,16 @@ export function lend(inProcess: InProcess): Loan {
     end() {
       isOver = true;
       channel.close();
-      lent?.kill();
+      activeProcess?.kill();
     },
   };
 }
 
 /** Returns access to the processes of the thread that created the named loan. */
 export function borrow(name: string): InProcess {
-  return async (timeZone, act) => {
+  return async (timeZone, use) => {
     let receive: (message: WorkerMessage) => void = () => {};
-    const channel = open<BorrowerMessage, WorkerMessage>(name, (message) => receive(message));
+    const channel = openChannel<BorrowerMessage, WorkerMessage>(name, (message) => receive(message));
     const process: WorkerHandle = {
       request: (request, onNotification) =>
         new Promise<Response>((resolve) => {
@@ -75,12 +75,12 @@ export function borrow(name: string): InProcess {
       reply: (value) => channel.send({ type: 'reply', value }),
       kill: () => channel.send({ type: 'kill' }),
     };
-    return act(process).finally(channel.close);
+    return use(process).finally(channel.close);
   };
 }
 
 /** Opens one end of a loan's channel. Messages are serialized as between processes, so a `Buffer` stays a `Buffer`. */
-function open<Sent, Received>(name: string, receive: (message: Received) => void) {
+function openChannel<Sent, Received>(name: string, receive: (message: Received) => void) {
   const channel = new BroadcastChannel(name);
   channel.onmessage = (event) => receive(deserialize(event.data));
   return { send: (message: Sent) => channel.postMessage(serialize(message)), close: () => channel.close() };

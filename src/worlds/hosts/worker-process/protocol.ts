@@ -19,11 +19,11 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { SiteVisits } from '../../../core/world/sites.ts';
 import type { FileHashes } from '../../../core/world/used-program.ts';
 
-/** A worker's descriptor of a pipe that closes when the parent is gone. The worker reports a hang or a failed assertion through it. */
+/** The worker's file descriptor of a pipe that closes when the parent exits. The worker reports a hang or a failed assertion through it. */
 export const PARENT_PIPE = 4;
 
 export type Request =
-  /** Have files changed that the worker has loaded? */
+  /** Asks whether any file that the worker has loaded has changed since. */
   | { readonly type: 'isOutdated' }
   | { readonly type: 'listTests'; readonly file: string; readonly variables?: TestTask['variables'] }
   | RunTestRequest
@@ -33,7 +33,7 @@ export type Request =
 
 /** Options of a run in virtual time. */
 export interface RunOptions {
-  /** Whether the worker sends every event of the simulator. */
+  /** Whether the worker sends the simulator's trace events. */
   readonly happenings?: boolean;
   readonly halt?: Halt | undefined;
 }
@@ -41,7 +41,7 @@ export interface RunOptions {
 export interface RunTestRequest extends RunOptions {
   readonly type: 'runTest';
   readonly task: TestTask;
-  /** For a run of a search: the URL of the module whose `performTrial` runs it, with snapshots where they pay. */
+  /** For a trial of a search, the URL of the module whose `performTrial` runs it, using snapshots where they save time. */
   readonly module?: string | undefined;
 }
 
@@ -56,10 +56,12 @@ export interface RunSpecRequest extends RunOptions {
 }
 
 /**
- * The snapshots that a run may use and take: only the one after the boot of its servers, or also later ones, as the runs of a search need
- * them. With `at`, the run starts at time zero, reports its happenings, and leaves snapshots of these moments for a search. With `none`, it
- * starts at time zero and takes none, but in a worker process that a search has warmed up. `branch` is for a branch of an
- * exploration, which takes a snapshot only at a branch point that the worker has seen before.
+ * Selects the snapshots that a run may use and take:
+ * - `none`: start at time zero and take no snapshot, but in a worker process that a search has warmed up.
+ * - `boot`: only the snapshot after the servers have booted.
+ * - `branch`: for a branch of an exploration; take a snapshot only at a branch point that the worker has seen before.
+ * - `search`: the boot snapshot and later snapshots, as the runs of a search need them.
+ * - `{ at }`: start at time zero, report trace events, and leave snapshots at these times for a search.
  */
 export type SnapshotUse = 'none' | 'boot' | 'branch' | 'search' | { readonly at: readonly Nanos[] };
 
@@ -85,13 +87,13 @@ export interface SpecResult {
   readonly hints?: readonly string[] | undefined;
   readonly sites?: SiteVisits | undefined;
   readonly files?: FileHashes | undefined;
-  /** When the servers of the virtual world were ready. The time limit counts from then. */
+  /** The time at which the servers of the virtual world were ready. The time limit counts from then. */
   readonly readyAt?: Nanos | undefined;
   /** Whether the run continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
 }
 
-/** A message of the parent. Only a request gets a response. */
+/** A message from the parent. Only a request gets a response. */
 export type ParentMessage =
   | Request
   /** Answers a `message` notification. */
@@ -122,7 +124,7 @@ export function isResponse(message: WorkerMessage): message is Response {
   return message.type === 'result' || message.type === 'error';
 }
 
-/** The response for an error. `details`: the text for an error of Momus; default: the stack. */
+/** Builds the response for an error. For an internal error, the message is `details`, or by default the stack. */
 export function errorResponse(error: unknown, details?: string): ErrorResponse {
   if (error instanceof InvariantError) return { type: 'error', message: error.message, blame: 'momus' };
   if (error instanceof UsageError) return { type: 'error', message: error.message, blame: 'user' };

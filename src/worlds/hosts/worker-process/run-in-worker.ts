@@ -17,15 +17,15 @@ import {
 export interface WorkerListeners extends TestListeners {
   /** Aborts the run immediately. */
   readonly signal?: AbortSignal | undefined;
-  /** Extra flags for Node. With any, the run gets a dedicated process. */
+  /** Extra flags for Node. If this is set, the run gets a dedicated process. */
   readonly nodeFlags?: readonly string[] | undefined;
   /** Receives the messages of the module that runs at the halt, and may reply to them. */
   readonly onMessage?: ((message: unknown, reply: (value: unknown) => void) => void) | undefined;
 }
 
 /**
- * A process is replaced after this many runs. Each run creates and destroys dozens of realms, and V8 has been seen to
- * crash (SIGSEGV) after some hundreds. A run that crashes anyway is restarted.
+ * A process is replaced after this many runs. Each run creates and destroys dozens of realms, and V8 has been seen to crash
+ * (SIGSEGV) after a few hundred. A run that crashes anyway is restarted.
  */
 const MAX_RUNS = 30;
 
@@ -52,13 +52,14 @@ const FORKING_FLAGS = [
 const PROGRAM = new URL('./serve.js', import.meta.url);
 
 /** The locale of all runs, regardless of the machine's. */
-const LANGUAGE = 'en_US.UTF-8';
+const LOCALE = 'en_US.UTF-8';
 
 /** The default time zone of tests. */
 const UTC = 'UTC';
 
 /**
- * A prefix on the time zone that selects processes that take snapshots. They can fork because V8 uses no other threads.
+ * Processes are pooled by time zone. This prefix on the time zone selects processes that take snapshots. They can fork because V8
+ * runs single-threaded in them.
  */
 const FORKING = 'forking:';
 
@@ -71,7 +72,7 @@ const idle = new Map<string, TestProcess[]>();
 /** The source of this thread's processes: its own pool, or a loan. */
 let inProcess: InProcess = inIdleProcess;
 
-/** The processes that were up to date at some point during `withProjectAsItIs`; null outside it. */
+/** The processes that were found up to date during `withProjectAsItIs`, and are not checked again. Null outside that function. */
 let trusted: WeakSet<TestProcess> | null = null;
 
 /**
@@ -87,7 +88,10 @@ export async function withProjectAsItIs<T>(search: () => Promise<T>): Promise<T>
   }
 }
 
-/** Announces a search with snapshots, so that the process that lists and replays the test can also run its trials. */
+/**
+ * Makes new processes able to fork. Call it before a search with snapshots, so that the process that lists and replays the test can
+ * also run the trials.
+ */
 export function preferForkingProcesses(): void {
   prefersForking = true;
 }
@@ -116,7 +120,7 @@ export async function runInWorker(
   module?: string,
 ): Promise<TestResult> {
   const kind = module === undefined ? timeZone : FORKING + timeZone;
-  const { history, result } = await follow({ type: 'runTest', task, module }, listeners, kind);
+  const { history, result } = await requestRun({ type: 'runTest', task, module }, listeners, kind);
   return { ...(result ?? { verdicts: [], counts: {}, faults: [], faultsBegan: [], output: {} }), history };
 }
 
@@ -126,12 +130,12 @@ export async function performInWorker(
   listeners: WorkerListeners,
 ): Promise<SpecResult & { readonly history: History }> {
   const timeZone = request.snapshots === undefined ? UTC : FORKING + UTC;
-  const { history, result } = await follow({ type: 'runSpec', ...request }, listeners, timeZone);
+  const { history, result } = await requestRun({ type: 'runSpec', ...request }, listeners, timeZone);
   return { ...(result ?? { counts: {}, endedBy: undefined }), history };
 }
 
 /** Requests a run, forwards its events and collects its history. The result is null if a listener stopped the run. */
-function follow<R extends RunTestRequest | RunSpecRequest>(
+function requestRun<R extends RunTestRequest | RunSpecRequest>(
   request: R,
   { onEvent, onHappening, onRestart, onMessage, halt, signal, nodeFlags }: WorkerListeners,
   timeZone = UTC,
@@ -171,7 +175,8 @@ function follow<R extends RunTestRequest | RunSpecRequest>(
   };
   if (nodeFlags !== undefined) return inOwnProcess(nodeFlags, timeZone, perform);
   return inProcess(timeZone, perform).catch((error) => {
-    // A new process reproduces the run, but trace events and messages that were already delivered cannot be retracted.
+    // If V8 crashed, repeat the run in a new process. This is not possible with trace or message listeners, because what they have
+    // already received cannot be retracted.
     if (!(error instanceof WorkerCrashedError) || onHappening !== undefined || onMessage !== undefined)
       throw error;
     onRestart?.();
@@ -188,21 +193,21 @@ export function declaredInWorker(
 }
 
 /**
- * Chooses the kind of process for a request. A forking process can serve any request, so an idle one saves starting
- * another.
+ * Chooses the pool for a request. A forking process can serve any request, so an idle forking process is preferred to starting a new
+ * process.
  */
 function kindFor(timeZone: string): string {
   if (timeZone.startsWith(FORKING)) return timeZone;
-  const isOnlyIdle = !idle.get(timeZone)?.length && idle.get(FORKING + timeZone)?.length;
-  return prefersForking || isOnlyIdle ? FORKING + timeZone : timeZone;
+  const isOnlyForkingIdle = !idle.get(timeZone)?.length && idle.get(FORKING + timeZone)?.length;
+  return prefersForking || isOnlyForkingIdle ? FORKING + timeZone : timeZone;
 }
 
-async function inIdleProcess<T>(timeZone: string, act: (process: TestProcess) => Promise<T>): Promise<T> {
+async function inIdleProcess<T>(timeZone: string, use: (process: TestProcess) => Promise<T>): Promise<T> {
   const kind = kindFor(timeZone);
   const process = (await idleProcess(kind)) ?? newProcess(kind);
   trusted?.add(process);
   try {
-    return await act(process);
+    return await use(process);
   } finally {
     if (process.wear >= MAX_RUNS) process.kill();
     if (!process.isOver) idle.set(kind, [...(idle.get(kind) ?? []), process]);
@@ -212,18 +217,18 @@ async function inIdleProcess<T>(timeZone: string, act: (process: TestProcess) =>
 async function inOwnProcess<T>(
   flags: readonly string[],
   timeZone: string,
-  act: (process: TestProcess) => Promise<T>,
+  use: (process: TestProcess) => Promise<T>,
 ): Promise<T> {
   const process = newProcess(timeZone, flags);
-  return act(process).finally(() => process.kill());
+  return use(process).finally(() => process.kill());
 }
 
 function newProcess(timeZone: string, flags: readonly string[] = []): TestProcess {
-  const language = { LANG: LANGUAGE, LC_ALL: LANGUAGE, LANGUAGE };
-  const [TZ, ...own] = timeZone.startsWith(FORKING)
+  const localeEnv = { LANG: LOCALE, LC_ALL: LOCALE, LANGUAGE: LOCALE };
+  const [TZ, ...kindFlags] = timeZone.startsWith(FORKING)
     ? [timeZone.slice(FORKING.length), ...FORKING_FLAGS]
     : [timeZone, ...HEAP_FLAGS];
-  return new TestProcess(PROGRAM, [...FLAGS, ...own, ...flags], { TZ: TZ!, ...language });
+  return new TestProcess(PROGRAM, [...FLAGS, ...kindFlags, ...flags], { TZ: TZ!, ...localeEnv });
 }
 
 /** Finds an idle process whose view of the user's files is up to date. */

@@ -1,4 +1,5 @@
-// The process in which tests run in virtual time: it sees Node's internals, and has the time zone of the test and always the same language.
+// Entry point of the worker process that runs tests in virtual time. It has access to Node's internals, the test's time zone and a fixed
+// locale.
 
 import { outsider } from '../../../core/determinism/thread-state.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
@@ -17,10 +18,10 @@ import {
 } from './protocol.ts';
 import { stopAtFailedAssertion, watchProcess, whileBusy } from './watch-process.ts';
 
-/** Events that are sent together. */
-const BATCH = 500;
+/** The number of events that are sent in one message. */
+const BATCH_SIZE = 500;
 
-// Programs can see the permissions of the files that this process creates for them.
+// Fix the umask, because programs can see the permissions of the files that this process creates for them.
 process.umask(0o022);
 watchProcess();
 stopAtFailedAssertion();
@@ -38,11 +39,11 @@ async function handle(request: Request): Promise<ResultOf> {
   if (request.type === 'listTests') return declaredIn(request.file, request.variables);
   if (request.type === 'repeat') throw new Error(`unsupported request: ${request.type}`);
   const events = inBatches((batch) => send({ type: 'events', events: batch }));
-  const all = inBatches((batch) => send({ type: 'happenings', happenings: batch }));
+  const happenings = inBatches((batch) => send({ type: 'happenings', happenings: batch }));
   flushBeforeMessages(events.flush);
   const result = await run(request, {
     onEvent: outsider(events.add),
-    onHappening: request.happenings ? outsider(all.add) : undefined,
+    onHappening: request.happenings ? outsider(happenings.add) : undefined,
     halt: request.halt,
     onRestart() {
       events.flush();
@@ -50,7 +51,7 @@ async function handle(request: Request): Promise<ResultOf> {
     },
   });
   events.flush();
-  all.flush();
+  happenings.flush();
   return result;
 }
 
@@ -65,24 +66,24 @@ async function run(request: RunTestRequest | RunSpecRequest, listeners: TestList
   return perform(request, listeners);
 }
 
-/** A module that performs the runs of a search in a function test. */
+/** A module that runs the trials of a search on a function test. */
 interface TrialPerformer {
   performTrial(task: RunTestRequest['task'], listeners: TestListeners): Promise<ResultOf<RunTestRequest>>;
 }
 
-/** A module that performs specs. */
+/** A module that runs specs. */
 interface SpecPerformer {
   perform(request: RunSpecRequest, listeners: TestListeners): Promise<SpecResult>;
 }
 
-function inBatches(pass: (some: never[]) => void) {
-  let some: unknown[] = [];
+function inBatches(sendBatch: (items: never[]) => void) {
+  let items: unknown[] = [];
   const flush = () => {
-    pass(some as never[]);
-    some = [];
+    sendBatch(items as never[]);
+    items = [];
   };
-  const add = (one: unknown): void => {
-    if (some.push(one) === BATCH) flush();
+  const add = (item: unknown): void => {
+    if (items.push(item) === BATCH_SIZE) flush();
   };
   return { add, flush };
 }

@@ -24,11 +24,12 @@ const CRASH_SIGNALS: ReadonlySet<string> = new Set(['SIGSEGV', 'SIGBUS', 'SIGILL
 /** V8 crashed in a process that had handled earlier requests, so the current run may not be the cause. */
 export class WorkerCrashedError extends Error {}
 
+/** The wear of a run that creates few realms, where an ordinary run counts as 1. */
 const LIGHT_RUN = 0.1;
 
 /**
- * Returns how much a request wears out its process. A run of traced servers creates only one realm, and a run from a
- * snapshot creates its realms in a fork.
+ * Returns how much a request counts towards replacing its process (`MAX_RUNS`). A run of traced servers creates only one realm, and
+ * a run from a snapshot creates its realms in a fork, so both count as light runs.
  */
 function wearOf(request: Request, response: Response): number {
   if (request.type === 'isOutdated') return 0;
@@ -50,8 +51,8 @@ export interface WorkerHandle {
 }
 
 /**
- * A worker process that runs tests one at a time. A separate process is needed because V8's time zone and locale are
- * per process, and it contains any changes that a program makes to Node.
+ * A worker process that runs tests one at a time. A separate process is needed because V8's time zone and locale are per process. It
+ * also isolates any changes that a program makes to Node.
  */
 export class TestProcess implements WorkerHandle {
   private readonly child: ChildProcess;
@@ -91,8 +92,8 @@ export class TestProcess implements WorkerHandle {
     child.on('error', (error) => this.end(error));
     child.on('exit', (code, signal) => {
       const how = signal === null ? `exit code ${code}` : signal;
-      const Kind = this.runs > 1 && CRASH_SIGNALS.has(how) ? WorkerCrashedError : Error;
-      this.end(new Kind(`the process of the test ended with ${how}\n${this.lastLines}`.trimEnd()));
+      const ErrorClass = this.runs > 1 && CRASH_SIGNALS.has(how) ? WorkerCrashedError : Error;
+      this.end(new ErrorClass(`the process of the test ended with ${how}\n${this.lastLines}`.trimEnd()));
     });
     this.keepAlive(false);
   }
@@ -140,7 +141,7 @@ export class TestProcess implements WorkerHandle {
     this.pending = null;
   }
 
-  /** Keeps this process alive while it waits for a response. */
+  /** Keeps the parent process alive while it waits for a response, and lets it exit while the worker is idle. */
   private keepAlive(isWaiting: boolean): void {
     const { child } = this;
     const handles = [child, child.channel, child.stderr as Socket, child.stdio[PARENT_PIPE] as Socket];

@@ -19,7 +19,7 @@ export function watchProcess(grace = 0): void {
   new Worker(new URL('./watch-thread.js', import.meta.url), { workerData: task, execArgv: [] }).unref();
 }
 
-/** Makes a failed assertion stop this process where it is raised, so that no program can catch it. The parent then kills the process. */
+/** Makes a failed internal assertion block this process on the spot, so that no program can catch it. The parent then kills the process. */
 export function stopAtFailedAssertion(): void {
   onFailedAssertion((error) =>
     outside(() => {
@@ -30,7 +30,10 @@ export function stopAtFailedAssertion(): void {
   );
 }
 
-/** Handles a request. An idle process makes no progress either, so hangs are detected only during this call. */
+/**
+ * Marks the process as busy while `handle` runs. Hangs are detected only during that time, since an idle process makes no progress
+ * either.
+ */
 export async function whileBusy<T>(handle: () => Promise<T>): Promise<T> {
   busy[0] = 1;
   try {

@@ -15,21 +15,21 @@ import { FaultInjector } from './faults/inject.ts';
 import { canInject } from './faults/support.ts';
 import { placeAt } from './place.ts';
 
-/** Time allowed for a program to start listening, the interval between connection attempts, and the timeout of each. */
+/** How long a program may take to start listening, the interval between connection attempts, and the timeout of one attempt. */
 const LISTEN_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_MS = 100;
 const CONNECT_TIMEOUT_MS = 10_000;
 
 /**
- * Provides hosts that are already running, on any machine. Momus starts nothing on them. Faults use the user's
- * commands, or Momus's own on remote hosts that it can access directly.
+ * Provides hosts that are already running, on any machine. Momus starts no programs on them. Faults are injected by the user's
+ * commands or, on remote hosts that Momus can access directly, by the remote world.
  */
 export class RunningProvider implements HostProvider {
   readonly kind = 'running';
   readonly names: NodeId[] = [];
-  private readonly began = process.hrtime.bigint();
-  private readonly given: RunningOptions | (() => RunningOptions);
-  private known: Known | undefined;
+  private readonly startTime = process.hrtime.bigint();
+  private readonly optionsSource: RunningOptions | (() => RunningOptions);
+  private resolved: ResolvedOptions | undefined;
   /** The hosts that Momus accesses directly, such as `ssh://db1.test`; undefined if there are none. */
   remotes: RemoteHosts | undefined;
   /** The ports on which each remote host listened when the test began. */
@@ -41,9 +41,9 @@ export class RunningProvider implements HostProvider {
    * start have no address until then.
    */
   constructor(options: RunningOptions | (() => RunningOptions), listener: HostsListener) {
-    this.given = options;
+    this.optionsSource = options;
     this.faults = new FaultInjector(this, (host) => listener.onKilled(host));
-    if (typeof options !== 'function') this.read();
+    if (typeof options !== 'function') this.resolveOptions();
   }
 
   /** Creates the provider and connects to its remote hosts. */
@@ -91,36 +91,36 @@ export class RunningProvider implements HostProvider {
     );
   }
 
-  private read(): Known {
-    if (this.known !== undefined) return this.known;
-    const { given } = this;
-    const options = typeof given === 'function' ? given() : given;
-    if (typeof given === 'function' && Object.keys(remotesIn(options)).length > 0)
+  private resolveOptions(): ResolvedOptions {
+    if (this.resolved !== undefined) return this.resolved;
+    const { optionsSource } = this;
+    const options = typeof optionsSource === 'function' ? optionsSource() : optionsSource;
+    if (typeof optionsSource === 'function' && Object.keys(remotesIn(options)).length > 0)
       throw new UsageError(
         "running: hosts such as 'ssh://db1.test' must be known before the test begins: give an object, not a function",
       );
-    this.known = { options, places: placesIn(options) };
-    for (const name of this.known.places.keys()) this.add(name);
-    return this.known;
+    this.resolved = { options, places: placesIn(options) };
+    for (const name of this.resolved.places.keys()) this.add(name);
+    return this.resolved;
   }
 
   get options(): RunningOptions {
-    return this.read().options;
+    return this.resolveOptions().options;
   }
 
   get places(): Map<NodeId, Place> {
-    return this.read().places;
+    return this.resolveOptions().places;
   }
 
   now(): number {
-    return Number(process.hrtime.bigint() - this.began);
+    return Number(process.hrtime.bigint() - this.startTime);
   }
 
   add(name: NodeId): void {
     if (!this.names.includes(name)) this.names.push(name);
   }
 
-  /** The remote hosts, if there are any, in which case the other hosts are only for clients. Otherwise all hosts. */
+  /** The hosts that untargeted faults can hit. If there are remote hosts, only they count, and the other hosts serve as clients. */
   get victims(): NodeId[] {
     return this.remotes?.all().map(({ id }) => id) ?? [...this.places.keys()];
   }
@@ -130,8 +130,8 @@ export class RunningProvider implements HostProvider {
   }
 
   /**
-   * Returns a host's address. For a host with its own port, returns its name, because only connections to the name are
-   * redirected.
+   * Returns a host's address. If the user gave a port for the host, returns the host's name instead, because only connections to the
+   * name are redirected to that port.
    */
   addressOf(host: NodeId): string {
     const place = this.places.get(host);
@@ -179,15 +179,15 @@ export class RunningProvider implements HostProvider {
   }
 
   /**
-   * Returns a port on which a host should be listening but is not: the port of its address, or else one that was open
-   * when the test began.
+   * Returns a port on which a host should be listening but is not. The expected port is the port of the host's address or, if the
+   * address has none, any port that was open when the test began.
    */
   async closedPort(name: NodeId): Promise<number | undefined> {
     const { host, port } = this.places.get(name)!;
     if (port !== undefined) return (await listens(host, port, CONNECT_TIMEOUT_MS)) ? undefined : port;
-    const before = this.ports.get(name) ?? [];
-    const now = before.length === 0 ? [] : await openPorts(this.remotes!.host(name));
-    return before.find((one) => !now.includes(one));
+    const expectedPorts = this.ports.get(name) ?? [];
+    const currentPorts = expectedPorts.length === 0 ? [] : await openPorts(this.remotes!.host(name));
+    return expectedPorts.find((expected) => !currentPorts.includes(expected));
   }
 
   can(fault: FaultKind): true | string {
@@ -217,7 +217,7 @@ export class RunningProvider implements HostProvider {
   }
 }
 
-interface Known {
+interface ResolvedOptions {
   readonly options: RunningOptions;
   readonly places: Map<NodeId, Place>;
 }

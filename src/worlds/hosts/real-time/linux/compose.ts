@@ -29,19 +29,19 @@ export interface Composed {
 }
 
 /**
- * Starts the services of Compose files on hosts of the same names, and resolves once all are ready. `asked` pins the
- * images of an earlier run.
+ * Starts the services of Compose files on hosts of the same names, and resolves once all are ready. `pinnedImages` are the images
+ * that an earlier run used.
  */
 export async function composeOn(
   hosts: Provider,
   files: readonly string[],
   options: ComposeOptions,
-  asked?: UsedImages,
+  pinnedImages?: UsedImages,
 ): Promise<Composed> {
   if (options.templates)
     throw new UsageError('compose(...): test templates need virtual time; leave out --world linux');
   const project = readCompose(files, { ...options, env: { ...process.env, ...options.env } });
-  const stack = await prepareForHosts(project, asked);
+  const stack = await prepareForHosts(project, pinnedImages);
   for (const note of stack.notes) hosts.note(note);
   const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
   const hostOf = new Map(project.services.map(({ name, host }) => [name, host]));
@@ -51,7 +51,7 @@ export async function composeOn(
   await startInOrder(
     project,
     (service) => hosts.run(hostOf.get(service)!, programOf(service, stack, hosts)),
-    // `run` resolves once the service is ready.
+    // There is nothing more to wait for, because `run` resolves only once the service is ready.
     async () => {},
   );
   await hosts.keepSetUp(names);
@@ -62,10 +62,10 @@ export async function composeOn(
 export function commandIn({ file, args, env }: ProgramToStart): HostProgram {
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
   // Use `env` only when needed, because minimal images lack it.
-  const setting = variables.length === 0 ? [] : ['env', ...variables];
+  const envPrefix = variables.length === 0 ? [] : ['env', ...variables];
   return {
     name: basename(file),
-    command: ({ home }) => ['sh', join(home, 'run.sh'), ...setting, file, ...args],
+    command: ({ home }) => ['sh', join(home, 'run.sh'), ...envPrefix, file, ...args],
   };
 }
 

@@ -14,21 +14,21 @@ import type { StartedPrograms } from '../../installed-programs/started-programs.
 import { pathOfTests } from '../../installed-programs/test-path.ts';
 
 /** Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. */
-export function programFor(asked: ProgramToStart, started: StartedPrograms): HostProgram {
+export function programFor(requested: ProgramToStart, started: StartedPrograms): HostProgram {
   try {
-    return find(asked, started);
+    return resolveProgram(requested, started);
   } catch (error) {
-    if (error instanceof UsageError) started.cannotStart(error.message, asked.folder);
+    if (error instanceof UsageError) started.cannotStart(error.message, requested.folder);
     throw error;
   }
 }
 
-function find(asked: ProgramToStart, started: StartedPrograms): HostProgram {
-  const { file, args, env, folder } = asked;
+function resolveProgram(requested: ProgramToStart, started: StartedPrograms): HostProgram {
+  const { file, args, env, folder } = requested;
   const server = own(SERVERS, file);
   if (server !== undefined) {
     started.addCommand(file, [], folder);
-    return serverProgram(server, asked);
+    return serverProgram(server, requested);
   }
   const found = commandFor(file, args, folder);
   if (typeof found === 'string') throw new UsageError(found);

@@ -20,10 +20,10 @@ export async function openLinuxProvider(
 ): Promise<HostProvider> {
   const here = () => currentRun.getStore()?.here();
   let mustNoteStub = existsSync(ANTITHESIS_LIBRARY);
-  const find = (asked: ProgramToStart) => {
+  const resolveProgram = (requested: ProgramToStart) => {
     if (mustNoteStub) hosts.noteSdkStub();
     mustNoteStub = false;
-    return programFor(asked, started);
+    return programFor(requested, started);
   };
   const hosts: LinuxProvider<ProgramToStart> = await linuxProvider({
     ...listener,
@@ -32,19 +32,19 @@ export async function openLinuxProvider(
     self: TESTER,
     here,
     folder: null,
-    programFor: find,
+    programFor: resolveProgram,
   });
   let images: TestSpec['images'];
   const services = new Set<string>();
-  const compose: HostProvider['compose'] = async (files, options, asked) => {
+  const compose: HostProvider['compose'] = async (files, options, pinnedImages) => {
     const { composeOn } = await import('./compose.ts');
-    const composed = await composeOn(hosts, files, options, asked);
+    const composed = await composeOn(hosts, files, options, pinnedImages);
     images = { ...images, ...composed.images };
     for (const name of composed.names) services.add(name);
     return composed.names;
   };
   const execute: HostProvider['execute'] = async (host, program) => {
-    if (!services.has(host)) return hosts.runToEnd(host, find(program));
+    if (!services.has(host)) return hosts.runToEnd(host, resolveProgram(program));
     const { commandIn } = await import('./compose.ts');
     return hosts.runToEnd(host, commandIn(program));
   };

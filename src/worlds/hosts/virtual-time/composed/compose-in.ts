@@ -20,9 +20,9 @@ import { type RunOfServices, startServices } from './start-services.ts';
 import { testCommandsIn, withTemplateSupport } from './template-support.ts';
 
 export interface ComposeRequest {
-  /** Images that an earlier run used. */
+  /** The images that the recorded run used, if this is a replay. */
   readonly images: UsedImages | undefined;
-  /** Variables that an earlier run read from its environment. */
+  /** The environment variables that the recorded run read, if this is a replay. */
   readonly variables: UsedVariables | undefined;
   readonly done: Parameters<Backend['compose']>[2];
 }
@@ -63,24 +63,32 @@ async function stackOf(
   { images, variables = {} }: Pick<ComposeRequest, 'images' | 'variables'>,
   sim: RunOfServices['sim'],
 ): Promise<ComposedStack> {
-  // The test's variables may name files of the project, such as the source of a bind mount.
-  const given = Object.entries(options.env ?? {}).map(([name, value]) => [
+  // The test's variables may contain paths in the project, such as the source of a bind mount, so translate them to real paths.
+  const testVariables = Object.entries(options.env ?? {}).map(([name, value]) => [
     name,
     pathsOf(sim).real(String(value)),
   ]);
-  const env = { ...process.env, ...valuesOf(variables), ...Object.fromEntries(given) };
+  const env = { ...process.env, ...valuesOf(variables), ...Object.fromEntries(testVariables) };
   const directory = dirname(files[0] ?? '');
-  const isInRoot = !sim.semantics.showsHost && realPathOf(directory) === inputsOf(sim).paths.project;
-  const defaultName = isInRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;
-  const read = readCompose(files, { ...options, env, defaultName }, sim.semantics);
-  const used = { ...read.variables, ...(defaultName !== undefined && { [PROJECT_DIRECTORY]: defaultName }) };
+  const isInProjectRoot = !sim.semantics.showsHost && realPathOf(directory) === inputsOf(sim).paths.project;
+  const defaultName = isInProjectRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;
+  const parsed = readCompose(files, { ...options, env, defaultName }, sim.semantics);
+  const usedVariables = {
+    ...parsed.variables,
+    ...(defaultName !== undefined && { [PROJECT_DIRECTORY]: defaultName }),
+  };
   const project = {
-    ...read,
+    ...parsed,
     // These notes enter the history, so they must not depend on the location of the files.
-    notes: [...read.notes.map((note) => fromFolder(note, read.folder)), ...idleNotes(read)],
-    warnings: [...read.warnings, ...sizeWarnings(read)].map((warning) => fromFolder(warning, read.folder)),
+    notes: [
+      ...parsed.notes.map((note) => fromFolder(note, parsed.folder)),
+      ...ineffectiveSettingNotes(parsed),
+    ],
+    warnings: [...parsed.warnings, ...sizeWarnings(parsed)].map((warning) =>
+      fromFolder(warning, parsed.folder),
+    ),
     variables: Object.fromEntries(
-      Object.entries(used).filter(
+      Object.entries(usedVariables).filter(
         ([name, value]) => !Object.hasOwn(options.env ?? {}, name) && !isSecret(name, value ?? ''),
       ),
     ),
@@ -92,16 +100,16 @@ async function stackOf(
     );
   const stack = await prepareStack(options.templates ? withTemplateSupport(project) : project, images);
   if (options.templates) return { ...stack, commands: testCommandsIn(stack) };
-  const unused = [...stack.services].flatMap(([name, { container }]) =>
+  const unusedCommands = [...stack.services].flatMap(([name, { container }]) =>
     testCommandsOf(name, container.root, container.mounts),
   );
   const hint = 'the services have Antithesis test templates; compose(file, { templates: true }) runs them';
-  const hasTemplates = options.templates === undefined && runnableTemplates(unused).length > 0;
+  const hasTemplates = options.templates === undefined && runnableTemplates(unusedCommands).length > 0;
   return { ...stack, commands: [], imageNotes: [...stack.imageNotes, ...(hasTemplates ? [hint] : [])] };
 }
 
 /** Returns notes about settings that have no effect in virtual time. */
-function idleNotes({ services }: ComposeProject): string[] {
+function ineffectiveSettingNotes({ services }: ComposeProject): string[] {
   return services
     .filter(({ shmSize }) => shmSize !== null)
     .map(({ name }) => `shm_size of ${name} has no effect in virtual time: there is always room in /dev/shm`);

@@ -30,7 +30,7 @@ export interface HealthCheckOptions {
   readonly start: ProgramStart;
   readonly run: RunCommand;
   readonly schedule: Schedule;
-  /** `isUnhealthy` means that `retries` consecutive checks have failed after the start period. */
+  /** Called after each failed check. `isUnhealthy` means that `retries` consecutive checks have failed after the start period. */
   onFailure(how: string, isUnhealthy: boolean): void;
 }
 
@@ -43,36 +43,36 @@ export function checkHealth(
   const started = machine.now;
   let checks = 0;
   let failures = 0;
-  const next = () => machine.at(machine.now + schedule(machine.now - started, checks++), check);
+  const scheduleNext = () => machine.at(machine.now + schedule(machine.now - started, checks++), check);
   const check = () => {
     if (start.isOver()) return;
-    const counts = machine.now - started >= startPeriod;
+    const isPastStartPeriod = machine.now - started >= startPeriod;
     const fail = (how: string) => {
-      if (counts) failures++;
+      if (isPastStartPeriod) failures++;
       onFailure(how, failures >= retries);
-      next();
+      scheduleNext();
     };
     let printed = '';
-    let isLate = false;
+    let hasTimedOut = false;
     const job: Job = {
       name: 'health check',
       onOutput(_, text) {
         printed = `${printed}${text}`.slice(-MAX_OUTPUT);
       },
       onEnd(code) {
-        const how = isLate ? `takes longer than ${timeout / 1e3} s` : `ends with code ${code}`;
+        const how = hasTimedOut ? `takes longer than ${timeout / 1e3} s` : `ends with code ${code}`;
         if (code === 0) start.ready();
         else fail(printed.trim() === '' ? how : `${how}: ${printed.trim()}`);
       },
     };
-    const refused = run(command, job);
-    if (refused !== null) return fail(`can't be run: ${refused}`);
+    const startError = run(command, job);
+    if (startError !== null) return fail(`can't be run: ${startError}`);
     machine.at(machine.now + timeout * MILLISECOND, () => {
       if (job.isOver) return;
-      isLate = true;
+      hasTimedOut = true;
       for (const process of machine.processes.values())
         if (process.job === job) process.signals.receive(signalFrom(null, SIGKILL));
     });
   };
-  next();
+  scheduleNext();
 }

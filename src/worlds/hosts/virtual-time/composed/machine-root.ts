@@ -22,7 +22,9 @@ export function rootOf(container: Container, options: RootOptions): MachineRoot 
   return {
     folder: root,
     owners,
-    mounts: mounts.flatMap((mount, i) => mounted(mount, join(options.folder, String(i)), container, options)),
+    mounts: mounts.flatMap((mount, i) =>
+      toRootMounts(mount, join(options.folder, String(i)), container, options),
+    ),
     readOnly: service.readOnly,
     hostname: service.hostname,
     groups: container.account.groups,
@@ -36,11 +38,14 @@ export function rootOf(container: Container, options: RootOptions): MachineRoot 
   };
 }
 
-/** Kernel and runtime directories. Each machine gets its own, because the real ones differ from run to run. */
+/**
+ * Kernel and runtime directories. A bind mount of them shows the simulated machine's version, because the real directories differ
+ * from run to run.
+ */
 const KERNEL_PATHS = /^\/(proc|sys|dev)(\/|$)/;
 const RUNTIME_PATHS = /^\/(var\/)?run$/;
 
-function mounted(
+function toRootMounts(
   mount: Mount,
   file: string,
   { account }: Container,
@@ -48,15 +53,15 @@ function mounted(
 ): RootMount | RootMount[] {
   const { target } = mount;
   const { sharedVolume, semantics } = options;
-  const starting = (content: RootMount['content'], ownership?: RootMount['ownership']) =>
+  const initialState = (content: RootMount['content'], ownership?: RootMount['ownership']) =>
     semantics.legacyCompose ? {} : { content, ownership };
-  // On the user's machine, the directory of a bind mount has to be writable for the service.
+  // With real Docker, the user would have made a bind-mounted directory writable for the service, so give it that ownership.
   const writable = { user: account.uid, group: account.gid, mode: 0o755 };
   switch (mount.type) {
     case 'tmpfs': {
-      if (semantics.legacyCompose) return inMemory(target);
+      if (semantics.legacyCompose) return memoryMount(target);
       const ownership = { user: mount.uid, group: mount.gid, mode: mount.mode };
-      return { ...inMemory(target), readOnly: mount.readOnly, ownership };
+      return { ...memoryMount(target), readOnly: mount.readOnly, ownership };
     }
     case 'text': {
       const owners = `${file}.owners`;
@@ -67,39 +72,39 @@ function mounted(
       return { target, source: file, owners, kind: 'disk', readOnly: true };
     }
     case 'bind': {
-      if (KERNEL_PATHS.test(mount.source)) return own(target, mount.source);
-      if (RUNTIME_PATHS.test(mount.source)) return inMemory(target);
+      if (KERNEL_PATHS.test(mount.source)) return machineMount(target, mount.source);
+      if (RUNTIME_PATHS.test(mount.source)) return memoryMount(target);
       const source = kindOf(mount.source) === 'empty' ? null : mount.source;
-      const found = { target, source, kind: 'disk', readOnly: mount.readOnly } as const;
-      if (source === null) return { ...found, ...starting('none', writable) };
-      if (source !== '/') return found;
+      const bindMount = { target, source, kind: 'disk', readOnly: mount.readOnly } as const;
+      if (source === null) return { ...bindMount, ...initialState('none', writable) };
+      if (source !== '/') return bindMount;
       const within = (name: string) => posix.join(target, name);
       return [
-        found,
-        ...['proc', 'sys', 'dev'].map((name) => own(within(name), `/${name}`)),
-        ...['run', 'tmp'].map((name) => inMemory(within(name))),
+        bindMount,
+        ...['proc', 'sys', 'dev'].map((name) => machineMount(within(name), `/${name}`)),
+        ...['run', 'tmp'].map((name) => memoryMount(within(name))),
       ];
     }
     case 'volume': {
       const folder = mount.name === null ? undefined : sharedVolume(mount.name);
       const isDirectory = mount.name?.startsWith(SHARED_DIRECTORY);
-      const first = starting(
+      const initial = initialState(
         mount.noCopy ? 'none' : 'image',
         isDirectory ? { ...writable, mode: 0o777 } : undefined,
       );
       if (folder === undefined)
-        return { target, source: null, kind: 'disk', readOnly: mount.readOnly, ...first };
+        return { target, source: null, kind: 'disk', readOnly: mount.readOnly, ...initial };
       const source = join(folder, mount.subpath);
       mkdirSync(source, { recursive: true });
-      return { target, source, kind: 'shared', readOnly: mount.readOnly, ...first };
+      return { target, source, kind: 'shared', readOnly: mount.readOnly, ...initial };
     }
   }
 }
 
-function own(target: string, source: string): RootMount {
+function machineMount(target: string, source: string): RootMount {
   return { target, source, kind: 'own', readOnly: true };
 }
 
-function inMemory(target: string): RootMount {
+function memoryMount(target: string): RootMount {
   return { target, source: null, kind: 'memory', readOnly: false };
 }

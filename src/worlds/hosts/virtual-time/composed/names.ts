@@ -2,8 +2,9 @@ import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { Meaning } from '../../../sim/names/host-names.ts';
 
 /**
- * Maps each name that services use for each other to the hosts that it resolves to, and for whom. The test's other
- * hosts know all names. If one service's name is another's alias on some network, those hosts resolve it to the former.
+ * Maps each name that services use for each other to the hosts that it resolves to, and to the machines that can resolve it. The
+ * test's other hosts can resolve all names. If a name is both a service's name and another service's alias on some network, the
+ * test's hosts resolve it to the service of that name.
  */
 export function namesOf(
   services: ReadonlyMap<string, PlannedService>,
@@ -11,8 +12,8 @@ export function namesOf(
   // A service that shares another's network resolves the same names, so only hosts are considered.
   const hosts = [...services].filter(([name, { container }]) => container.service.host === name);
   const resolvers = new Map<string, Map<string, string[]>>();
-  for (const [service, { known }] of hosts)
-    for (const { to, names } of known) {
+  for (const [service, { known: knownHosts }] of hosts)
+    for (const { to, names } of knownHosts) {
       // Addresses outside the project are unreachable, so their names can be dropped.
       if (!('host' in to)) continue;
       for (const name of names) {
@@ -20,15 +21,15 @@ export function namesOf(
         resolvers.set(name, targets.set(to.host, [...(targets.get(to.host) ?? []), service]));
       }
     }
-  const all = hosts.map(([name]) => name);
-  const meaning = (name: string, host: string, knownTo: readonly string[]): Meaning =>
-    all.includes(name) && name !== host
+  const hostNames = hosts.map(([name]) => name);
+  const mappingFor = (name: string, host: string, knownTo: readonly string[]): Meaning =>
+    hostNames.includes(name) && name !== host
       ? { hosts: [host], knownTo }
-      : { hosts: [host], unknownTo: all.filter((one) => !knownTo.includes(one)) };
+      : { hosts: [host], unknownTo: hostNames.filter((other) => !knownTo.includes(other)) };
   return new Map(
     [...resolvers].map(([name, targets]) => [
       name,
-      [...targets].map(([host, by]) => meaning(name, host, by)),
+      [...targets].map(([host, resolvingHosts]) => mappingFor(name, host, resolvingHosts)),
     ]),
   );
 }

@@ -38,9 +38,9 @@ export function readinessOf(
   let wasHealthy = false;
   return (start) => {
     const { machine, lastEnd, since } = start;
-    const began = machine.now;
+    const startTime = machine.now;
     let reason = lastEnd === null ? '' : `: it has ended with exit code ${lastEnd.code}, ${lastEnd.error}`;
-    machine.at(Math.max(began, since + limit), () =>
+    machine.at(Math.max(startTime, since + limit), () =>
       start.fail(`${service.name} is ${NOT_READY} after ${formatDuration(limit)}${reason}`),
     );
     if (isJob) return () => {};
@@ -52,7 +52,7 @@ export function readinessOf(
       checkHealth(health, {
         start: { ...start, ready },
         run,
-        // After a restart, a long interval would let the system settle before the test continues, which hides bugs.
+        // Poll eagerly after a restart. With a long interval, the system would settle before the test continues, which hides bugs.
         schedule: legacyCompose || wasHealthy ? eagerSchedule : dockerSchedule(health),
         onFailure(how, isUnhealthy) {
           reason = `: its health check ${how}`;
@@ -63,23 +63,23 @@ export function readinessOf(
       });
       return () => {};
     }
-    const open = () => machine.network.ports.owned().filter(({ address }) => !isLoopback(address));
-    const isOpen = (port: number) => open().some((claim) => claim.port === port);
+    const openPorts = () => machine.network.ports.owned().filter(({ address }) => !isLoopback(address));
+    const isOpen = (port: number) => openPorts().some((claim) => claim.port === port);
     const checkPorts = () => {
       if (start.isOver()) return;
       if (ports.length === 0) {
-        // Many files list no port for a service that only other services connect to.
-        if (exposed.length > 0 ? exposed.some(isOpen) : open().length > 0) start.ready();
+        // Many Compose files publish no port for an internal service. Wait for a port that its image exposes, or else for any port.
+        if (exposed.length > 0 ? exposed.some(isOpen) : openPorts().length > 0) start.ready();
         return;
       }
-      const missing = awaited.missing(isOpen, legacyCompose ? 0 : machine.now - began);
+      const missing = awaited.missing(isOpen, legacyCompose ? 0 : machine.now - startTime);
       if (missing === undefined) start.ready();
       else reason = `: nothing listens on its port ${missing}`;
     };
-    machine.at(began, checkPorts);
-    if (ports.length === 0) machine.at(began + LISTEN_TIMEOUT, () => start.ready());
+    machine.at(startTime, checkPorts);
+    if (ports.length === 0) machine.at(startTime + LISTEN_TIMEOUT, () => start.ready());
     else if (!legacyCompose)
-      for (const time of [OTHER_PORTS_WITHIN, FIRST_PORT_WITHIN]) machine.at(began + time, checkPorts);
+      for (const time of [OTHER_PORTS_WITHIN, FIRST_PORT_WITHIN]) machine.at(startTime + time, checkPorts);
     return checkPorts;
   };
 }

@@ -14,8 +14,8 @@ import { readinessOf } from './readiness.ts';
 /**
  * Docker's restart backoff: the delay doubles each time, and resets once the service has stayed up for `STABLE_AFTER`.
  */
-const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
-const LONGEST_PAUSE: Nanos = MINUTE;
+const MIN_RESTART_DELAY: Nanos = 100 * MILLISECOND;
+const MAX_RESTART_DELAY: Nanos = MINUTE;
 const STABLE_AFTER: Nanos = 10 * SECOND;
 
 /** The container in which a service's programs run. */
@@ -38,8 +38,8 @@ export function programOf(
   const { files } = machine;
   const find = ([file = '', ...args]: readonly string[]) =>
     outside(() => programInRoot({ file, args, env: {} }, files, root, surroundings));
-  const run: RunCommand = (asked, job) => {
-    const found = find(asked);
+  const run: RunCommand = (commandLine, job) => {
+    const found = find(commandLine);
     if (typeof found === 'string') return found;
     const { command, env, user, cwd } = found;
     machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
@@ -48,8 +48,8 @@ export function programOf(
   const { service, command } = planned.container;
   const program = find(command);
   if (typeof program === 'string') return `${service.name}: ${program}`;
-  let pause = FIRST_PAUSE;
-  let last = machine.now;
+  let restartDelay = MIN_RESTART_DELAY;
+  let lastExit = machine.now;
   let restarts = 0;
   return {
     ...program,
@@ -63,9 +63,12 @@ export function programOf(
       if (service.restart === 'never' || (service.restart === 'after errors' && end.code === 0)) return null;
       if (restarts++ === service.maxRestarts) return null;
       if (end.code !== 0) onRestart(end);
-      pause = machine.now - last > pause + STABLE_AFTER ? FIRST_PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
-      last = machine.now;
-      return pause;
+      restartDelay =
+        machine.now - lastExit > restartDelay + STABLE_AFTER
+          ? MIN_RESTART_DELAY
+          : Math.min(2 * restartDelay, MAX_RESTART_DELAY);
+      lastExit = machine.now;
+      return restartDelay;
     },
   };
 }

@@ -22,7 +22,7 @@ import { namesOf } from './names.ts';
 import { programOf, type ServiceContainer } from './service-program.ts';
 import { volumesAfterStart } from './volumes-after-start.ts';
 
-/** The parts of a run that starting services needs. */
+/** The parts of a run that are needed to start services. */
 export interface RunOfServices {
   readonly sim: Simulation;
   readonly hosts: { readonly names: readonly NodeId[]; add(name: NodeId): Host };
@@ -51,17 +51,17 @@ export async function startServices(
   const { semantics } = sim;
   for (const value of notes) recording.observe({ f: 'note', value });
   const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
-  const used = names.find((name) => hosts.add(name).isUsed);
-  if (used !== undefined)
-    throw new StartError(`${used} can't become a service any more: something has run there`);
-  const ofServices = new Map(names.map((name): [string, Host] => [name, hosts.add(name)]));
-  const addressOf = (name: string) => ofServices.get(name)!.network.address;
-  const meanings = namesOf(services);
-  for (const [name, meaning] of meanings) lan.names.define(name, meaning);
+  const usedName = names.find((name) => hosts.add(name).isUsed);
+  if (usedName !== undefined)
+    throw new StartError(`${usedName} can't become a service any more: something has run there`);
+  const serviceHosts = new Map(names.map((name): [string, Host] => [name, hosts.add(name)]));
+  const addressOf = (name: string) => serviceHosts.get(name)!.network.address;
+  const nameMappings = namesOf(services);
+  for (const [name, meaning] of nameMappings) lan.names.define(name, meaning);
   const folder = outside(newRunFolder);
   const shared = sharedVolumes(project.services);
-  const made = new Map<string, NewContainer>();
-  // A host comes before the services that share its network, since they depend on it.
+  const containers = new Map<string, NewContainer>();
+  // A service that owns a host comes before the services that share its network, because they depend on it.
   for (const [name, planned] of services) {
     const { container, apart, published } = planned;
     const image = outside(() =>
@@ -73,10 +73,10 @@ export async function startServices(
     );
     const { environment: env, user, workingDir } = container;
     const surroundings = { env, user, folder: workingDir };
-    const own = ofServices.get(name);
-    if (own !== undefined) {
-      own.network.apart = new Set(apart.map(addressOf));
-      own.network.published = new Map(
+    const ownHost = serviceHosts.get(name);
+    if (ownHost !== undefined) {
+      ownHost.network.apart = new Set(apart.map(addressOf));
+      ownHost.network.published = new Map(
         published.map(({ port, host, target }) => [port, { address: addressOf(host), port: target }]),
       );
     }
@@ -90,25 +90,25 @@ export async function startServices(
             planned,
             root: image,
             surroundings,
-            names: meanings,
+            names: nameMappings,
             machines: hosts.names,
             date,
             semantics,
           }),
         )
       : { root: image, output: [] };
-    const host = own
-      ? outside(() => launcher.makeContainer(own, root, surroundings))
-      : made.get(container.service.host)!.host;
-    const machine = own ? host.linux : outside(() => host.addContainer(name, root));
+    const host = ownHost
+      ? outside(() => launcher.makeContainer(ownHost, root, surroundings))
+      : containers.get(container.service.host)!.host;
+    const machine = ownHost ? host.linux : outside(() => host.addContainer(name, root));
     outside(() => makeFolder(workingDir, machine.files));
-    made.set(name, { host, machine, root, surroundings, semantics, output });
+    containers.set(name, { host, machine, root, surroundings, semantics, output });
   }
-  [...made.values()][0]!.machine.files.atEnd.push(() => removeRunFolder(folder));
+  [...containers.values()][0]!.machine.files.atEnd.push(() => removeRunFolder(folder));
   const ready = new Map<string, Promise<void>>();
   const start = async (name: string) => {
     const planned = services.get(name)!;
-    const container = made.get(name)!;
+    const container = containers.get(name)!;
     const program = programOf(planned, container, ({ code, error, log }) =>
       recording.observe({
         f: 'process/exit',
@@ -119,7 +119,7 @@ export async function startServices(
     );
     if (typeof program === 'string') throw new StartError(program);
     const isReady = new Promise<void>((resolve, reject) => {
-      // The callback runs during a machine's event, in which no promise of this realm may settle.
+      // The callback runs during a machine's event, which must not settle the simulator's promises, so settle in a separate event.
       states.awaitReady(container.host.run(program, container.output), (error) =>
         sim.wakeAt(sim.now, () => (error === null ? resolve() : reject(new StartError(error)))),
       );
@@ -135,7 +135,7 @@ export async function startServices(
   await withNotes(project, allReady());
   // Services often do not sync what they write at their first start. Make it durable, so that power losses test what
   // they do afterwards.
-  for (const { machine } of made.values()) machine.disk.syncAll();
+  for (const { machine } of containers.values()) machine.disk.syncAll();
   return names;
 }
 

@@ -15,7 +15,7 @@ echo "{\\"${STOP_FAULTS}\\":{\\"seconds\\":\\"$1\\"}}" >>${LINES_FILE}
 
 /** Gives each service the files and variables that Antithesis provides to programs without an SDK. */
 export function withTemplateSupport(project: ComposeProject): ComposeProject {
-  const supported = (service: ComposeService): ComposeService => {
+  const withSupport = (service: ComposeService): ComposeService => {
     const { place } = service;
     const mounts: Mount[] = [
       { type: 'tmpfs', target: OUTPUT, size: null, readOnly: false, mode: 0o1777, uid: 0, gid: 0, place },
@@ -25,7 +25,7 @@ export function withTemplateSupport(project: ComposeProject): ComposeProject {
     const variables = {
       ANTITHESIS_OUTPUT_DIR: OUTPUT,
       ANTITHESIS_STOP_FAULTS: STOP_PROGRAM,
-      // Suites often redirect the SDK to a file for local runs, which would hide their assertions.
+      // Override the service's own value. Suites often redirect the SDK to a file for local runs, which would hide their assertions.
       [ANTITHESIS_LINES_TO]: LINES_FILE,
     };
     return {
@@ -34,7 +34,7 @@ export function withTemplateSupport(project: ComposeProject): ComposeProject {
       environment: { ...service.environment, ...variables },
     };
   };
-  return { ...project, services: project.services.map(supported) };
+  return { ...project, services: project.services.map(withSupport) };
 }
 
 /** Lists the test commands of all services. Throws a `UsageError` for commands in a service without its own host. */

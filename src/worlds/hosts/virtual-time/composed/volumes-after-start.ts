@@ -29,9 +29,9 @@ export interface NewService {
 }
 
 /**
- * Gives a database the volumes that its first start produces, as after an earlier `docker compose up`. This applies to
- * images that declare a data directory, if all of the service's volumes start empty. The first start runs without the
- * other services; a service that contacts them during it starts with empty volumes in every run.
+ * Fills a database's volumes with the files that its first start produces, as after an earlier `docker compose up`. This applies to
+ * images that declare a data directory, if all of the service's volumes start empty. The first start runs without the other
+ * services. If the service tries to contact them, the result is discarded, and the service starts with empty volumes in every run.
  */
 export function volumesAfterStart(service: NewService): KeptStart {
   const { planned, root, surroundings, name, names, machines, semantics = NEWEST } = service;
@@ -39,9 +39,9 @@ export function volumesAfterStart(service: NewService): KeptStart {
   const folders = root.mounts.filter(isEmptyVolume).map(({ target }) => target);
   const hasData = folders.some((folder) => container.dataFolders.includes(folder));
   // Shared volumes and a mount of `/` cannot be cached, because they keep changing.
-  const hasOther = root.mounts.some(({ kind, source }) => kind === 'shared' || source === '/');
-  // With published ports, the service reaches other services on its own `localhost`.
-  if (!hasData || isJob || hasOther || published.length > 0) return { root, output: [] };
+  const hasUncacheableMount = root.mounts.some(({ kind, source }) => kind === 'shared' || source === '/');
+  // A service with published ports is not cached either, because it reaches other services through its own `localhost`.
+  if (!hasData || isJob || hasUncacheableMount || published.length > 0) return { root, output: [] };
   const withSource = root.mounts.filter(({ source }) => source !== null);
   const { command, health, mounts, service: settings } = container;
   const timing = semantics.legacyCompose
@@ -58,13 +58,13 @@ export function volumesAfterStart(service: NewService): KeptStart {
     name,
     neighbours: machines,
     ...timing,
-    // An hour earlier, so that the service's clock never goes back.
+    // The first start happens an hour before the run, so that the service's clock never goes backwards.
     date: service.date - HOUR / 1e6,
-    // Skip files generated from the Compose file (which have `owners`). They are new in each run, and `mounts` has
-    // their text.
+    // Skip files generated from the Compose file (recognized by `owners`). They are rewritten in each run, and their text is already in
+    // the cache key through `mounts`.
     given: withSource.flatMap(({ kind, source, owners }) => (kind === 'disk' && !owners ? source! : [])),
     how: [
-      // An image's directory is named after its digest.
+      // The image is identified by `root.folder`, which is named after the image's digest.
       ...[root.folder, root.hostname, root.readOnly, root.groups, settings.ulimits, settings.sysctls],
       ...[mounts.map(({ place: _, ...mount }) => mount), command, surroundings, health, settings.ports],
       ...[settings.hasInput, [...names], timing, planned.isAwaited],

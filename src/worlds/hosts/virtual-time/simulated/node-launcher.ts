@@ -31,13 +31,13 @@ export class NodeLauncher implements Launcher {
 
   private find(program: ProgramToRun): ProgramToRun | string {
     const { path, started } = this.options;
-    const own = nodeProgram(program);
-    const found = typeof own === 'string' ? (packageProgram(program, path) ?? own) : own;
+    const direct = nodeProgram(program);
+    const found = typeof direct === 'string' ? (packageProgram(program, path) ?? direct) : direct;
     if (typeof found === 'string' || found.text !== undefined) return found;
     const file = fileAt(found.file);
     if (file !== null) started.add(file);
     else {
-      // Start it anyway, since the test may have written it to the host's disk.
+      // The file is missing on the real disk. Start the program anyway, since the test may have written it to the host's disk.
       const why = commandFor(program.file, [], program.cwd, path);
       const error = `Cannot find module '${found.file}'`;
       started.cannotStart(
@@ -55,13 +55,14 @@ export class NodeLauncher implements Launcher {
     { args, cwd: folder }: ProgramToRun,
     listener: StartListener,
   ): void {
-    const mistake =
+    const usageError =
       args.length > 0 && service.takesArguments !== true
         ? `${service.name} takes no arguments here; got ${args.join(' ')}`
         : missingFor(service, folder);
-    // Installing may run other simulated programs, which is not possible while the test's code is running.
+    // Defer the installation to an event of its own. It may run other simulated programs, which is not possible while the test's code
+    // runs.
     this.sim.at(this.sim.now, () => {
-      if (mistake !== null) listener.refused(mistake);
+      if (usageError !== null) listener.refused(usageError);
       else
         listener.begun(
           host.run({ ...outside(() => service.install(host, folder)), ...(args.length > 0 && { args }) }),

@@ -6,11 +6,11 @@ import { NODE } from '../../../node/process/process-fields.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { fileAt, pathOfTests } from '../../installed-programs/test-path.ts';
 
-/** Commands that may run a Node.js program, as a project's scripts do. */
+/** Commands that may end up running a Node.js program, such as `npm start`. */
 const RUNS_NODE = /^(npm|npx|pnpm|yarn|tsx|ts-node|ts-node-esm|sh|bash)$/;
 
-/** Files of the real machine. */
-const FILES: CommandFiles = {
+/** Gives the command parser access to the real file system. */
+const REAL_FILES: CommandFiles = {
   isFile: (path) => fileAt(path) === path,
   read: (path) => (fileAt(path) === path ? readFileSync(path, 'utf8') : undefined),
   realPath: (path) => realpathSync(path),
@@ -28,9 +28,9 @@ export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
     return withFlags(program, args);
   }
   if (isMissing && RUNS_NODE.test(name)) {
-    const command = commandOf(FILES, name, args, { cwd, env });
+    const command = commandOf(REAL_FILES, name, args, { cwd, env });
     if (command !== 'ENOENT' && !('refused' in command)) return { ...program, ...command };
-  } else if (!isOther(name, file, cwd))
+  } else if (!isNonNodeProgram(name, file, cwd))
     return env.NODE_OPTIONS === undefined ? { ...program, file } : withFlags(program, ['--', file, ...args]);
   return `${[name, ...args].join(' ')} runs no Node program, and the simulator runs only those; other programs must be traced (on Linux, unless the world is sim)`;
 }
@@ -56,12 +56,13 @@ function withFlags(program: ProgramToRun, args: readonly string[]): ProgramToRun
  * Whether the name refers to a program that is not for Node.js: a binary, a script in another language, or a command on
  * the PATH.
  */
-function isOther(name: string, path: string, cwd: string): boolean {
+function isNonNodeProgram(name: string, path: string, cwd: string): boolean {
   const file = fileAt(path);
   if (file === null) return !name.includes('/') && inFolders(name, pathOfTests(cwd)) !== null;
-  const begin = firstLineOf(file);
+  const firstLine = firstLineOf(file);
   return (
-    begin.startsWith('\x7fELF') || (begin.startsWith('#!') && !/\b(node|tsx|ts-node|bun|deno)\b/.test(begin))
+    firstLine.startsWith('\x7fELF') ||
+    (firstLine.startsWith('#!') && !/\b(node|tsx|ts-node|bun|deno)\b/.test(firstLine))
   );
 }
 

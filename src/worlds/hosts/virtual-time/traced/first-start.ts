@@ -27,18 +27,18 @@ const STOP_TIMEOUT = 60 * SECOND;
 const SIGTERM = 15;
 
 /**
- * File names in the directory of a cached start, whose data directories are numbered. The owner lists are written last;
- * if they are missing, the program produced nothing that could be cached.
+ * File names in the cache directory of a first start. Data directory `i` is stored as `i`, and its file owners as `owners<i>`. The
+ * owner lists are written last; if they are missing, the program produced nothing that could be cached.
  */
 const OWNERS = 'owners';
 const OUTPUT = 'output';
 
 /** The name prefix of cached starts, and how many are kept. */
 const PREFIX = 'start-';
-const MAX_KEPT = 16;
+const MAX_CACHED_STARTS = 16;
 
 /**
- * Momus's own code, packed or as sources. It is part of the cache key, because another build may run programs
+ * The directory of Momus's own code, packed or as sources. It is part of the cache key, because another build may run programs
  * differently.
  */
 const OWN_CODE = ['../../../../packed/', '../../../../']
@@ -52,7 +52,7 @@ export interface FirstStart extends Omit<AloneOptions, 'root'> {
   readonly folders: readonly string[];
   /** Real files that the program may read or run, and that can change between runs. */
   readonly given: readonly string[];
-  /** Everything else that determines its behaviour, including the root, as JSON data for the cache key. */
+  /** Any other data that determines the program's behaviour, including its root. It is serialized as JSON for the cache key. */
   readonly how: unknown;
   /** How long the program may take to become ready. */
   readonly readyWithin?: Nanos;
@@ -89,22 +89,24 @@ export function afterFirstStart(first: FirstStart): KeptStart {
   const key = createHash('sha256')
     .update(JSON.stringify([folders, how, date, name, neighbours, versions]))
     .digest('hex');
-  const kept = keptFolder(join(OWN_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) => make(first, into));
-  touchAndEvict(kept, PREFIX, MAX_KEPT);
+  const cacheDirectory = keptFolder(join(OWN_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
+    runFirstStart(first, into),
+  );
+  touchAndEvict(cacheDirectory, PREFIX, MAX_CACHED_STARTS);
   const mounts = new Map(root.mounts.map((mount) => [mount.target, mount]));
   for (const [i, target] of folders.entries()) {
-    const source = join(kept, String(i));
-    const owners = join(kept, `${OWNERS}${i}`);
+    const source = join(cacheDirectory, String(i));
+    const owners = join(cacheDirectory, `${OWNERS}${i}`);
     if (existsSync(owners)) mounts.set(target, { target, source, owners, kind: 'disk', readOnly: false });
   }
-  const output = join(kept, OUTPUT);
+  const output = join(cacheDirectory, OUTPUT);
   return {
     root: { ...root, mounts: [...mounts.values()] },
     output: existsSync(output) ? (JSON.parse(readFileSync(output, 'utf8')) as Printed[]) : [],
   };
 }
 
-/** Calls `afterFirstStart` for a program in an image without a configuration. `name` is its host's name. */
+/** Calls `afterFirstStart` for a program that runs in a plain root directory, without an image configuration. `name` is the host's name. */
 export function withFirstStart(
   name: string,
   root: MachineRoot,
@@ -127,11 +129,11 @@ export function withFirstStart(
 function lastChange(path: string): number {
   const stats = lookAt(path);
   if (stats === null) return 0;
-  const inside = stats.isDirectory() ? namesIn(path).map((name) => lastChange(join(path, name))) : [];
-  return inside.reduce((latest, time) => Math.max(latest, time), stats.ctimeMs);
+  const childTimes = stats.isDirectory() ? namesIn(path).map((name) => lastChange(join(path, name))) : [];
+  return childTimes.reduce((latest, time) => Math.max(latest, time), stats.ctimeMs);
 }
 
-/** Lists a directory. An unreadable one counts as empty, since programs cannot read it either. */
+/** Lists a directory. An unreadable directory counts as empty, since programs cannot read it either. */
 function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder);
@@ -140,9 +142,10 @@ function namesIn(folder: string): string[] {
   }
 }
 
-function make(first: FirstStart, into: string): void {
-  const place = newRunFolder();
-  const { machine, sim, lan } = machineAlone(place, first);
+/** Performs the first start on a separate machine and, if it ends cleanly, stores its directories and output in `into`. */
+function runFirstStart(first: FirstStart, into: string): void {
+  const runFolder = newRunFolder();
+  const { machine, sim, lan } = machineAlone(runFolder, first);
   try {
     first.prepare?.(machine, lan);
     const program = first.program(machine);
@@ -150,11 +153,11 @@ function make(first: FirstStart, into: string): void {
     if (typeof program === 'string' || !endsCleanly(program, machine, { sim, output }, first)) return;
     if (first.isLost?.(machine)) return;
     writeFileSync(join(into, OUTPUT), JSON.stringify(output));
-    for (const [i, folder] of first.folders.entries()) keep(machine, folder, into, i);
+    for (const [i, folder] of first.folders.entries()) copyOut(machine, folder, into, i);
     dateLate(into);
   } finally {
     machine.close();
-    removeRunFolder(place);
+    removeRunFolder(runFolder);
   }
 }
 
@@ -189,8 +192,8 @@ function endsCleanly(
       if (watch === null) isReady = true;
       else watch.onListening();
     },
-    onEnd(how) {
-      code = how;
+    onEnd(exitCode) {
+      code = exitCode;
     },
   };
   const runUntil = (end: number, isOver: () => boolean) => {
@@ -208,19 +211,20 @@ function endsCleanly(
 }
 
 /** Copies a directory out of a machine, and records its file owners. */
-function keep({ files }: VirtualKernel, folder: string, into: string, i: number): void {
-  // Copy its contents up into the machine's own layer first.
+function copyOut({ files }: VirtualKernel, folder: string, into: string, i: number): void {
+  // Marking the directory as moved copies its contents up from the image into the machine's writable layer.
   files.change(folder, 'moved');
   const real = files.realTarget(folder);
   if (lookAt(real) === null) return;
   copyFolder(real, join(into, String(i)));
   const lines: string[] = [];
-  const note = (path: string) => {
+  const recordOwners = (path: string) => {
     const stats = lstatSync(join(real, path));
     const { user, group, mode } = files.owners!.of(stats);
     lines.push(`${JSON.stringify([`/${path}`, user, group, mode])}\n`);
-    if (stats.isDirectory()) for (const name of readdirSync(join(real, path)).sort()) note(join(path, name));
+    if (stats.isDirectory())
+      for (const name of readdirSync(join(real, path)).sort()) recordOwners(join(path, name));
   };
-  note('');
+  recordOwners('');
   writeFileSync(join(into, `${OWNERS}${i}`), lines.join(''));
 }

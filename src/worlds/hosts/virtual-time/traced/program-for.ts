@@ -13,18 +13,18 @@ import { SERVERS } from '../../installed-programs/servers.ts';
 import { FAST_START, installServer } from './servers.ts';
 
 /**
- * Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. A text says why there is none, and
- * what to do. Reads the real disk, and puts the files of a server on that of the machine.
+ * Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. If the program cannot be
+ * found, returns an error message with advice. Reads the real disk, and installs a server's files on the host's disk.
  */
 export function programFor(
-  asked: ProgramToRun,
+  requested: ProgramToRun,
   files: MachineFiles,
   { separateKernels }: Semantics,
   path: readonly string[],
 ): TracedProgram | string {
-  const { file, args, env, cwd } = asked;
+  const { file, args, env, cwd } = requested;
   const home = separateKernels ? HOME : SHARED_HOME;
-  const surroundings = {
+  const fullEnv = {
     ...{ LANG: 'C.UTF-8', TZ: process.env.TZ ?? 'UTC', PYTHONDONTWRITEBYTECODE: '1' },
     ...{
       PATH: files.host ? portablePath(path, files.host.view) : path.join(delimiter),
@@ -39,10 +39,10 @@ export function programFor(
     const binary = placeOf(server.program);
     if (binary === null) return howToGet([server.program]);
     const settings = separateKernels ? [] : (own(FAST_START, file) ?? []);
-    const started = [...installServer(server, binary, env, files), ...settings, ...args];
-    return { file, args, cwd: home, env: surroundings, command: [binary, ...started], ready: server.ready };
+    const serverArgs = [...installServer(server, binary, env, files), ...settings, ...args];
+    return { file, args, cwd: home, env: fullEnv, command: [binary, ...serverArgs], ready: server.ready };
   }
   const found = commandFor(file, args, cwd, path);
   if (typeof found === 'string') return found;
-  return { args, cwd, env: { ...LINE_VARIABLES, ...surroundings }, ...found };
+  return { args, cwd, env: { ...LINE_VARIABLES, ...fullEnv }, ...found };
 }

@@ -14,7 +14,7 @@ const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 const EXECUTABLE = 0o111;
 
-/** Bytes at the start of a program that identify its version, because they contain its build ID. */
+/** The number of leading bytes of a program that are hashed to identify its version. They contain the ELF build ID. */
 const HASHED_BYTES = 1 << 12;
 
 /**
@@ -28,32 +28,32 @@ export function programInRoot(
   surroundings?: Surroundings,
 ): TracedProgram | string {
   const { folder: cwd = '/', user } = surroundings ?? {};
-  const own = surroundings?.env ?? { HOME: '/root', HOSTNAME: hostname };
-  const all = { PATH, ...LINE_VARIABLES, [MESSAGES_TO]: '', ...own, ...env };
-  const places = file.includes('/')
+  const baseEnv = surroundings?.env ?? { HOME: '/root', HOSTNAME: hostname };
+  const fullEnv = { PATH, ...LINE_VARIABLES, [MESSAGES_TO]: '', ...baseEnv, ...env };
+  const candidates = file.includes('/')
     ? [posix.resolve(cwd, file)]
-    : all.PATH.split(':').map((place) => posix.join('/', place, file));
-  const found = places.find((place) => {
-    const stats = lookAt(files.realTarget(place));
+    : fullEnv.PATH.split(':').map((path) => posix.join('/', path, file));
+  const found = candidates.find((path) => {
+    const stats = lookAt(files.realTarget(path));
     return stats?.isFile() && (stats.mode & EXECUTABLE) !== 0;
   });
   if (found === undefined) {
     // This message enters the history, so it omits the path of a service's image, which differs between machines.
     const where = surroundings === undefined ? `${folder}, which is the root of the host` : 'its image';
     return file.includes('/')
-      ? `there is no program ${places[0]} in ${where}`
-      : `there is no program "${file}" in ${where}: it was looked for in ${all.PATH}`;
+      ? `there is no program ${candidates[0]} in ${where}`
+      : `there is no program "${file}" in ${where}: it was looked for in ${fullEnv.PATH}`;
   }
-  return { file: found, args, cwd, user, env: all, command: [found, ...args] };
+  return { file: found, args, cwd, user, env: fullEnv, command: [found, ...args] };
 }
 
 /** Returns a program's path with a short hash, so that a replay can detect a different binary. */
 export function programText({ file }: Pick<TracedProgram, 'file'>, files: MachineFiles): string {
   const real = files.realTarget(file);
-  const opened = openSync(real, 'r');
+  const descriptor = openSync(real, 'r');
   const bytes = Buffer.alloc(HASHED_BYTES);
-  const length = readSync(opened, bytes, 0, HASHED_BYTES, 0);
-  closeSync(opened);
+  const length = readSync(descriptor, bytes, 0, HASHED_BYTES, 0);
+  closeSync(descriptor);
   const hash = createHash('sha256')
     .update(`${lookAt(real)?.size} `)
     .update(bytes.subarray(0, length));

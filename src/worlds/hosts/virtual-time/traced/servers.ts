@@ -6,12 +6,15 @@ import type { ServerDirectories, ServerRecipe } from '../../installed-programs/s
 
 const DIRECTORIES: ServerDirectories = { data: '/node/data', home: '/node/home', sockets: '/tmp' };
 
-/** Arguments that let a server start with fewer system calls, and change nothing that clients can see. Not used under `Semantics.separateKernels`. */
+/**
+ * Arguments that let a server start with fewer system calls, without any effect that clients can see. Older stored runs
+ * (`Semantics.separateKernels`) do not use them.
+ */
 export const FAST_START: Readonly<Record<string, readonly string[]>> = {
   postgres: [
     // PostgreSQL probes the limit of open files by opening them one by one.
     ...['-c', 'max_files_per_process=100'],
-    // This is its default. With `mmap`, it would first write every page of shared memory.
+    // `posix` is PostgreSQL's default. With `mmap`, the server would first write every page of shared memory.
     ...['-c', 'dynamic_shared_memory_type=posix'],
   ],
 };

@@ -21,16 +21,13 @@ import { programFor } from './program-for.ts';
 import { programInRoot, programText } from './program-in-root.ts';
 import { withoutMessages } from './without-messages.ts';
 
-/**
- * The directory of the node programs of built-in systems. They are written for the simulator, and are simulated even
- * here.
- */
-const OWN = fileURLToPath(new URL('../../../../run/', import.meta.url));
+/** Programs in this directory run the actors of built-in systems. They are written for the simulator, so they are never traced. */
+const BUILT_IN_PROGRAMS = fileURLToPath(new URL('../../../../run/', import.meta.url));
 
 /** An image that a test has given a host as its root directory. */
 export interface HostRoot {
   readonly root: MachineRoot;
-  /** Directories in which the host's first program finds the files that its first start creates. */
+  /** Directories that are prefilled with the cached result of the program's first start (`first-start.ts`). */
   readonly kept: readonly string[];
 }
 
@@ -72,13 +69,13 @@ export class TracedLauncher implements Launcher, TracedRun {
       traced.nameHosts(network.names.hostsFile(name));
   }
 
-  start(host: Host, asked: ProgramToRun, listener: StartListener): void {
-    if (asked.file.startsWith(OWN)) {
-      listener.begun(host.run(asked));
+  start(host: Host, requested: ProgramToRun, listener: StartListener): void {
+    if (requested.file.startsWith(BUILT_IN_PROGRAMS)) {
+      listener.begun(host.run(requested));
       return;
     }
-    const program = asked.input === undefined ? asked : this.withDatabase(host, asked);
-    // Preparing its files can take real time, so do it after the test's code has yielded.
+    const program = requested.input === undefined ? requested : this.withPostgresClientEnv(host, requested);
+    // Preparing the program's files can take real time, so do it in a separate event, after the test's code has yielded.
     this.sim.at(this.sim.now, () => {
       this.prepareRoot(host, program);
       const traced = this.tracedHostOf(host);
@@ -101,13 +98,13 @@ export class TracedLauncher implements Launcher, TracedRun {
   }
 
   /**
-   * Sets the variables with which `psql` and similar clients connect to the host's PostgreSQL as its owner, for a
-   * user's interactive commands.
+   * Adds the variables with which `psql` and similar clients connect to the host's PostgreSQL as its owner. This is for the user's
+   * interactive commands.
    */
-  private withDatabase(host: Host, program: ProgramToRun): ProgramToRun {
-    // These are the variables of the official image.
-    const { POSTGRES_USER: owner = 'postgres', ...own } = this.surroundings.get(host)?.env ?? {};
-    const { POSTGRES_DB: database = owner, POSTGRES_PASSWORD: password = '' } = own;
+  private withPostgresClientEnv(host: Host, program: ProgramToRun): ProgramToRun {
+    // The official PostgreSQL image takes its user, database and password from these variables.
+    const { POSTGRES_USER: owner = 'postgres', ...serviceEnv } = this.surroundings.get(host)?.env ?? {};
+    const { POSTGRES_DB: database = owner, POSTGRES_PASSWORD: password = '' } = serviceEnv;
     const client = { PGHOST: 'localhost', PGUSER: owner, PGDATABASE: database, PGPASSWORD: password };
     return { ...program, env: { ...client, ...program.env } };
   }
@@ -165,22 +162,22 @@ export class TracedLauncher implements Launcher, TracedRun {
   }
 
   private tracedHostOf(host: Host): TracedHost {
-    const known = this.tracedHosts.get(host);
-    if (known !== undefined) return known;
+    const existing = this.tracedHosts.get(host);
+    if (existing !== undefined) return existing;
     this.options.onNewHost?.(this, this.rootOf(host) !== undefined);
     const folder = join(this.folder, String(this.tracedHosts.size));
     const { sim, options } = this;
     const { listener, recording } = options;
-    const own = {
+    const hostOptions = {
       folder,
       date: options.date,
       ...options.scheduling,
       root: this.rootOf(host),
-      // Skip files in the run's directory, which its own programs created.
+      // Record each executed program, except for files in the run's directory, which the run itself created.
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
     };
-    const traced = new TracedHost(sim, host, withoutMessages(listener), own);
+    const traced = new TracedHost(sim, host, withoutMessages(listener), hostOptions);
     this.tracedHosts.set(host, traced);
     this.sim.machines.set(host.name, traced);
     traced.nameHosts(host.network.names.hostsFile(host.name));

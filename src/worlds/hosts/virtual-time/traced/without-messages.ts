@@ -3,8 +3,8 @@ import { messageLine } from '../../../../core/world/program-lines.ts';
 import type { HostListener } from '../../../node/machine/host.ts';
 
 /**
- * Wraps a listener so that the messages of traced programs to their test are removed from their output and passed on as
- * lines.
+ * Traced programs send messages to their test as output lines that start with `MARK`. This wraps a listener so that those lines go
+ * to `onLine` instead of `onOutput`.
  */
 export function withoutMessages(listener: HostListener): HostListener {
   return {

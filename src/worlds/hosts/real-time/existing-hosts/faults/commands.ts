@@ -7,7 +7,7 @@ import type { Command } from '../../../../../core/function-test/test-file/runnin
 import { removeTree } from '../../../../../core/runtime/remove.ts';
 import { stretched } from '../../../../../core/watchdog/deadline.ts';
 
-/** Timeout for a command. It is long because pods are slow. */
+/** The timeout for a command. It is long because commands on Kubernetes pods are slow. */
 const TIMEOUT_MS = 120_000;
 
 /** Number of lines shown from a failed command's output. */
@@ -22,8 +22,8 @@ export async function execute(name: string, command: Command, names: Names): Pro
     await command(names.host, names.other);
     return;
   }
-  const line = command.replace(/\{(\w+)\}/g, (whole, word: string) =>
-    Object.hasOwn(names, word) ? names[word as keyof Names] : whole,
+  const line = command.replace(/\{(\w+)\}/g, (placeholder, key: string) =>
+    Object.hasOwn(names, key) ? names[key as keyof Names] : placeholder,
   );
   const { how, output } = await run(line);
   if (how !== null)
@@ -31,9 +31,9 @@ export async function execute(name: string, command: Command, names: Names): Pro
 }
 
 /**
- * Runs a command line until its shell exits. `how` describes a failure, and is null on success. Background programs,
- * such as a server that it starts, must keep running, so they write to a file that outlives this process, and are
- * detached from the terminal's Ctrl-C.
+ * Runs a command line until its shell exits. `how` describes a failure, and is null on success.
+ * The command may start a server in the background, which must outlive this process. The output therefore goes to a file instead of
+ * a pipe, and the shell is detached so that Ctrl-C does not reach it.
  */
 async function run(line: string): Promise<{ readonly how: string | null; readonly output: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'momus-command-'));

@@ -24,18 +24,16 @@ interface FaultTarget extends Pick<HostProvider, 'victims' | 'ready' | 'can'> {
   locate(host: NodeId): void;
 }
 
-/**
- * Injects faults into existing hosts, with the user's command if there is one, and otherwise as the remote world does.
- */
+/** Injects faults into existing hosts. It runs the user's command for a fault if there is one, and otherwise uses the remote world. */
 export class FaultInjector {
   private readonly hosts: FaultTarget;
   private readonly onKilled: (host: NodeId) => void;
-  /** Faults that have yet to be undone. */
+  /** `dead`, `paused` and `cuts` hold the faults that have yet to be undone. */
   private readonly dead = new Set<NodeId>();
   private readonly paused = new Set<NodeId>();
   private readonly cuts = new Set<string>();
   /** Commands in progress. */
-  private readonly busy = new Set<Promise<unknown>>();
+  private readonly runningCommands = new Set<Promise<unknown>>();
 
   constructor(hosts: FaultTarget, onKilled: (host: NodeId) => void) {
     this.hosts = hosts;
@@ -46,7 +44,7 @@ export class FaultInjector {
     refuseForeign('running', fault);
     const { remotes, options } = this.hosts;
     if (remotes !== undefined && isHostFault(fault) && !hasCommand(fault.kind, options))
-      return injectOnHosts(remotes, forClients(fault), dataOn(remotes));
+      return injectOnHosts(remotes, forClients(fault), dataDirectoriesOf(remotes));
     switch (fault.kind) {
       case 'process/kill':
       case 'disk/lose-unsynced':
@@ -63,11 +61,14 @@ export class FaultInjector {
         if (!this.paused.delete(fault.node)) return 'was not paused';
         return this.command('resume', fault.node);
       case 'network/cut':
-        return this.onLinks('cut', cutLinks(fault.grudge));
+        return this.changeLinks('cut', cutLinks(fault.grudge));
       case 'network/heal':
-        return this.onLinks('heal', fault.grudge === undefined ? this.currentCuts() : cutLinks(fault.grudge));
+        return this.changeLinks(
+          'heal',
+          fault.grudge === undefined ? this.currentCuts() : cutLinks(fault.grudge),
+        );
       case 'network/reset':
-        return this.onLinks(
+        return this.changeLinks(
           'reset',
           fault.links.flatMap(([from, to]): Link[] => [
             [from, to],
@@ -98,50 +99,50 @@ export class FaultInjector {
       'members/join': null,
       'network/unshape': null,
       'disk/heal': null,
-      'clock/reset': () => [remotes && healHosts(remotes, dataOn(remotes))],
+      'clock/reset': () => [remotes && healHosts(remotes, dataDirectoriesOf(remotes))],
       'process/resume': () => [...this.paused].map((node) => this.inject({ kind: 'process/resume', node })),
       'network/heal': () => (this.cuts.size === 0 ? [] : [this.inject({ kind: 'network/heal' })]),
       'process/start': () => [...this.dead].map((node) => this.inject({ kind: 'process/start', node })),
     };
-    const ends = await Promise.allSettled(Object.values(healing).flatMap((heal) => heal?.()));
-    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    const results = await Promise.allSettled(Object.values(healing).flatMap((heal) => heal?.()));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   /** Undoes every fault, including those whose commands are still in progress. */
   async close(): Promise<void> {
-    await Promise.allSettled(this.busy);
+    await Promise.allSettled(this.runningCommands);
     await this.healAll();
   }
 
   private async restart(host: NodeId): Promise<string> {
     const { hosts } = this;
-    const isStarted = hosts.options.start !== undefined || hosts.isRemote(host);
-    if (isStarted) await this.command('start', host);
+    const hasStartCommand = hosts.options.start !== undefined || hosts.isRemote(host);
+    if (hasStartCommand) await this.command('start', host);
     if (hosts.isRemote(host)) hosts.locate(host);
     await hosts.ready(host);
-    return isStarted ? 'started' : 'came back by itself';
+    return hasStartCommand ? 'started' : 'came back by itself';
   }
 
   private async command(name: CommandName, host: NodeId, other = ''): Promise<string> {
     const { places, options, remotes } = this.hosts;
     // A host without an address runs only functions of the test, so it needs no command.
     if (!places.has(host)) return 'done';
-    const addressOf = (one: NodeId) => places.get(one)?.host ?? one;
+    const addressOf = (id: NodeId) => places.get(id)?.host ?? id;
     const names = { host, address: addressOf(host), other, otherAddress: addressOf(other) };
     const command = options[name];
     const execution =
       command === undefined ? remotes!.change(host, name as ServiceChange) : execute(name, command, names);
-    this.busy.add(execution);
-    await execution.finally(() => this.busy.delete(execution));
+    this.runningCommands.add(execution);
+    await execution.finally(() => this.runningCommands.delete(execution));
     return 'done';
   }
 
-  private async onLinks(name: 'cut' | 'heal' | 'reset', links: readonly Link[]): Promise<string> {
+  private async changeLinks(name: 'cut' | 'heal' | 'reset', links: readonly Link[]): Promise<string> {
     const command = this.hosts.options[name]!;
-    const between = links.filter((link) => link.every((end) => this.hosts.places.has(end)));
+    const addressableLinks = links.filter((link) => link.every((end) => this.hosts.places.has(end)));
     const isolated = isPairwise(command) ? [] : this.isolatedBy(links);
     const isPossible = isPairwise(command)
-      ? between.length > 0
+      ? addressableLinks.length > 0
       : links.every((link) => link.some((end) => isolated.includes(end)));
     if (!isPossible)
       throw new Error(
@@ -153,7 +154,7 @@ export class FaultInjector {
       if (name === 'cut') this.cuts.add(link.join('\n'));
       else this.cuts.delete(link.join('\n'));
     }
-    if (isolated.length === 0) for (const [from, to] of between) await this.command(name, to, from);
+    if (isolated.length === 0) for (const [from, to] of addressableLinks) await this.command(name, to, from);
     for (const host of isolated) await this.command(name, host);
     return 'done';
   }
@@ -166,10 +167,9 @@ export class FaultInjector {
     const isolated = this.hosts.victims.filter((host) =>
       others(host).every((other) => has(host, other) && has(other, host)),
     );
-    // With two hosts, both look isolated. The one that the test named is the one that appears in every link, including
-    // the links to the test.
-    const named = isolated.find((host) => links.every((link) => link.includes(host)));
-    return named === undefined ? isolated : [named];
+    // With two hosts, both look isolated. The intended host is the host that appears in every link, including the links to the test.
+    const intended = isolated.find((host) => links.every((link) => link.includes(host)));
+    return intended === undefined ? isolated : [intended];
   }
 
   private currentCuts(): Link[] {
@@ -189,6 +189,6 @@ function forClients(fault: HostFault): HostFault {
   return withLinks(fault, (links) => links.map(([from, to]): Link => [nameOf(from), nameOf(to)]));
 }
 
-function dataOn(remotes: RemoteHosts): (host: NodeId) => string | undefined {
+function dataDirectoriesOf(remotes: RemoteHosts): (host: NodeId) => string | undefined {
   return (host) => remotes.host(host).remote.data;
 }

@@ -33,9 +33,7 @@ const EXAMPLES: Readonly<Record<CommandName, string>> = {
   reset: 'ssh {address} ss --kill state established',
 };
 
-/**
- * Returns true if the user's commands or the remote hosts can inject this kind of fault, or else the reason why not.
- */
+/** Returns true if the user's commands or the remote hosts can inject this kind of fault, and otherwise the reason why they cannot. */
 export function canInject(
   fault: FaultKind,
   options: RunningOptions,
@@ -47,7 +45,8 @@ export function canInject(
   const name = COMMAND_FOR[fault];
   if (name === undefined)
     return "there is no command for it; Momus does it by itself on hosts such as 'ssh://db1.test'";
-  // Many hosts restart on their own: pods, systemd services, containers with a restart policy.
+  // `start` needs no command of its own, since many hosts restart by themselves: pods, systemd services, containers with a restart
+  // policy.
   if (name === 'start' && options.kill !== undefined) return true;
   for (const needed of [name, UNDONE_BY[name]])
     if (needed !== undefined && options[needed] === undefined)
@@ -55,7 +54,7 @@ export function canInject(
   return true;
 }
 
-/** Whether the user has given a command for this fault. It takes precedence over Momus's own means. */
+/** Whether the user has given a command for this fault. The user's command takes precedence over the built-in implementation. */
 export function hasCommand(fault: FaultKind, options: RunningOptions): boolean {
   const name = COMMAND_FOR[fault];
   return name !== undefined && options[name] !== undefined;

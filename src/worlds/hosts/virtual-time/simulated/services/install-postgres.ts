@@ -16,7 +16,7 @@ const PACKAGE = '@electric-sql/pglite';
 const DATA = '/var/lib/postgresql/data';
 
 /** The files of initialized databases, keyed by the real directory in which they are cached. */
-const made = new Map<string, HostFolder>();
+const databases = new Map<string, HostFolder>();
 
 /** Installs PostgreSQL on a machine, with a new database, unless it is already there. Reads the real disk. */
 export function installPostgres(host: Host, folder: string): ProgramToRun {
@@ -37,15 +37,18 @@ function programIn(folder: string, ...args: string[]): ProgramToRun {
  */
 function newDatabase(folder: string): HostFolder {
   const main = createRequire(join(folder, 'test')).resolve(PACKAGE);
-  const home = main.slice(0, main.lastIndexOf(PACKAGE) + PACKAGE.length);
-  const { version } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'));
+  const packageRoot = main.slice(0, main.lastIndexOf(PACKAGE) + PACKAGE.length);
+  const { version } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
   const [major] = process.versions.node.split('.');
   const name = `postgres-${version}-node${major}`;
-  const beside = join(dirname(dirname(home)), '.cache', 'momus');
-  const path = join(existsSync(join(beside, name)) || isWritable(beside) ? beside : OWN_CACHE, name);
+  const projectCache = join(dirname(dirname(packageRoot)), '.cache', 'momus');
+  const path = join(
+    existsSync(join(projectCache, name)) || isWritable(projectCache) ? projectCache : OWN_CACHE,
+    name,
+  );
   keptFolder(path, (draft) => makeDatabase(folder, draft));
-  let database = made.get(path);
-  if (database === undefined) made.set(path, (database = new HostFolder(path)));
+  let database = databases.get(path);
+  if (database === undefined) databases.set(path, (database = new HostFolder(path)));
   return database;
 }
 

@@ -4,7 +4,7 @@ import { Host } from '../../../../node/machine/host.ts';
 import { Simulation } from '../../../../sim/simulation.ts';
 import { Lan } from '../../../../sim/sockets/lan.ts';
 
-/** A Thursday in 2026. */
+/** The fixed start date of the separate simulation, which keeps its result deterministic. */
 const DATE = Date.UTC(2026, 0, 1);
 
 const NAME = 'alone';

@@ -56,9 +56,9 @@ export function serviceCalled(name: string): Service | undefined {
 export function missingFor({ name, packages }: Service, folder: string): string | null {
   const file = join(folder, 'test');
   const { resolve } = createRequire(file);
-  const missing = Object.keys(packages).filter((one) => {
+  const missing = Object.keys(packages).filter((packageName) => {
     try {
-      resolve(one);
+      resolve(packageName);
       return false;
     } catch {
       return true;
@@ -66,10 +66,10 @@ export function missingFor({ name, packages }: Service, folder: string): string 
   });
   if (missing.length > 0)
     return `the simulator's ${name} is not installed: npm install --save-dev ${missing.join(' ')}; on Linux the real one runs if it is there (on Debian apt-get install ${SERVER_PROGRAMS[name]!.package})`;
-  for (const [one, oldest] of Object.entries(packages)) {
-    const version = versionFrom(file, one);
+  for (const [packageName, oldest] of Object.entries(packages)) {
+    const version = versionFrom(file, packageName);
     if (version !== null && isOlder(version, oldest))
-      return `${name} needs ${one} ${oldest} or newer, and ${version} is installed: npm install --save-dev ${one}@latest`;
+      return `${name} needs ${packageName} ${oldest} or newer, and ${version} is installed: npm install --save-dev ${packageName}@latest`;
   }
   return null;
 }

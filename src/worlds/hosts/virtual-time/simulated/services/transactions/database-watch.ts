@@ -12,7 +12,10 @@ export interface DatabaseReports {
   onIdle(client: number): void;
 }
 
-/** Records where simulated databases may hide conflicts, since all their clients share one session. */
+/**
+ * Records when the emulated database may have hidden a conflict. All its clients share one session, so transactions never run
+ * concurrently.
+ */
 export class DatabaseWatch {
   private readonly observe: (observation: Observation) => void;
   private readonly databases = new Map<NodeId, Overlaps>();
@@ -22,7 +25,7 @@ export class DatabaseWatch {
     this.observe = observe;
   }
 
-  /** Creates the receiver for a database that starts or restarts on this machine. */
+  /** Creates the report callbacks for a database that starts or restarts on this machine. */
   reportsOf(node: NodeId): DatabaseReports {
     const overlaps =
       this.databases.get(node) ?? new Overlaps((table) => this.reportOnce(KEPT_APART, node, { table }));
@@ -37,9 +40,9 @@ export class DatabaseWatch {
 
   /** Records the first event of each kind per node. */
   private reportOnce(f: string, node: NodeId, value: unknown): void {
-    const what = `${f} ${node}`;
-    if (this.reported.has(what)) return;
-    this.reported.add(what);
+    const key = `${f} ${node}`;
+    if (this.reported.has(key)) return;
+    this.reported.add(key);
     this.observe({ f, node, value });
   }
 }

@@ -2,20 +2,19 @@ import { Schema } from './schema.ts';
 import { type Access, ANY, accessOf } from './statement.ts';
 import { statementsIn } from './words.ts';
 
-/** A client's statements from the first one until it next has no open transaction. */
+/** A transaction, or a statement outside any transaction: all that a client sends until it is next idle. */
 interface Unit {
   readonly accesses: Access[];
   /** The units that overlapped this one in time. */
-  readonly others: Set<Unit>;
+  readonly overlapping: Set<Unit>;
   isSerializable: boolean;
   isOver: boolean;
 }
 
 /**
- * Finds transactions that could conflict in a database that ran them concurrently. Every isolation anomaly involves an
- * anti-dependency (Adya 1999, section 4.2): one transaction reads data that a concurrent one changes, and also does
- * more than that read. The check compares tables rather than rows, so it may report transactions that would not
- * conflict.
+ * Finds transactions that could conflict if the database ran them concurrently. Every isolation anomaly involves an anti-dependency
+ * (Adya 1999, section 4.2): one transaction reads data that a concurrent transaction changes, and the reader also does something
+ * besides that read. The check compares tables rather than rows, so it may report transactions that would not conflict.
  */
 export class Overlaps {
   private readonly schema = new Schema();
@@ -44,11 +43,11 @@ export class Overlaps {
     if (unit === undefined) return;
     this.open.delete(client);
     unit.isOver = true;
-    for (const other of unit.others) {
+    for (const other of unit.overlapping) {
       if (!other.isOver) continue;
-      // The two are never compared again.
-      other.others.delete(unit);
-      unit.others.delete(other);
+      // Each pair is compared only once, when the later unit ends.
+      other.overlapping.delete(unit);
+      unit.overlapping.delete(other);
       const table = conflictingTable(unit, other) ?? conflictingTable(other, unit);
       if (table !== undefined) this.onFound(table);
     }
@@ -60,9 +59,9 @@ export class Overlaps {
   }
 
   private begin(client: number): Unit {
-    const others = new Set(this.open.values());
-    const unit: Unit = { accesses: [], others, isSerializable: false, isOver: false };
-    for (const other of others) other.others.add(unit);
+    const overlapping = new Set(this.open.values());
+    const unit: Unit = { accesses: [], overlapping, isSerializable: false, isOver: false };
+    for (const other of overlapping) other.overlapping.add(unit);
     this.open.set(client, unit);
     return unit;
   }

@@ -1,27 +1,27 @@
 import { nameAt, unquoted } from './words.ts';
 
 /** The SQL keywords with which a function can access tables. */
-const TOUCHES = /\b(select|insert|update|delete|merge|perform|execute|call|truncate)\b/;
+const TABLE_ACCESS = /\b(select|insert|update|delete|merge|perform|execute|call|truncate)\b/;
 
 /** The parts of a database's schema that determine which tables a statement touches, learned from DDL statements. */
 export class Schema {
   /** The single-column unique keys of each table. */
   private readonly keys = new Map<string, Set<string>>();
   /** Functions and views that may touch any table. */
-  private readonly hiding = new Set<string>();
-  /** Tables with triggers that call such functions, or with rules. */
-  private readonly triggering = new Set<string>();
+  private readonly opaqueObjects = new Set<string>();
+  /** Tables that have rules, or triggers that call a function in `opaqueObjects`. */
+  private readonly triggeringTables = new Set<string>();
   private hasCascades = false;
 
   /** Updates the schema from a CREATE or ALTER statement. */
   learn(words: readonly string[]): void {
     if (words[0] !== 'create' && words[0] !== 'alter') return;
     const kind = words.findIndex((word) => /^(table|index|view|function|procedure|trigger|rule)$/.test(word));
-    const defined = nameAt(words, after(words, kind + 1, ['if', 'not', 'exists', 'only']));
+    const defined = nameAt(words, skipWords(words, kind + 1, ['if', 'not', 'exists', 'only']));
     if (kind < 0 || defined === undefined) return;
-    const on = nameAt(words, words.indexOf('on', kind) + 1)?.name ?? '';
-    const isHiding = words.some(
-      (word) => this.hiding.has(unquoted(word)) || (word.startsWith('$') && TOUCHES.test(word)),
+    const table = nameAt(words, words.indexOf('on', kind) + 1)?.name ?? '';
+    const isOpaque = words.some(
+      (word) => this.opaqueObjects.has(unquoted(word)) || (word.startsWith('$') && TABLE_ACCESS.test(word)),
     );
     switch (words[kind]) {
       case 'table':
@@ -29,18 +29,18 @@ export class Schema {
         break;
       case 'index':
         if (words[1] === 'unique' && !words.includes('where'))
-          this.learnKey(on, words, words.indexOf('(', kind));
+          this.learnKey(table, words, words.indexOf('(', kind));
         break;
       case 'view':
-        this.hiding.add(defined.name);
+        this.opaqueObjects.add(defined.name);
         break;
       case 'trigger':
       case 'rule':
-        if (isHiding || words[kind] === 'rule') this.triggering.add(on);
+        if (isOpaque || words[kind] === 'rule') this.triggeringTables.add(table);
         break;
       // A function or procedure. Unless its body is dollar-quoted, it cannot be inspected and may touch any table.
       default:
-        if (isHiding || !words.some((word) => word.startsWith('$'))) this.hiding.add(defined.name);
+        if (isOpaque || !words.some((word) => word.startsWith('$'))) this.opaqueObjects.add(defined.name);
     }
   }
 
@@ -49,13 +49,14 @@ export class Schema {
     return this.keys.get(table)?.has(column) === true;
   }
 
+  /** Whether the named function or view may touch any table. */
   hides(name: string): boolean {
-    return this.hiding.has(name);
+    return this.opaqueObjects.has(name);
   }
 
   /** Whether changing the table may change other tables, through triggers or cascades. */
   spreads(table: string, isDeletion: boolean): boolean {
-    return this.triggering.has(table) || (isDeletion && this.hasCascades);
+    return this.triggeringTables.has(table) || (isDeletion && this.hasCascades);
   }
 
   private learnTable(table: string, words: readonly string[]): void {
@@ -64,7 +65,7 @@ export class Schema {
       const end = word === 'unique' ? i + 1 : word === 'primary' ? i + 2 : 0;
       if (end === 0) continue;
       if (words[end] === '(') this.learnKey(table, words, end);
-      else this.addKey(table, nameAt(words, beginOfColumn(words, i))?.name);
+      else this.addKey(table, nameAt(words, columnStart(words, i))?.name);
     }
   }
 
@@ -80,14 +81,14 @@ export class Schema {
 }
 
 /** Returns the index of the first word from `at` on that is not in `skipped`. */
-function after(words: readonly string[], at: number, skipped: readonly string[]): number {
+function skipWords(words: readonly string[], at: number, skipped: readonly string[]): number {
   let i = at;
   while (skipped.includes(words[i] ?? '')) i++;
   return i;
 }
 
 /** Returns the index at which the column definition that contains the word at `at` starts. */
-function beginOfColumn(words: readonly string[], at: number): number {
+function columnStart(words: readonly string[], at: number): number {
   let depth = 0;
   for (let i = at; i > 0; i--) {
     if (words[i] === ')') depth++;

@@ -6,28 +6,28 @@ export const ANY = '*';
 
 /** The tables that a statement touches. */
 export interface Access {
-  /** The tables that it reads without a lock, so that others may change the rows before its transaction ends. */
+  /** The tables that the statement reads without a lock, so that other transactions may change the rows before its transaction ends. */
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
 }
 
 /** Statements that control sessions and transactions. */
-const TOUCHES_NOTHING =
+const CONTROL_STATEMENT =
   /^(begin|start|commit|end|rollback|abort|savepoint|release|set|reset|show|discard|listen|unlisten|notify|deallocate)$/;
 
 /** Infers from its text the tables that a statement touches. Returns undefined for a control statement. */
 export function accessOf(words: readonly string[], schema: Schema): Access | undefined {
-  if (TOUCHES_NOTHING.test(words[0]!)) return undefined;
+  if (CONTROL_STATEMENT.test(words[0]!)) return undefined;
   const writes = new Set(words.flatMap((_, i) => (isBeforeTarget(words, i) ? namesAt(words, i + 1) : [])));
   if (words[0] === 'copy' && words.includes('from')) for (const table of namesAt(words, 1)) writes.add(table);
   const isDeletion = words.includes('delete');
-  const isHidden = words.some((word) => schema.hides(unquoted(word)));
-  if (isHidden || /^(do|call|execute)$/.test(words[0]!))
+  const isOpaque = words.some((word) => schema.hides(unquoted(word)));
+  if (isOpaque || /^(do|call|execute)$/.test(words[0]!))
     return { reads: new Set([ANY]), writes: new Set([ANY]) };
   if ([...writes].some((table) => schema.spreads(table, isDeletion))) writes.add(ANY);
-  const skipping = words.indexOf('locked') - 1;
+  const skipIndex = words.indexOf('locked') - 1;
   // A SKIP LOCKED query, as job queues use, conflicts with nothing.
-  const queueSource = words[skipping] === 'skip' ? words.lastIndexOf('from', skipping) : -1;
+  const queueSource = words[skipIndex] === 'skip' ? words.lastIndexOf('from', skipIndex) : -1;
   const reads = words.flatMap((_, i) =>
     isBeforeSource(words, i) && i !== queueSource ? namesAt(words, i + 1) : [],
   );
