@@ -3,5 +3,5 @@ import { maelstrom } from '../worlds/stdio/maelstrom/system.ts';
 import { simSystems } from './algorithms/registry.ts';
 import { linuxSystems } from './servers/registry.ts';
 
-/** Every built-in system by its name. */
+/** All built-in systems, by name. */
 export const systems: Readonly<Record<string, System>> = { ...simSystems, ...linuxSystems, maelstrom };

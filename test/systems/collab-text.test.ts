@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { randomOf } from '../../src/core/world/random.ts';
 import { Replica, Server } from '../../src/systems/algorithms/collab-text/replica.ts';
-import { type Edit, perform, transform } from '../../src/systems/algorithms/collab-text/transform.ts';
+import { applyEdit, type Edit, transform } from '../../src/systems/algorithms/collab-text/transform.ts';
 import { seeds } from '../effort.ts';
 
 const NONE: ReadonlySet<string> = new Set();
@@ -19,8 +19,8 @@ function editsOf(author: string): Edit[] {
 function diamonds(bugs: ReadonlySet<string>): string[] {
   return editsOf('n1').flatMap((a) =>
     editsOf('n2').flatMap((b) => {
-      const one = perform(perform(TEXT, a), transform(b, a, bugs));
-      const other = perform(perform(TEXT, b), transform(a, b, bugs));
+      const one = applyEdit(applyEdit(TEXT, a), transform(b, a, bugs));
+      const other = applyEdit(applyEdit(TEXT, b), transform(a, b, bugs));
       return one.join() === other.join() ? [] : [`${a.kind} ${b.kind}`];
     }),
   );

@@ -49,7 +49,7 @@ test('an older transaction takes a lock from a younger one, which is aborted wit
 test('a transaction that is about to commit keeps its locks, from an older one too', () => {
   const { locks, told, ask } = table();
   ask('b', 'x');
-  locks.commits('b');
+  locks.markCommitting('b');
   ask('a', 'x');
   expect(told).toEqual(['b x']);
   locks.release('b');

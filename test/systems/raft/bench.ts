@@ -8,7 +8,7 @@ import {
 } from '../../../src/core/world/node-program.ts';
 import { readParameters } from '../../../src/core/world/parameters.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
-import { type BugName, switches } from '../../../src/systems/algorithms/raft/bugs.ts';
+import { type BugName, bugFlags } from '../../../src/systems/algorithms/raft/bugs.ts';
 import type { Body, Entry } from '../../../src/systems/algorithms/raft/entry.ts';
 import type {
   Append,
@@ -73,7 +73,7 @@ export class Bench {
       },
     };
     const settings = readParameters(PARAMETERS, parameters, 'raft');
-    this.program = new RaftProgram(context, settings, switches(new Set(bugs)));
+    this.program = new RaftProgram(context, settings, bugFlags(new Set(bugs)));
     this.program.onStart();
   }
 

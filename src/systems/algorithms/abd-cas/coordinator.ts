@@ -8,7 +8,7 @@ import { isLater } from '../shared/timestamp.ts';
 import type { KeyedVersion, Version } from '../shared/versions.ts';
 import { newOperation, type Operation, stepFrom } from './operation.ts';
 
-/** Messages between nodes; `op` names the operation that a coordinator works on. */
+/** Messages between nodes. `op` is the id of the operation that a message belongs to. */
 export type Message =
   | SynodMessage
   | { readonly type: 'query'; readonly op: string; readonly key: string }
@@ -82,11 +82,11 @@ export class Coordinator {
   }
 
   /** Handles a decided version: the winning operation succeeds, and the others retry from that version. */
-  onDecided(decision: string, decided: unknown): void {
+  onDecided(instance: string, decided: unknown): void {
     const { value, by } = decided as Decision;
     for (const operation of [...this.operations.values()]) {
       const n = operation.version.ts.n + 1;
-      if (operation.phase !== 'decide' || decisionOf(operation.key, n) !== decision) continue;
+      if (operation.phase !== 'decide' || instanceName(operation.key, n) !== instance) continue;
       operation.version = { ts: { n, writer: by }, value };
       if (by === operation.id) this.onUpdated(operation);
       else this.applyToLatest(operation);
@@ -117,7 +117,7 @@ export class Coordinator {
     } else {
       operation.phase = 'decide';
       this.context.cancelTimer(id);
-      this.synod.propose(decisionOf(key, n), { value: step.next, by: id } satisfies Decision);
+      this.synod.propose(instanceName(key, n), { value: step.next, by: id } satisfies Decision);
     }
   }
 
@@ -142,7 +142,7 @@ export class Coordinator {
       phase === 'query'
         ? { type: 'query', op: id, key }
         : { type: 'store', op: id, version: { key, ...version } };
-    // This node comes last, because it may write to disk, which holds back all later messages until the sync.
+    // Send to this node last: it may write to disk, which holds back all later messages until the sync.
     for (const node of [...this.context.peers, this.context.id])
       if (!answered.has(node)) this.output.send(node, message);
   }
@@ -159,6 +159,6 @@ export class Coordinator {
 }
 
 /** The name of the consensus instance that decides version `n` of a register. */
-function decisionOf(key: string, n: number): string {
+function instanceName(key: string, n: number): string {
   return `${key}/${n}`;
 }

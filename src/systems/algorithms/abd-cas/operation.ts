@@ -17,7 +17,7 @@ export interface Operation {
   answered: Set<NodeId>;
   /** The latest version seen so far. */
   version: Version;
-  /** The answer to the client once a majority has stored that version. */
+  /** The response to send to the client once a majority has stored `version`. */
   outcome: Completion | null;
   retries: number;
 }
@@ -39,9 +39,9 @@ export function newOperation(request: RequestId, query: Query): Operation {
 /** The next step of an operation, given the current value: complete with `outcome`, or propose the value `next`. */
 export type Step = { readonly outcome: Completion } | { readonly next: unknown };
 
-export function stepFrom({ query: { f, value } }: Operation, found: unknown): Step {
-  if (f === 'read') return { outcome: { type: 'ok', value: found } };
+export function stepFrom({ query: { f, value } }: Operation, current: unknown): Step {
+  if (f === 'read') return { outcome: { type: 'ok', value: current } };
   if (f === 'write') return { next: value };
   const [from, to] = value as readonly [unknown, unknown];
-  return found === from ? { next: to } : { outcome: { type: 'fail', error: 'mismatch' } };
+  return current === from ? { next: to } : { outcome: { type: 'fail', error: 'mismatch' } };
 }

@@ -9,7 +9,7 @@ import { type AbdCasOptions, Coordinator, type Message } from './coordinator.ts'
 
 const FILE = 'versions';
 
-/** A replica of the registers, an acceptor of their versions, and the coordinator of its clients' operations. */
+/** A node stores the registers, acts as a Paxos acceptor for new versions, and coordinates its clients' operations. */
 export class AbdCasNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly output: OutputCommit<Message>;
@@ -22,7 +22,7 @@ export class AbdCasNode implements NodeProgram<Message, Query> {
     this.output = new OutputCommit(context, FILE, (message) => this.onMessage(context.id, message));
     this.synod = new Synod(context, this.output, {
       ...options,
-      decided: (decision, value) => this.coordinator.onDecided(decision, value),
+      decided: (instance, value) => this.coordinator.onDecided(instance, value),
     });
     this.coordinator = new Coordinator(context, this.output, this.synod, options);
   }

@@ -3,7 +3,7 @@ import type { System } from '../../../core/world/system.ts';
 import { requestClient } from '../shared/request-client.ts';
 import { AbdNode } from './program.ts';
 
-/** The atomic register without consensus. */
+/** An atomic read/write register that needs no consensus. */
 export const abd: System = {
   name: 'abd',
   about:

@@ -26,12 +26,12 @@ interface Operation {
   /** Nodes that have answered in this phase. */
   answered: Set<NodeId>;
   answers: number;
-  /** In the query phase the latest version seen; in the store phase the one to store. */
+  /** In the query phase, the latest version seen so far. In the store phase, the version being stored. */
   version: Version;
   retries: number;
 }
 
-/** A store to be acknowledged once it is on the disk. */
+/** A `store` request that is acknowledged once its version is on disk. */
 interface Unacknowledged {
   readonly to: NodeId;
   readonly op: string;
@@ -48,7 +48,7 @@ const NO_VERSION: Version = { ts: NEVER, value: null };
 /** Retransmissions before an operation without a majority is abandoned. Its client has timed out by then. */
 const MAX_RETRIES = 50;
 
-/** A replica, and the coordinator of the operations of its clients. */
+/** A replica that also coordinates its own clients' operations. */
 export class AbdNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: AbdOptions;
@@ -57,8 +57,8 @@ export class AbdNode implements NodeProgram<Message, Query> {
   private readonly operations = new Map<string, Operation>();
   /** Incarnation number. Operation ids include it, so responses from before a restart match no current operation. */
   private boot = 0;
-  private begun = 0;
-  /** Whether the recovered state has been synced. It may not be durable before, so the node sends no messages. */
+  private operationCount = 0;
+  /** Whether the recovered state has been synced. Until then it may not be durable, so the node sends no messages. */
   private ready = false;
   private unacknowledged: Unacknowledged[] = [];
   private syncing: Unacknowledged[] | null = null;
@@ -73,7 +73,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     const { disk } = this.context;
     for (const record of readRecords<{ boot: number } | ({ key: string } & Version)>(this.context, FILE)) {
       if ('boot' in record) this.boot = record.boot;
-      else this.keep(record.key, record);
+      else this.keepIfLater(record.key, record);
     }
     this.boot++;
     const stored = [...this.versions].map(([key, { ts, value }]) => ({ key, ts, value }));
@@ -87,7 +87,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
       return;
     }
     const operation: Operation = {
-      id: `${this.boot}.${++this.begun}`,
+      id: `${this.boot}.${++this.operationCount}`,
       request,
       key: String(query.key),
       write: query.f === 'write' ? { value: query.value } : null,
@@ -116,7 +116,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
         const operation = this.operations.get(message.op);
         if (operation?.phase !== 'query') return;
         if (isLater(message.version.ts, operation.version.ts)) operation.version = message.version;
-        if (this.hasMajority(operation, from)) this.queried(operation);
+        if (this.hasMajority(operation, from)) this.onQueryComplete(operation);
         break;
       }
       case 'stored': {
@@ -168,7 +168,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     return operation.answers === this.majority;
   }
 
-  private queried(operation: Operation): void {
+  private onQueryComplete(operation: Operation): void {
     if (operation.write !== null) {
       const n = operation.version.ts.n + 1;
       // Two clients may both find n, so the writer's name breaks the tie.
@@ -195,7 +195,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
 
   /** Keeps the version if it is later than the current one. Acknowledges in either case, after a sync. */
   private store(from: NodeId, op: string, key: string, version: Version): void {
-    if (this.keep(key, version))
+    if (this.keepIfLater(key, version))
       appendRecord(this.context.disk, FILE, { key, ts: version.ts, value: version.value });
     this.unacknowledged.push({ to: from, op });
     if (this.syncing === null) this.syncNext();
@@ -208,7 +208,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     this.context.disk.sync('store');
   }
 
-  private keep(key: string, { ts, value }: Version): boolean {
+  private keepIfLater(key: string, { ts, value }: Version): boolean {
     if (!isLater(ts, (this.versions.get(key) ?? NO_VERSION).ts)) return false;
     this.versions.set(key, { ts, value });
     return true;

@@ -9,18 +9,18 @@ export interface Council {
   readonly generals: readonly NodeId[];
 }
 
-/** One lieutenant's state in a council. Messages are untrusted: any general may send anything. */
+/** One lieutenant's state in a council. Messages are untrusted, because a traitor may send anything. */
 export interface Deliberation<M> {
   /** Handles a message received in `round` (counted from 0). Returns false if the message is ignored. */
   hear(from: NodeId, message: M, round: number): boolean;
-  /** Messages to send at the beginning of a round after the first. */
+  /** Returns the messages to send at the start of `round`. Not called for round 0. */
   tell(round: number): readonly (readonly [to: NodeId, message: M])[];
   decide(): Order;
 }
 
 /** A round-based algorithm for Byzantine agreement. */
 export interface Algorithm<M> {
-  /** Rounds of messages. */
+  /** The number of message rounds per council. */
   readonly rounds: number;
   /** The number of the council that a message belongs to. */
   councilOf(message: M): unknown;

@@ -24,7 +24,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
   private readonly me: NodeId;
   private readonly m: number;
   /** Received messages, keyed by comma-joined path. */
-  private readonly heard = new Map<string, OralMessage>();
+  private readonly received = new Map<string, OralMessage>();
 
   constructor(council: Council, me: NodeId, m: number) {
     this.council = council;
@@ -34,21 +34,21 @@ class OralDeliberation implements Deliberation<OralMessage> {
 
   hear(from: NodeId, message: OralMessage, round: number): boolean {
     const { path, order } = message;
-    if (!Array.isArray(path) || !isOrder(order) || !this.isPath(path)) return false;
+    if (!Array.isArray(path) || !isOrder(order) || !this.isValidPath(path)) return false;
     // Each lieutenant relays once, in its round, and the receiver knows who sent a message (A2).
-    if (path.length !== round + 1 || path.at(-1) !== from || this.heard.has(path.join())) return false;
-    this.heard.set(path.join(), message);
+    if (path.length !== round + 1 || path.at(-1) !== from || this.received.has(path.join())) return false;
+    this.received.set(path.join(), message);
     return true;
   }
 
   /** OM(m), step 2: each lieutenant acts as the commander of OM(m - 1) and relays the orders that it received. */
   tell(round: number): (readonly [NodeId, OralMessage])[] {
     const { council, me } = this;
-    return [...this.heard.values()]
+    return [...this.received.values()]
       .filter(({ path }) => path.length === round)
       .flatMap(({ path, order }) => {
         const message = { council: council.number, path: [...path, me], order };
-        return this.others(path).map((to) => [to, message] as const);
+        return this.lieutenantsNotOn(path).map((to) => [to, message] as const);
       });
   }
 
@@ -58,21 +58,24 @@ class OralDeliberation implements Deliberation<OralMessage> {
 
   /** The value of a path: the received order if the path is complete (OM(0), step 2), else the majority (step 3). */
   private valueOf(path: readonly NodeId[]): Order {
-    const own = this.heard.get(path.join())?.order ?? RETREAT;
-    if (path.length === this.m + 1) return own;
-    return majority([own, ...this.others(path).map((general) => this.valueOf([...path, general]))]);
+    const receivedOrder = this.received.get(path.join())?.order ?? RETREAT;
+    if (path.length === this.m + 1) return receivedOrder;
+    return majority([
+      receivedOrder,
+      ...this.lieutenantsNotOn(path).map((general) => this.valueOf([...path, general])),
+    ]);
   }
 
-  /** The other lieutenants that a message with this path has not passed. */
-  private others(path: readonly NodeId[]): NodeId[] {
+  /** The lieutenants who are not on `path`, excluding this one. */
+  private lieutenantsNotOn(path: readonly NodeId[]): NodeId[] {
     return this.council.generals.filter((general) => general !== this.me && !path.includes(general));
   }
 
   /** Whether the path starts at the commander, repeats no general and excludes this lieutenant. */
-  private isPath(path: readonly NodeId[]): boolean {
+  private isValidPath(path: readonly NodeId[]): boolean {
     const { commander, generals } = this.council;
-    const others = path.every((general) => generals.includes(general) && general !== this.me);
-    return others && path[0] === commander && new Set(path).size === path.length;
+    const hasOnlyPeers = path.every((general) => generals.includes(general) && general !== this.me);
+    return hasOnlyPeers && path[0] === commander && new Set(path).size === path.length;
   }
 }
 

@@ -17,7 +17,7 @@ export const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Rounds after the first in which lieutenants pass on what they heard. */
+/** The number of relay rounds that follow the commander's round. */
 export function relays(traitors: number, bugs: ReadonlySet<string>): number {
   // A traitor can equivocate in the last round, so m traitors require m + 1 rounds in total.
   return bugs.has('one-round-too-few') ? traitors - 1 : traitors;

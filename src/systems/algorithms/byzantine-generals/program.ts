@@ -5,7 +5,7 @@ import type { Query } from '../shared/request-client.ts';
 import type { Algorithm, Council, Deliberation } from './council.ts';
 import { isOrder, type Order } from './order.ts';
 
-interface Waiting {
+interface PendingOrder {
   readonly request: RequestId;
   readonly order: Order;
 }
@@ -20,13 +20,13 @@ export class General<M> implements NodeProgram<M, Query> {
   private readonly roundLength: Nanos;
   private readonly generals: readonly NodeId[];
   /** Client orders that wait for this general's turn as commander. */
-  private readonly orders: Waiting[] = [];
+  private readonly orders: PendingOrder[] = [];
   private readonly decisions: (readonly [council: number, decision: Order])[] = [];
   private council!: Council;
   private deliberation!: Deliberation<M>;
-  private heard = false;
-  /** The order of this general, in a council that he commands. */
-  private commanding: Waiting | null = null;
+  private hasReceivedOrder = false;
+  /** The order that this general gave as commander of the current council, or null. */
+  private commanding: PendingOrder | null = null;
 
   constructor(context: NodeContext<M>, algorithm: Algorithm<M>, roundLength: Nanos) {
     this.context = context;
@@ -36,8 +36,8 @@ export class General<M> implements NodeProgram<M, Query> {
   }
 
   onStart(): void {
-    this.convene(this.now().council);
-    this.awaitNextRound();
+    this.startCouncil(this.now().council);
+    this.scheduleNextRound();
   }
 
   /** `command` takes an order and returns the council and its decision. `log` returns the decisions so far. */
@@ -51,19 +51,19 @@ export class General<M> implements NodeProgram<M, Query> {
     const { council, round } = this.now();
     // A late message counts as not sent (A3: the absence of a message can be detected).
     if (council !== this.council.number || this.algorithm.councilOf(message) !== council) return;
-    if (this.deliberation.hear(from, message, round)) this.heard = true;
+    if (this.deliberation.hear(from, message, round)) this.hasReceivedOrder = true;
   }
 
   onTimer(): void {
     const { council, round } = this.now();
     if (council !== this.council.number) {
-      this.conclude();
-      this.convene(council);
+      this.finishCouncil();
+      this.startCouncil(council);
       if (round === 0) this.command();
     } else {
       for (const [to, message] of this.deliberation.tell(round)) this.context.send(to, message);
     }
-    this.awaitNextRound();
+    this.scheduleNextRound();
   }
 
   private command(): void {
@@ -75,22 +75,22 @@ export class General<M> implements NodeProgram<M, Query> {
     for (const peer of context.peers) context.send(peer, message);
   }
 
-  private conclude(): void {
+  private finishCouncil(): void {
     const { number } = this.council;
     if (this.commanding !== null) {
       const { request, order } = this.commanding;
       this.decisions.push([number, order]);
       this.context.reply(request, { type: 'ok', value: { council: number, decision: order } });
-    } else if (this.heard) {
+    } else if (this.hasReceivedOrder) {
       this.decisions.push([number, this.deliberation.decide()]);
     }
   }
 
-  private convene(number: number): void {
+  private startCouncil(number: number): void {
     const { generals, context, algorithm } = this;
     this.council = { number, commander: generals[number % generals.length]!, generals };
     this.deliberation = algorithm.deliberation(this.council, context.id);
-    this.heard = false;
+    this.hasReceivedOrder = false;
     this.commanding = null;
   }
 
@@ -100,7 +100,7 @@ export class General<M> implements NodeProgram<M, Query> {
     return { council, round: rounds - council * this.algorithm.rounds };
   }
 
-  private awaitNextRound(): void {
+  private scheduleNextRound(): void {
     this.context.setTimer('round', this.roundLength - (this.context.wallClock() % this.roundLength));
   }
 }

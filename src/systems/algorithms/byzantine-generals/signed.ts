@@ -27,7 +27,7 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
   private readonly bugs: ReadonlySet<string>;
   /** V: the orders that the commander has signed, as far as this lieutenant knows. */
   private readonly orders = new Set<Order>();
-  private news: SignedMessage[] = [];
+  private unrelayed: SignedMessage[] = [];
 
   constructor(council: Council, me: NodeId, bugs: ReadonlySet<string>) {
     this.council = council;
@@ -40,23 +40,23 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
     const { signers, authentic, statement } = unwrap(message);
     // A4: a signature can't be forged, and anyone can verify it.
     if (!authentic && !this.bugs.has('unsigned-relay-believed')) return false;
-    if (!isOrder(statement?.order) || !this.isChain(signers)) return false;
+    if (!isOrder(statement?.order) || !this.isValidChain(signers)) return false;
     // A message needs one signature per round, or else a traitor has delayed it (Dolev and Strong 1983, section 3).
     if (signers.length <= round || this.orders.has(statement.order)) return false;
     this.orders.add(statement.order);
-    this.news.push(message);
+    this.unrelayed.push(message);
     return true;
   }
 
   /** SM(m), step 2 (B) (ii): signs each new order and sends it to every general who has not signed it. */
   tell(): (readonly [NodeId, SignedMessage])[] {
-    const { news, council, me } = this;
-    this.news = [];
-    return news.flatMap((message) => {
+    const { unrelayed, council, me } = this;
+    this.unrelayed = [];
+    return unrelayed.flatMap((message) => {
       const { signers } = unwrap(message);
       const relayed = sign(me, message);
-      const others = council.generals.filter((general) => general !== me && !signers.includes(general));
-      return others.map((to) => [to, relayed] as const);
+      const recipients = council.generals.filter((general) => general !== me && !signers.includes(general));
+      return recipients.map((to) => [to, relayed] as const);
     });
   }
 
@@ -66,10 +66,10 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
     return this.orders.size === 1 ? order! : RETREAT;
   }
 
-  private isChain(signers: readonly NodeId[]): boolean {
+  private isValidChain(signers: readonly NodeId[]): boolean {
     const { commander, generals } = this.council;
-    const others = signers.every((general) => generals.includes(general) && general !== this.me);
-    return others && signers[0] === commander && new Set(signers).size === signers.length;
+    const hasOnlyPeers = signers.every((general) => generals.includes(general) && general !== this.me);
+    return hasOnlyPeers && signers[0] === commander && new Set(signers).size === signers.length;
   }
 }
 

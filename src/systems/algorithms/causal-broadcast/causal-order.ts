@@ -16,7 +16,7 @@ export class CausalOrder implements Order<CausalPayload> {
   private readonly delivered: Record<NodeId, number> = {};
   private heldBack: Message<CausalPayload>[] = [];
 
-  /** `bugs`: `deliveries-left-out`, `strict-comparison`. */
+  /** Supported bugs: `deliveries-left-out`, `strict-comparison`. */
   constructor(self: NodeId, bugs: ReadonlySet<string>) {
     this.self = self;
     this.bugs = bugs;
@@ -33,21 +33,21 @@ export class CausalOrder implements Order<CausalPayload> {
   receive(message: Message<CausalPayload>): readonly Message<CausalPayload>[] {
     const { delivered } = this;
     this.heldBack.push(message);
-    const out: Message<CausalPayload>[] = [];
+    const deliverable: Message<CausalPayload>[] = [];
     for (let i = this.findReady(); i >= 0; i = this.findReady()) {
       const [ready] = this.heldBack.splice(i, 1) as [Message<CausalPayload>];
       delivered[ready.origin] = (delivered[ready.origin] ?? 0) + 1;
-      out.push(ready);
+      deliverable.push(ready);
     }
-    return out;
+    return deliverable;
   }
 
   private findReady(): number {
     return this.heldBack.findIndex(({ payload }) =>
       Object.entries(payload.after).every(([node, count]) => {
-        const here = this.delivered[node] ?? 0;
+        const deliveredCount = this.delivered[node] ?? 0;
         // The bug: waits for one more message than the sender had delivered.
-        return this.bugs.has('strict-comparison') ? count < here : count <= here;
+        return this.bugs.has('strict-comparison') ? count < deliveredCount : count <= deliveredCount;
       }),
     );
   }

@@ -56,13 +56,13 @@ export class SessionClient implements Client {
   async invoke({ f, key, value }: Invocation): Promise<Completion> {
     const { context } = this;
     let error = '';
-    const nodes = this.nodesInTurn();
+    const nodes = this.replicasToTry();
     for (let i = 0; i < MAX_ATTEMPTS && !this.closed; i++) {
       const node = nodes[i % nodes.length]!;
       try {
         const reply = (await context.request(node, this.query(f, String(key), value, node))) as Reply;
         if (reply.type === 'ok') {
-          this.remember(f, node, reply.seen);
+          this.updateSession(f, node, reply.seen);
           return { type: 'ok', value: reply.value, node };
         }
         error = 'behind';
@@ -77,7 +77,7 @@ export class SessionClient implements Client {
   }
 
   /** The order in which to try replicas: the home replica first or, with probability `roam`, last. */
-  private nodesInTurn(): NodeId[] {
+  private replicasToTry(): NodeId[] {
     const { nodes, random } = this.context;
     const others = random.shuffle(nodes.filter((node) => node !== this.home));
     return random.chance(this.options.roam) ? [...others, this.home] : [this.home, ...others];
@@ -86,15 +86,15 @@ export class SessionClient implements Client {
   private query(f: string, key: string, value: unknown, node: NodeId): Query {
     const { session } = this;
     const { bugs } = this.options;
-    const moves = session.node !== null && session.node !== node;
+    const changesReplica = session.node !== null && session.node !== node;
     // The bug: without its vector, the session may read state older than its earlier reads.
-    const seen = moves && bugs.has('moves-without-vector') ? NOTHING : session.seen;
+    const seen = changesReplica && bugs.has('moves-without-vector') ? NOTHING : session.seen;
     // A write may be caused by an earlier read, so it must depend on the versions that the session read.
     const dependencies = bugs.has('read-dependencies-dropped') ? session.wrote : seen;
     return { f, key, value, seen, dependencies };
   }
 
-  private remember(f: string, node: NodeId, seen: Vector): void {
+  private updateSession(f: string, node: NodeId, seen: Vector): void {
     const { session } = this;
     session.node = node;
     session.seen = merge(session.seen, seen);

@@ -17,16 +17,16 @@ export interface Write {
 
 export type Message =
   | { readonly type: 'writes'; readonly writes: readonly Write[] }
-  /** The sender's digest. The receiver responds with the missing writes, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with the missing writes, and also with its own digest if `answer` is true. */
   | { readonly type: 'digest'; readonly applied: Vector; readonly answer: boolean };
 
 export interface Query {
   readonly f: string;
   readonly key: string;
   readonly value: unknown;
-  /** Versions that the session has read and written: a replica that lacks any must not serve it. */
+  /** The versions that the session has read or written. A replica must have all of them to serve the query. */
   readonly seen: Vector;
-  /** For a write: the versions that must be visible before it is. */
+  /** For a write: the versions that a replica must apply before it. */
   readonly dependencies: Vector;
 }
 

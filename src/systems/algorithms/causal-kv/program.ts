@@ -8,13 +8,16 @@ import type { Message, Query, Reply, Write } from './messages.ts';
 import { Replica } from './replica.ts';
 
 export interface CausalOptions {
-  /** Mean time between two gossip rounds of a node, ns. */
+  /** Mean time between a node's gossip rounds, in ns. */
   readonly gossip: Nanos;
 }
 
 const FILE = 'writes';
 
-/** A full replica. It serves a session only if it has all that session's versions (Terry et al. 1994; Lloyd et al. 2011). */
+/**
+ * A full replica. It serves a session only if it has every version that the session has seen (Terry et al. 1994; Lloyd
+ * et al. 2011).
+ */
 export class CausalNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: CausalOptions;
@@ -30,7 +33,7 @@ export class CausalNode implements NodeProgram<Message, Query> {
   onStart(): void {
     for (const write of readRecords<Write>(this.context, FILE)) this.replica.apply(write);
     this.output.restart(this.replica.all());
-    this.gossipLater();
+    this.scheduleGossip();
   }
 
   onRequest(request: RequestId, query: Query): void {
@@ -49,7 +52,7 @@ export class CausalNode implements NodeProgram<Message, Query> {
   }
 
   onTimer(): void {
-    this.gossipLater();
+    this.scheduleGossip();
     const { peers, random } = this.context;
     if (peers.length > 0) this.output.send(random.pick(peers), this.digest(true));
   }
@@ -81,7 +84,7 @@ export class CausalNode implements NodeProgram<Message, Query> {
     return { type: 'digest', applied: this.replica.applied, answer };
   }
 
-  private gossipLater(): void {
+  private scheduleGossip(): void {
     const { gossip } = this.options;
     this.context.setTimer('gossip', gossip / 2 + this.context.random.int(gossip));
   }

@@ -13,8 +13,8 @@ export class Replica {
   /** The winning write of each key. */
   private readonly latest = new Map<string, Write>();
   /** Received writes with missing dependencies. They are not persisted, because gossip sends them again. */
-  private held = new Map<string, Write>();
-  /** Lamport's clock (1978): no applied write has a later time. */
+  private heldBack = new Map<string, Write>();
+  /** Lamport clock: the highest timestamp among the applied writes. */
   private clock = 0;
 
   get applied(): Vector {
@@ -25,7 +25,7 @@ export class Replica {
     return this.latest.get(key);
   }
 
-  /** The next write of this node; not applied yet. */
+  /** Creates this node's next write without applying it. */
   newWrite(origin: NodeId, key: string, value: unknown, dependencies: Vector): Write {
     const ts = { n: this.clock + 1, writer: origin };
     return { key, value, ts, origin, number: this.logOf(origin).length + 1, dependencies };
@@ -36,10 +36,10 @@ export class Replica {
    * writes and for its dependencies (Lloyd et al. 2011, §4.3; the check is local here, as every replica has all keys).
    */
   receive(write: Write): Write[] {
-    this.held.set(`${write.origin}.${write.number}`, write);
+    this.heldBack.set(`${write.origin}.${write.number}`, write);
     const out: Write[] = [];
-    for (let next = this.applicable(); next !== undefined; next = this.applicable()) {
-      this.held.delete(`${next.origin}.${next.number}`);
+    for (let next = this.findReady(); next !== undefined; next = this.findReady()) {
+      this.heldBack.delete(`${next.origin}.${next.number}`);
       this.apply(next);
       out.push(next);
     }
@@ -67,12 +67,12 @@ export class Replica {
     });
   }
 
-  private applicable(): Write | undefined {
+  private findReady(): Write | undefined {
     const { applied } = this;
-    for (const write of this.held.values()) {
+    for (const write of this.heldBack.values()) {
       const { origin, number, dependencies } = write;
       const expected = (applied[origin] ?? 0) + 1;
-      if (number < expected) this.held.delete(`${origin}.${number}`);
+      if (number < expected) this.heldBack.delete(`${origin}.${number}`);
       else if (number === expected && covers(applied, dependencies)) return write;
     }
     return undefined;

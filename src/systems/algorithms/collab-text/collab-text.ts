@@ -3,7 +3,7 @@ import type { System } from '../../../core/world/system.ts';
 import { requestClient } from '../shared/request-client.ts';
 import { CollabNode } from './program.ts';
 
-/** A text that replicas edit concurrently, through a server that transforms their operations. */
+/** Collaborative text editing: replicas edit concurrently, and a server transforms their operations. */
 export const collabText: System = {
   name: 'collab-text',
   about:

@@ -14,7 +14,7 @@ export type Message =
   | { readonly type: 'history'; readonly from: number; readonly edits: readonly NamedEdit[] };
 
 /** A record of the durable log, which is replayed on restart. */
-type Logged =
+type LogRecord =
   | { readonly type: 'made'; readonly edit: Edit }
   | { readonly type: 'received'; readonly edit: NamedEdit }
   | { readonly type: 'ordered'; readonly edit: NamedEdit };
@@ -32,7 +32,7 @@ const BATCH = 100;
 /** A replica of a collaboratively edited text. The first node is also the server. */
 export class CollabNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
-  private readonly sync: Nanos;
+  private readonly syncInterval: Nanos;
   private readonly output: OutputCommit<Message>;
   private readonly replica: Replica;
   private readonly server: Server;
@@ -40,7 +40,7 @@ export class CollabNode implements NodeProgram<Message, Query> {
 
   constructor(context: NodeContext<Message>, { bugs, sync }: CollabOptions) {
     this.context = context;
-    this.sync = sync;
+    this.syncInterval = sync;
     this.output = new OutputCommit(context, FILE, (message) => this.onMessage(context.id, message));
     this.replica = new Replica(context.id, bugs);
     this.server = new Server(bugs);
@@ -48,7 +48,7 @@ export class CollabNode implements NodeProgram<Message, Query> {
   }
 
   onStart(): void {
-    const records = readRecords<Logged>(this.context, FILE);
+    const records = readRecords<LogRecord>(this.context, FILE);
     for (const { type, edit } of records) {
       if (type === 'made') this.replica.make(edit);
       else if (type === 'received') this.replica.receive(edit);
@@ -88,7 +88,7 @@ export class CollabNode implements NodeProgram<Message, Query> {
   }
 
   onTimer(): void {
-    this.context.setTimer('sync', this.sync / 2 + this.context.random.int(this.sync));
+    this.context.setTimer('sync', this.syncInterval / 2 + this.context.random.int(this.syncInterval));
     this.syncWithServer();
   }
 
@@ -120,7 +120,7 @@ export class CollabNode implements NodeProgram<Message, Query> {
     if (replica.pending.length > 0) this.syncWithServer();
   }
 
-  private record(record: Logged): void {
+  private record(record: LogRecord): void {
     this.output.record(record);
   }
 }

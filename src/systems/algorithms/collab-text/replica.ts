@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
-import { type Edit, perform, transform } from './transform.ts';
+import { applyEdit, type Edit, transform } from './transform.ts';
 
 /** An edit with its id: the author and the author's sequence number. */
 export interface NamedEdit {
@@ -32,11 +32,11 @@ export class Replica {
   /** Applies a local edit immediately and queues it for the server. */
   make(edit: Edit): NamedEdit {
     const number = (this.applied[this.id] ?? 0) + 1;
-    const made = { author: this.id, number, edit };
-    this.text = perform(this.text, edit);
-    this.pending.push(made);
+    const localEdit = { author: this.id, number, edit };
+    this.text = applyEdit(this.text, edit);
+    this.pending.push(localEdit);
     this.applied[this.id] = number;
-    return made;
+    return localEdit;
   }
 
   /** Applies the next edit of the server's history. */
@@ -48,12 +48,12 @@ export class Replica {
       return;
     }
     let incoming = edit;
-    this.pending = this.pending.map((own) => {
-      const moved = { ...own, edit: transform(own.edit, incoming, this.bugs) };
-      incoming = transform(incoming, own.edit, this.bugs);
-      return moved;
+    this.pending = this.pending.map((pendingEdit) => {
+      const transformed = { ...pendingEdit, edit: transform(pendingEdit.edit, incoming, this.bugs) };
+      incoming = transform(incoming, pendingEdit.edit, this.bugs);
+      return transformed;
     });
-    this.text = perform(this.text, incoming);
+    this.text = applyEdit(this.text, incoming);
     this.applied[author] = Math.max(this.applied[author] ?? 0, number);
   }
 }
@@ -62,7 +62,7 @@ export class Replica {
 export class Server {
   readonly history: NamedEdit[] = [];
   private readonly bugs: ReadonlySet<string>;
-  private readonly latest = new Map<NodeId, number>();
+  private readonly lastNumberByAuthor = new Map<NodeId, number>();
 
   constructor(bugs: ReadonlySet<string>) {
     this.bugs = bugs;
@@ -70,18 +70,18 @@ export class Server {
 
   /** Transforms an edit based on `revision`, appends it to the history and returns it. Returns null for a duplicate. */
   order(revision: number, { author, number, edit }: NamedEdit): NamedEdit | null {
-    const isKnown = number <= (this.latest.get(author) ?? 0);
+    const isDuplicate = number <= (this.lastNumberByAuthor.get(author) ?? 0);
     // The bug: an edit that is retransmitted after a lost response is applied twice.
-    if (isKnown && !this.bugs.has('no-dedupe')) return null;
+    if (isDuplicate && !this.bugs.has('no-dedupe')) return null;
     const unseen = this.history.slice(revision);
-    const moved = unseen.reduce((moving, other) => transform(moving, other.edit, this.bugs), edit);
-    const ordered = { author, number, edit: moved };
+    const transformed = unseen.reduce((current, other) => transform(current, other.edit, this.bugs), edit);
+    const ordered = { author, number, edit: transformed };
     this.append(ordered);
     return ordered;
   }
 
   append(ordered: NamedEdit): void {
-    this.latest.set(ordered.author, ordered.number);
+    this.lastNumberByAuthor.set(ordered.author, ordered.number);
     this.history.push(ordered);
   }
 }

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 
-/** A change to a text. `at` is a position in the text that the author saw. */
+/** An edit. `at` is a position in the text that the author saw. */
 export type Edit =
   | { readonly kind: 'insert'; readonly at: number; readonly element: unknown; readonly author: NodeId }
   | { readonly kind: 'delete'; readonly at: number }
@@ -32,8 +32,8 @@ function goesFirst(edit: Insert, other: Insert, bugs: ReadonlySet<string>): bool
   return bugs.has('insert-ties') || edit.author < other.author;
 }
 
-/** The text after an edit. */
-export function perform(text: readonly unknown[], edit: Edit): readonly unknown[] {
+/** Returns the result of applying `edit` to `text`. */
+export function applyEdit(text: readonly unknown[], edit: Edit): readonly unknown[] {
   if (edit.kind === 'nothing') return text;
   if (edit.kind === 'insert') return [...text.slice(0, edit.at), edit.element, ...text.slice(edit.at)];
   return [...text.slice(0, edit.at), ...text.slice(edit.at + 1)];

@@ -10,7 +10,7 @@ export type Message =
   | { readonly type: 'rumor'; readonly version: KeyedVersion }
   /** Versions that the receiver's digest lacked. */
   | { readonly type: 'versions'; readonly versions: readonly KeyedVersion[] }
-  /** The sender's digest. The receiver responds with its newer versions, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with its newer versions, and also with its own digest if `answer` is true. */
   | { readonly type: 'digest'; readonly stamps: Stamps; readonly answer: boolean };
 
 export interface EventualOptions {
@@ -39,7 +39,7 @@ export class EventualNode implements NodeProgram<Message, Query> {
   }
 
   onStart(): void {
-    for (const version of readRecords<KeyedVersion>(this.context, FILE)) this.keep(version);
+    for (const version of readRecords<KeyedVersion>(this.context, FILE)) this.mergeVersion(version);
     this.output.restart(this.versions.all());
     this.scheduleAntiEntropy();
   }
@@ -50,7 +50,7 @@ export class EventualNode implements NodeProgram<Message, Query> {
       this.output.reply(request, { type: 'ok', value: this.versions.get(name).value });
       return;
     }
-    const version = { key: name, value, ts: { n: this.tick(), writer: this.context.id } };
+    const version = { key: name, value, ts: { n: this.nextTimestamp(), writer: this.context.id } };
     this.store(version);
     this.output.reply(request, { type: 'ok' });
     this.spreadRumor(version);
@@ -86,7 +86,7 @@ export class EventualNode implements NodeProgram<Message, Query> {
   }
 
   /** The timestamp for a new write, later than every timestamp that this replica has seen. */
-  private tick(): number {
+  private nextTimestamp(): number {
     const wall = this.context.wallClock();
     // The bug: the wall clock may have been set back since the previous write.
     if (this.options.bugs.has('wall-clock')) return wall;
@@ -99,19 +99,19 @@ export class EventualNode implements NodeProgram<Message, Query> {
       this.output.send(peer, { type: 'rumor', version });
   }
 
-  /** Keeps and logs a version if it is later than the current one. Returns whether it was. */
+  /** Stores and logs a version if it is later than the current one. Returns true if it was stored. */
   private store(version: KeyedVersion): boolean {
-    const isNew = this.keep(version);
+    const isNew = this.mergeVersion(version);
     if (isNew) this.output.record(version);
     return isNew;
   }
 
-  private keep(version: KeyedVersion): boolean {
+  private mergeVersion(version: KeyedVersion): boolean {
     this.clock = Math.max(this.clock, version.ts.n);
     // The bug: preferring local writes makes the merge depend on the replica. The later version must always win.
-    const own = this.versions.get(version.key).ts.writer === this.context.id;
-    const foreign = version.ts.writer !== this.context.id;
-    if (this.options.bugs.has('merge-not-commutative') && own && foreign) return false;
+    const currentIsLocal = this.versions.get(version.key).ts.writer === this.context.id;
+    const incomingIsRemote = version.ts.writer !== this.context.id;
+    if (this.options.bugs.has('merge-not-commutative') && currentIsLocal && incomingIsRemote) return false;
     return this.versions.keep(version);
   }
 

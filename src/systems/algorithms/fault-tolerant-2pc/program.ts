@@ -28,9 +28,9 @@ export class VotingNode implements NodeProgram<Message, Query> {
   private readonly broadcast: TotalOrder<Vote>;
   private readonly shard: Shard;
   private readonly tallies = new Map<string, Tally>();
-  /** Transactions of this node's clients that are not decided yet. */
+  /** Client requests that are waiting for a decision, by transaction id. */
   private readonly requests = new Map<string, RequestId>();
-  private readonly works = new Map<string, Work>();
+  private readonly openTransactions = new Map<string, Work>();
   private readonly events: Event[] = [];
 
   constructor(context: NodeContext<Message>, options: VotingOptions) {
@@ -51,8 +51,8 @@ export class VotingNode implements NodeProgram<Message, Query> {
     }
     const work = workOf(f, value, '');
     this.requests.set(String(work.txn), request);
-    this.works.set(String(work.txn), work);
-    this.askForVotes(work);
+    this.openTransactions.set(String(work.txn), work);
+    this.requestVotes(work);
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -67,7 +67,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
       this.broadcast.onTimer();
       return;
     }
-    const work = this.works.get(name);
+    const work = this.openTransactions.get(name);
     if (work === undefined) return;
     const tally = this.tallyOf(work);
     if (tally.decision !== null) return;
@@ -78,7 +78,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
     // The bug: other nodes may already have delivered the silent node's yes, and committed.
     if (this.options.bugs.has('aborts-after-yes') && this.isParticipant(work)) {
       tally.decision = 'abort';
-      this.decided(work, 'abort');
+      this.onDecided(work, 'abort');
       return;
     }
     // Vote no on behalf of each silent node. If that node also voted, the broadcast order decides which vote counts.
@@ -95,7 +95,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
   }
 
   /** Requests are not retransmitted. If one is lost, the timeout votes no on behalf of its recipient. */
-  private askForVotes(work: Work): void {
+  private requestVotes(work: Work): void {
     for (const node of work.participants)
       if (node !== this.context.id) this.context.send(node, { type: 'vote-request', work });
     if (this.isParticipant(work)) this.onVoteRequest(work);
@@ -108,7 +108,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
     // The transaction is already decided if another node voted no on this node's behalf before the request arrived.
     if (tally.decision !== null || tally.voted) return;
     tally.voted = true;
-    this.works.set(txn, work);
+    this.openTransactions.set(txn, work);
     const vote = this.shard.prepare(work) ? 'yes' : 'no';
     this.events.push([vote, work.txn, this.context.wallClock()]);
     this.vote(work, this.context.id, vote);
@@ -129,10 +129,10 @@ export class VotingNode implements NodeProgram<Message, Query> {
   private deliver(vote: Vote): void {
     const tally = this.tallyOf(vote);
     const decision = count(tally, vote);
-    if (decision !== null) this.decided(vote, decision);
+    if (decision !== null) this.onDecided(vote, decision);
   }
 
-  private decided({ txn, participants }: Pick<Work, 'txn' | 'participants'>, decision: Decision): void {
+  private onDecided({ txn, participants }: Pick<Work, 'txn' | 'participants'>, decision: Decision): void {
     const name = String(txn);
     if (participants.includes(this.context.id)) {
       if (decision === 'commit') this.shard.commit(txn);
@@ -140,7 +140,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
       this.events.push([decision, txn, this.context.wallClock()]);
     }
     this.context.cancelTimer(name);
-    this.works.delete(name);
+    this.openTransactions.delete(name);
     const request = this.requests.get(name);
     this.requests.delete(name);
     if (request === undefined) return;

@@ -37,7 +37,7 @@ export function counter(bugs: ReadonlySet<string>): StateBased<Vector> {
       const entry = bugs.has('one-sum') ? 'sum' : origin;
       return { ...counts, [entry]: (counts[entry] ?? 0) + (value as number) };
     },
-    merge: (mine, theirs) => (bugs.has('merge-adds') ? sum(mine, theirs) : merge(mine, theirs)),
+    merge: (local, remote) => (bugs.has('merge-adds') ? sum(local, remote) : merge(local, remote)),
     query: totalOf,
   };
 }
@@ -47,9 +47,9 @@ export function totalOf(counts: Vector): number {
 }
 
 /** The faulty merge: it adds differing counts, so additions that both replicas already know count twice. */
-function sum(mine: Vector, theirs: Vector): Vector {
-  const out: Record<string, number> = { ...mine };
-  for (const [node, count] of Object.entries(theirs))
+function sum(local: Vector, remote: Vector): Vector {
+  const out: Record<string, number> = { ...local };
+  for (const [node, count] of Object.entries(remote))
     if (out[node] !== count) out[node] = Math.min((out[node] ?? 0) + count, Number.MAX_SAFE_INTEGER);
   return out;
 }

@@ -26,17 +26,17 @@ function object(bugs: ReadonlySet<string>): StateBased<Elements> {
   return {
     empty: [],
     update: (elements, { value }) => union(elements, [value as number]),
-    merge(mine, theirs) {
+    merge(local, remote) {
       // The bug: the discarded set need not be a subset of the kept one.
-      if (bugs.has('larger-wins')) return theirs.length > mine.length ? theirs : mine;
-      return union(mine, theirs);
+      if (bugs.has('larger-wins')) return remote.length > local.length ? remote : local;
+      return union(local, remote);
     },
     query: (elements) => elements,
   };
 }
 
 function union(a: Elements, b: Elements): Elements {
-  const known = new Set(a);
-  const added = b.filter((element) => !known.has(element));
+  const existing = new Set(a);
+  const added = b.filter((element) => !existing.has(element));
   return added.length === 0 ? a : [...a, ...added].sort((x, y) => x - y);
 }

@@ -4,7 +4,7 @@ import type { Spread, SpreadContext } from '../shared/broadcast/spread.ts';
 
 export type GossipPacket<P> =
   | { readonly type: 'messages'; readonly messages: readonly Message<P>[] }
-  /** The sender's digest. The receiver responds with the missing messages, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with the missing messages, and also with its own digest if `answer` is true. */
   | { readonly type: 'digest'; readonly have: Digest; readonly answer: boolean };
 
 /**
@@ -26,7 +26,7 @@ export interface GossipOptions {
 const BATCH = 200;
 
 /** The messages received from one origin. */
-interface Known<P> {
+interface OriginLog<P> {
   readonly messages: Map<number, Message<P>>;
   /** Messages 1 to `complete` are all present. */
   complete: number;
@@ -40,7 +40,7 @@ interface Known<P> {
 export class Gossip<P> implements Spread<P, GossipPacket<P>> {
   private readonly host: SpreadContext<P, GossipPacket<P>>;
   private readonly options: GossipOptions;
-  private readonly known = new Map<NodeId, Known<P>>();
+  private readonly logs = new Map<NodeId, OriginLog<P>>();
 
   constructor(host: SpreadContext<P, GossipPacket<P>>, options: GossipOptions) {
     this.host = host;
@@ -93,19 +93,19 @@ export class Gossip<P> implements Spread<P, GossipPacket<P>> {
   }
 
   private digest(answer: boolean): GossipPacket<P> {
-    const have = [...this.known].map(([origin, { messages, complete }]) => {
+    const have = [...this.logs].map(([origin, { messages, complete }]) => {
       const beyond = messages.size === complete ? [] : [...messages.keys()].filter((n) => n > complete);
       return [origin, { complete, beyond }] as const;
     });
     return { type: 'digest', have: Object.fromEntries(have), answer };
   }
 
-  /** The known messages that the digest `have` lacks, up to BATCH per origin. */
+  /** Returns the local messages that the digest `have` lacks, up to BATCH per origin. */
   private missing(have: Digest): Message<P>[] {
     const out: Message<P>[] = [];
-    for (const [origin, known] of this.known) {
+    for (const [origin, log] of this.logs) {
       if (origin !== this.host.context.id && this.options.bugs.has('no-relay')) continue;
-      out.push(...missingOf(known, have[origin]));
+      out.push(...missingOf(log, have[origin]));
     }
     return out;
   }
@@ -113,16 +113,16 @@ export class Gossip<P> implements Spread<P, GossipPacket<P>> {
   /** Records a message. Returns false if it was already known. */
   private remember(message: Message<P>): boolean {
     const { origin, n } = message;
-    let known = this.known.get(origin);
-    if (known === undefined) this.known.set(origin, (known = { messages: new Map(), complete: 0 }));
-    if (known.messages.has(n)) return false;
-    known.messages.set(n, message);
-    while (known.messages.has(known.complete + 1)) known.complete++;
+    let log = this.logs.get(origin);
+    if (log === undefined) this.logs.set(origin, (log = { messages: new Map(), complete: 0 }));
+    if (log.messages.has(n)) return false;
+    log.messages.set(n, message);
+    while (log.messages.has(log.complete + 1)) log.complete++;
     return true;
   }
 }
 
-function missingOf<P>({ messages, complete }: Known<P>, have: Digest[NodeId] | undefined): Message<P>[] {
+function missingOf<P>({ messages, complete }: OriginLog<P>, have: Digest[NodeId] | undefined): Message<P>[] {
   const from = have?.complete ?? 0;
   if (from >= complete && messages.size === complete) return [];
   const lacks = ({ n }: Message<P>) => n > from && have?.beyond.includes(n) !== true;

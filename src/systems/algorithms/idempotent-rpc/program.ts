@@ -20,14 +20,14 @@ const TICK = 'retry';
 /** A node that forwards its clients' calls. The first node is also the server. */
 export class RpcNode implements NodeProgram<RpcMessage, Query> {
   private readonly context: NodeContext<RpcMessage>;
-  private readonly retry: Nanos;
+  private readonly retryInterval: Nanos;
   private readonly output: OutputCommit<RpcMessage>;
   private readonly stub: Stub;
   private readonly server: Server | null;
 
   constructor(context: NodeContext<RpcMessage>, { bugs, retry }: RpcOptions) {
     this.context = context;
-    this.retry = retry;
+    this.retryInterval = retry;
     this.output = new OutputCommit(context, FILE, (message) => this.onMessage(context.id, message));
     const [first] = [context.id, ...context.peers].sort() as [NodeId];
     this.stub = new Stub(this.output, first, bugs);
@@ -35,7 +35,7 @@ export class RpcNode implements NodeProgram<RpcMessage, Query> {
   }
 
   onStart(): void {
-    this.tickLater();
+    this.scheduleTick();
     if (this.server === null) return;
     for (const query of readRecords<Query>(this.context, FILE)) this.server.restore(query);
     this.output.restart(this.server.records);
@@ -51,7 +51,7 @@ export class RpcNode implements NodeProgram<RpcMessage, Query> {
   }
 
   onTimer(): void {
-    this.tickLater();
+    this.scheduleTick();
     this.stub.onTick();
   }
 
@@ -69,7 +69,7 @@ export class RpcNode implements NodeProgram<RpcMessage, Query> {
     if (answer !== undefined) this.output.send(from, { type: 'result', id: idOf(query), answer });
   }
 
-  private tickLater(): void {
-    this.context.setTimer(TICK, this.retry);
+  private scheduleTick(): void {
+    this.context.setTimer(TICK, this.retryInterval);
   }
 }

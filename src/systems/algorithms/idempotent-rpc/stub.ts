@@ -7,10 +7,10 @@ import { StubbornLinks } from '../shared/stubborn-links.ts';
 import { idOf, type RpcMessage } from './messages.ts';
 
 /** A call that has no result yet. */
-interface Pending {
+interface PendingCall {
   readonly request: RequestId;
   /** Whether the call was already pending at the previous tick. */
-  old: boolean;
+  isOverdue: boolean;
 }
 
 /** The caller's side of RPC (Birrell and Nelson 1984): retransmits a call with the same id until its result arrives. */
@@ -19,7 +19,7 @@ export class Stub {
   private readonly server: NodeId;
   private readonly bugs: ReadonlySet<string>;
   private readonly links: StubbornLinks<Query>;
-  private readonly pending = new Map<string, Pending>();
+  private readonly pending = new Map<string, PendingCall>();
 
   constructor(output: OutputCommit<RpcMessage>, server: NodeId, bugs: ReadonlySet<string>) {
     this.output = output;
@@ -29,7 +29,7 @@ export class Stub {
   }
 
   call(request: RequestId, query: Query): void {
-    this.pending.set(idOf(query), { request, old: false });
+    this.pending.set(idOf(query), { request, isOverdue: false });
     this.links.send(this.server, idOf(query), query);
   }
 
@@ -43,14 +43,14 @@ export class Stub {
   /** Called once per retry interval. */
   onTick(): void {
     // The bug: an unanswered call is reported as failed, although it may have been performed.
-    if (this.bugs.has('no-retry')) this.giveUpOld();
+    if (this.bugs.has('no-retry')) this.failOverdueCalls();
     else this.links.resend();
   }
 
-  private giveUpOld(): void {
+  private failOverdueCalls(): void {
     for (const [id, pending] of this.pending) {
-      if (pending.old) this.onResult(id, { type: 'fail', error: 'timeout' });
-      pending.old = true;
+      if (pending.isOverdue) this.onResult(id, { type: 'fail', error: 'timeout' });
+      pending.isOverdue = true;
     }
   }
 }

@@ -3,7 +3,7 @@ import { EventLogProgram } from '../shared/event-log.ts';
 import { requestClient } from '../shared/request-client.ts';
 import { LamportClock } from './clock.ts';
 
-/** Logical time in one number. */
+/** Logical time as a single counter per node. */
 export const lamportClock: System = {
   name: 'lamport-clock',
   about: 'Lamport clocks: a counter on each node gives every event a higher timestamp than its causes',

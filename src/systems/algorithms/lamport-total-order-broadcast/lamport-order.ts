@@ -3,7 +3,7 @@ import { FifoOrder } from '../shared/broadcast/fifo-order.ts';
 import type { Message, Payload } from '../shared/broadcast/message.ts';
 import type { Order } from '../shared/broadcast/order.ts';
 
-/** A payload with a timestamp. One without a value only announces the sender's time. */
+/** A payload with a timestamp. A payload without a value only announces the sender's time. */
 export interface TimedPayload extends Payload {
   /** The sender's Lamport time. */
   readonly time: number;
@@ -20,12 +20,12 @@ export class LamportOrder implements Order<TimedPayload> {
   private readonly fifo = new FifoOrder<TimedPayload>(new Set());
   private clock = 0;
   /** The latest timestamp received from each node, including this one. */
-  private readonly heard = new Map<NodeId, number>();
+  private readonly latestTimes = new Map<NodeId, number>();
   private readonly self: NodeId;
   /** Undelivered messages, in delivery order. */
   private readonly queue: Message<TimedPayload>[] = [];
 
-  /** `bugs`: `ties-not-broken`, `does-not-wait`. */
+  /** Supported bugs: `ties-not-broken`, `does-not-wait`. */
   constructor(self: NodeId, peers: readonly NodeId[], bugs: ReadonlySet<string>) {
     this.self = self;
     this.nodes = [self, ...peers];
@@ -37,21 +37,21 @@ export class LamportOrder implements Order<TimedPayload> {
   }
 
   receive(message: Message<TimedPayload>): readonly Message<TimedPayload>[] {
-    for (const each of this.fifo.receive(message)) {
-      const { origin, payload } = each;
+    for (const inOrder of this.fifo.receive(message)) {
+      const { origin, payload } = inOrder;
       this.clock = Math.max(this.clock, payload.time);
-      this.heard.set(origin, payload.time);
-      if ('value' in payload) this.insert(each);
+      this.latestTimes.set(origin, payload.time);
+      if ('value' in payload) this.insert(inOrder);
     }
-    let ready = 0;
-    while (ready < this.queue.length && this.isStable(this.queue[ready]!)) ready++;
-    return this.queue.splice(0, ready);
+    let stableCount = 0;
+    while (stableCount < this.queue.length && this.isStable(this.queue[stableCount]!)) stableCount++;
+    return this.queue.splice(0, stableCount);
   }
 
   /** Announces this node's time if a queued message cannot become stable without it. */
   announcement(): TimedPayload | undefined {
     const last = this.queue.at(-1);
-    if (last === undefined || this.heardFrom(this.self) >= last.payload.time) return undefined;
+    if (last === undefined || this.latestTimeOf(this.self) >= last.payload.time) return undefined;
     return { time: ++this.clock };
   }
 
@@ -59,11 +59,11 @@ export class LamportOrder implements Order<TimedPayload> {
   private isStable({ payload }: Message<TimedPayload>): boolean {
     // The bug: an earlier message may still be in flight.
     if (this.bugs.has('does-not-wait')) return true;
-    return this.nodes.every((node) => this.heardFrom(node) >= payload.time);
+    return this.nodes.every((node) => this.latestTimeOf(node) >= payload.time);
   }
 
-  private heardFrom(node: NodeId): number {
-    return this.heard.get(node) ?? 0;
+  private latestTimeOf(node: NodeId): number {
+    return this.latestTimes.get(node) ?? 0;
   }
 
   private insert(message: Message<TimedPayload>): void {

@@ -5,9 +5,9 @@ import type { ClientContext } from '../../../core/world/system.ts';
 import { LogClient } from '../shared/log-client.ts';
 import type { Settings } from './settings.ts';
 
-/** A lock that this client has acquired. `over` is set when the client stops trusting the lease. */
+/** A lock that this client has acquired. `expired` is set when the client stops trusting the lease. */
 interface Claim {
-  over: boolean;
+  expired: boolean;
 }
 
 /**
@@ -37,15 +37,16 @@ export class LockClient implements Client {
   async invoke(operation: Invocation): Promise<Completion> {
     const { f, key } = operation;
     if (f === 'acquire') return this.acquire(operation);
-    if (f === 'write' && this.claims.get(key)?.over !== false) return { type: 'fail', error: 'lease-over' };
+    if (f === 'write' && this.claims.get(key)?.expired !== false)
+      return { type: 'fail', error: 'lease-over' };
     if (f === 'release') this.claims.delete(key);
     return this.log.invoke(operation);
   }
 
   private async acquire(operation: Invocation): Promise<Completion> {
-    const claim: Claim = { over: false };
+    const claim: Claim = { expired: false };
     void this.context.sleep(this.trustedFor).then(() => {
-      claim.over = true;
+      claim.expired = true;
     });
     const completion = await this.log.invoke(operation);
     if (completion.type !== 'ok') return completion;

@@ -37,9 +37,9 @@ export class Locks implements StateMachine {
         return this.acquire(lock);
       case 'release':
         // The token check stops a client with an expired lease from releasing the next holder's lock.
-        return free(lock, this.bugs.has('release-without-token') ? lock.token : (value as number));
+        return release(lock, this.bugs.has('release-without-token') ? lock.token : (value as number));
       case 'expire':
-        return free(lock, value as number);
+        return release(lock, value as number);
       case 'write':
         return this.write(lock, (value as { readonly token: number }).token);
       default:
@@ -82,8 +82,8 @@ export class Locks implements StateMachine {
   }
 }
 
-/** Ends the acquisition that has this token. */
-function free(lock: Lock, token: number): Answer {
+/** Releases the lock if it is held with this token. */
+function release(lock: Lock, token: number): Answer {
   if (!lock.held || lock.token !== token) return { type: 'fail', error: 'not-held' };
   lock.held = false;
   return { type: 'ok', value: null };

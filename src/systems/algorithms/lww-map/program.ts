@@ -18,19 +18,19 @@ interface Entry {
 type Message =
   /** Entries that were just written, or that the receiver's digest lacked. */
   | { readonly type: 'entries'; readonly entries: readonly Entry[] }
-  /** The sender's digest. The receiver responds with its newer entries, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with its newer entries, and also with its own digest if `answer` is true. */
   | { readonly type: 'digest'; readonly stamps: Readonly<Record<string, Stamp>>; readonly answer: boolean };
 
 /** An entry that awaits a sync. It stays invisible until it is durable, because a crash could otherwise undo it. */
-interface Incoming {
+interface UnsyncedEntry {
   readonly entry: Entry;
-  /** The client that wrote it here; null when it came from a peer. */
+  /** The client request that wrote the entry, or null if the entry came from a peer. */
   readonly request: RequestId | null;
 }
 
 export interface LwwMapOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Time between two gossip rounds, ns. */
+  /** Mean time between gossip rounds, in ns. */
   readonly gossip: number;
 }
 
@@ -44,8 +44,8 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
   /** Lamport's logical clock (1978): at least as large as any time that this node has seen. */
   private clock = 0;
   private ready = false;
-  private incoming: Incoming[] = [];
-  private syncing: Incoming[] | null = null;
+  private incoming: UnsyncedEntry[] = [];
+  private syncing: UnsyncedEntry[] | null = null;
 
   constructor(context: NodeContext<Message>, options: LwwMapOptions) {
     this.context = context;
@@ -79,17 +79,17 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
         if (this.wins(entry)) this.store({ entry, request: null });
       }
     } else {
-      const lacking = [...this.entries.values()].filter((mine) => {
-        const theirs = message.stamps[mine.key];
-        return theirs === undefined || this.isLater(mine.stamp, theirs);
+      const newer = [...this.entries.values()].filter((local) => {
+        const remote = message.stamps[local.key];
+        return remote === undefined || this.isLater(local.stamp, remote);
       });
-      if (lacking.length > 0) this.context.send(from, { type: 'entries', entries: lacking });
+      if (newer.length > 0) this.context.send(from, { type: 'entries', entries: newer });
       if (message.answer) this.context.send(from, this.digest(false));
     }
   }
 
   onTimer(): void {
-    this.gossipLater();
+    this.scheduleGossip();
     if (this.context.peers.length > 0)
       this.context.send(this.context.random.pick(this.context.peers), this.digest(true));
   }
@@ -100,7 +100,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
     if (tag === 'start') {
       this.ready = true;
       // The bug: each write is sent only once, so a replica that misses it never gets it.
-      if (!this.options.bugs.has('no-anti-entropy')) this.gossipLater();
+      if (!this.options.bugs.has('no-anti-entropy')) this.scheduleGossip();
       return;
     }
     const durable = this.syncing ?? [];
@@ -124,8 +124,8 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
   }
 
   private wins(entry: Entry): boolean {
-    const mine = this.entries.get(entry.key);
-    return mine === undefined || this.isLater(entry.stamp, mine.stamp);
+    const local = this.entries.get(entry.key);
+    return local === undefined || this.isLater(entry.stamp, local.stamp);
   }
 
   private isLater(a: Stamp, b: Stamp): boolean {
@@ -139,7 +139,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
     if (this.wins(entry)) this.entries.set(entry.key, entry);
   }
 
-  private store(incoming: Incoming): void {
+  private store(incoming: UnsyncedEntry): void {
     appendRecord(this.context.disk, FILE, incoming.entry);
     this.incoming.push(incoming);
     if (this.syncing === null) this.syncNext();
@@ -157,7 +157,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
     return { type: 'digest', stamps, answer };
   }
 
-  private gossipLater(): void {
+  private scheduleGossip(): void {
     const { gossip } = this.options;
     this.context.setTimer('gossip', gossip / 2 + this.context.random.int(gossip));
   }

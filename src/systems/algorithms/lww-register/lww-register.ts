@@ -52,9 +52,9 @@ function object(bugs: ReadonlySet<string>): StateBased<Registers> {
       const version = { value, ts: { n, writer: bugs.has('ties-unbroken') ? '' : origin } };
       return isLater(version.ts, ts) ? { ...registers, [key]: version } : registers;
     },
-    merge(mine, theirs) {
-      const later = Object.entries(theirs).filter(([key, { ts }]) => isLater(ts, mine[key]?.ts ?? NEVER));
-      return { ...mine, ...Object.fromEntries(later) };
+    merge(local, remote) {
+      const later = Object.entries(remote).filter(([key, { ts }]) => isLater(ts, local[key]?.ts ?? NEVER));
+      return { ...local, ...Object.fromEntries(later) };
     },
     query: (registers, key) => registers[key]?.value ?? null,
   };

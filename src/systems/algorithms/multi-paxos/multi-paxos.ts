@@ -5,7 +5,7 @@ import { MultiPaxosProgram } from '../shared/multi-paxos/program.ts';
 import { PARAMETERS } from '../shared/multi-paxos/settings.ts';
 import { emptyStateMachine, perform } from '../shared/state-machine.ts';
 
-/** A replicated log, each slot of which is decided by Paxos under one leader (Lamport 2001, §3; van Renesse and Altinbuken 2015). */
+/** A replicated log: Paxos decides each slot, under a stable leader (Lamport 2001, §3; van Renesse and Altinbuken 2015). */
 export const multiPaxos: System = {
   name: 'multi-paxos',
   about:

@@ -17,6 +17,7 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
   private readonly server: NodeId;
   private readonly bugs: ReadonlySet<string>;
   private readonly clock: DisciplinedClock;
+  /** A random id for this incarnation of the node. It changes at every restart. */
   private readonly life: number;
   private readonly stopwatches: Stopwatches;
   /** The clock's error bound at monotonic time `at`, excluding the offset that remains to be slewed. */
@@ -53,16 +54,16 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
     } else if (this.panicked) {
       context.reply(request, { type: 'fail', error: 'panic' });
     } else {
-      const reading = { time: clock.read(), error: this.error(), life, steps: clock.steps };
+      const reading = { time: clock.read(), error: this.errorBound(), life, steps: clock.steps };
       context.reply(request, { type: 'ok', value: reading });
     }
   }
 
   onMessage(_from: NodeId, message: TimeMessage): void {
     // Ignore responses to requests from before a step or restart: their t1 is on a different time scale.
-    if (message.type !== 'response' || message.clock !== this.clockName() || this.panicked) return;
+    if (message.type !== 'response' || message.clock !== this.timeScaleId() || this.panicked) return;
     const sample = sampleOf(message, this.clock.read(), this.bugs);
-    const current = this.error();
+    const current = this.errorBound();
     // Discard a sample whose error is no smaller than the current bound (RFC 5905, section 10: the clock filter).
     if (current === null || sample.error < current) this.correct(sample);
   }
@@ -72,7 +73,7 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
   }
 
   private poll(): void {
-    this.context.send(this.server, { type: 'request', clock: this.clockName(), t1: this.clock.read() });
+    this.context.send(this.server, { type: 'request', clock: this.timeScaleId(), t1: this.clock.read() });
     this.context.setTimer('poll', this.settings.poll);
   }
 
@@ -88,14 +89,14 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
     else this.clock.slew(offset);
   }
 
-  private error(): Nanos | null {
+  private errorBound(): Nanos | null {
     if (this.bound === null) return null;
     const age = this.context.monotonic() - this.bound.at;
     const drift = Math.ceil((age * DRIFT_PPM) / 1e6);
     return this.bound.error + drift + Math.abs(this.clock.remaining());
   }
 
-  private clockName(): string {
+  private timeScaleId(): string {
     return `${this.life}/${this.clock.steps}`;
   }
 }

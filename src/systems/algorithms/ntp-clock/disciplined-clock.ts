@@ -41,8 +41,8 @@ export class DisciplinedClock {
   }
 
   private slewed(): Nanos {
-    const possible = Math.floor(((this.oscillator() - this.since) * SLEW_PPM) / 1e6);
-    return this.offset > 0 ? Math.min(possible, this.offset) : Math.max(-possible, this.offset);
+    const maxSlew = Math.floor(((this.oscillator() - this.since) * SLEW_PPM) / 1e6);
+    return this.offset > 0 ? Math.min(maxSlew, this.offset) : Math.max(-maxSlew, this.offset);
   }
 
   private rebase(): void {

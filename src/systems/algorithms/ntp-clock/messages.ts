@@ -12,7 +12,7 @@ export interface TimeResponse {
   readonly type: 'response';
   readonly clock: string;
   readonly t1: Nanos;
-  /** When the server got the request and when it answered, by its own clock. */
+  /** When the server received the request (t2) and sent the response (t3), by the server's clock. */
   readonly t2: Nanos;
   readonly t3: Nanos;
   /** How far the server's clock may be from true time (root dispersion). */

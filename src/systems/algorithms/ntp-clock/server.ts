@@ -12,6 +12,7 @@ export class TimeServer implements NodeProgram<TimeMessage, Query> {
   private readonly context: NodeContext<TimeMessage>;
   private readonly settings: Settings;
   private readonly clock: DisciplinedClock;
+  /** A random id for this incarnation of the node. It changes at every restart. */
   private readonly life: number;
   private readonly stopwatches: Stopwatches;
 

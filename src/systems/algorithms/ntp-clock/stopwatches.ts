@@ -13,7 +13,7 @@ export class Stopwatches {
     this.clock = clock;
   }
 
-  /** Answers the request after about `wait`, with the time that has passed. */
+  /** Responds to the request after about `wait`, with the measured duration. */
   start(request: RequestId, wait: Nanos): void {
     const name = `stopwatch/${++this.started}`;
     this.running.set(name, { request, since: this.clock() });

@@ -7,7 +7,7 @@ type Tag = `${NodeId}:${number}`;
 
 interface Effect {
   readonly key: string;
-  /** The puts of this key that the source had seen, which this operation replaces. */
+  /** The puts that this operation replaces: all puts to `key` that its origin had seen. */
   readonly replaces: readonly Tag[];
   /** The value of a put. Absent for a delete. */
   readonly value?: unknown;
@@ -69,7 +69,7 @@ class MultiValueMap implements OperationBased<Effect> {
     { origin, number }: { readonly origin: NodeId; readonly number: number },
   ): void {
     const puts = this.putsOf(key);
-    // Puts that the source had not seen are concurrent with this operation, and must survive it.
+    // Puts that the origin had not seen are concurrent with this operation, and must survive it.
     for (const tag of this.bugs.has('replaces-all') ? [...puts.keys()] : replaces) puts.delete(tag);
     if (value !== undefined) puts.set(`${origin}:${number}`, value);
   }

@@ -60,18 +60,23 @@ function object(bugs: ReadonlySet<string>): StateBased<Tags> {
       const element = String(value);
       const seen = live[element] ?? [];
       if (f === 'remove') {
-        const dead = bugs.has('remove-wins') ? [...seen, `all of ${element}`] : seen;
-        return collected({ live: { ...live, [element]: [] }, tombstones: union(tombstones, dead) });
+        const removed = bugs.has('remove-wins') ? [...seen, `all of ${element}`] : seen;
+        return collectTombstones({
+          live: { ...live, [element]: [] },
+          tombstones: union(tombstones, removed),
+        });
       }
       // The bug: an in-memory counter restarts after a crash, so tags are reused.
       const tag = `${origin}:${bugs.has('tags-not-unique') ? ++addCount : number}`;
       return withoutRemoved({ live: { ...live, [element]: union(seen, [tag]) }, tombstones });
     },
-    merge(mine, theirs) {
-      const live: Record<string, readonly Tag[]> = { ...mine.live };
-      for (const [element, tags] of Object.entries(theirs.live))
+    merge(local, remote) {
+      const live: Record<string, readonly Tag[]> = { ...local.live };
+      for (const [element, tags] of Object.entries(remote.live))
         live[element] = union(live[element] ?? [], tags);
-      return collected(withoutRemoved({ live, tombstones: union(mine.tombstones, theirs.tombstones) }));
+      return collectTombstones(
+        withoutRemoved({ live, tombstones: union(local.tombstones, remote.tombstones) }),
+      );
     },
     query: ({ live }) =>
       Object.keys(live)
@@ -82,15 +87,15 @@ function object(bugs: ReadonlySet<string>): StateBased<Tags> {
 
   /** Removes the tombstoned tags from `live`. */
   function withoutRemoved({ live, tombstones }: Tags): Tags {
-    const dead = new Set(tombstones);
-    const left = Object.entries(live).map(([element, tags]) => [
+    const removed = new Set(tombstones);
+    const remaining = Object.entries(live).map(([element, tags]) => [
       element,
-      dead.has(`all of ${element}`) ? [] : tags.filter((tag) => !dead.has(tag)),
+      removed.has(`all of ${element}`) ? [] : tags.filter((tag) => !removed.has(tag)),
     ]);
-    return { live: Object.fromEntries(left), tombstones };
+    return { live: Object.fromEntries(remaining), tombstones };
   }
 
-  function collected(tags: Tags): Tags {
+  function collectTombstones(tags: Tags): Tags {
     // The bug: a replica that missed a dropped tombstone still has the add, and brings it back.
     return bugs.has('tombstones-collected')
       ? { ...tags, tombstones: tags.tombstones.slice(-KEPT_TOMBSTONES) }
@@ -99,7 +104,7 @@ function object(bugs: ReadonlySet<string>): StateBased<Tags> {
 }
 
 function union(a: readonly Tag[], b: readonly Tag[]): readonly Tag[] {
-  const known = new Set(a);
-  const added = b.filter((tag) => !known.has(tag));
+  const existing = new Set(a);
+  const added = b.filter((tag) => !existing.has(tag));
   return added.length === 0 ? a : [...a, ...added];
 }

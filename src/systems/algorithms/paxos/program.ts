@@ -14,7 +14,7 @@ export interface PaxosOptions {
 
 const FILE = 'acceptors';
 
-/** A node that decides one value for each key: the Synod, with clients that wait for decisions. */
+/** A node that decides one value per key with the Synod protocol. Client requests wait for the decision. */
 export class PaxosNode implements NodeProgram<SynodMessage, Query> {
   private readonly context: NodeContext<SynodMessage>;
   private readonly output: OutputCommit<SynodMessage>;
@@ -34,7 +34,7 @@ export class PaxosNode implements NodeProgram<SynodMessage, Query> {
     this.output.restart(this.synod.records());
   }
 
-  /** `propose`: the answer is the decided value, which need not be the one proposed. */
+  /** Handles `propose`. The response is the decided value, which may differ from the proposed value. */
   onRequest(request: RequestId, query: Query): void {
     const key = String(query.key);
     if (this.decisions.has(key)) {

@@ -37,13 +37,13 @@ function object(bugs: ReadonlySet<string>): StateBased<Counts> {
       // The bug: the merge takes the maximum, so it undoes a lowered count.
       const inPlace = f === 'decrement' && bugs.has('decrements-in-place');
       const direction = f === 'decrement' && !inPlace ? 'down' : 'up';
-      const by = inPlace ? -(value as number) : (value as number);
-      const count = (counts[direction][origin] ?? 0) + by;
+      const delta = inPlace ? -(value as number) : (value as number);
+      const count = (counts[direction][origin] ?? 0) + delta;
       return { ...counts, [direction]: { ...counts[direction], [origin]: count } };
     },
-    merge: (mine, theirs) => ({
-      up: merge(mine.up, theirs.up),
-      down: merge(mine.down, theirs.down),
+    merge: (local, remote) => ({
+      up: merge(local.up, remote.up),
+      down: merge(local.down, remote.down),
     }),
     query: ({ up, down }) => totalOf(up) - totalOf(down),
   };

@@ -13,7 +13,7 @@ interface Update {
   readonly client: string;
   readonly sequence: number;
   readonly answer: Answer;
-  /** The primary, and the request that it answers. */
+  /** The primary that executed the operation, and the client request that it must respond to. */
   readonly node: NodeId;
   readonly request: RequestId;
 }
@@ -42,11 +42,11 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
   private readonly broadcast: TotalOrder<Update>;
   private readonly registers = new Map<string, unknown>();
   /** The last response to each client, for requests that are retried, possibly at a new primary. */
-  private readonly answered = new Map<string, { sequence: number; answer: Answer }>();
+  private readonly lastResponses = new Map<string, { sequence: number; answer: Answer }>();
   /** On the primary: the requests that have not started. */
   private tasks: Task[] = [];
   /** On the primary: the executed request whose update is not yet known to be on a majority. */
-  private underWay: RequestId | null = null;
+  private inFlight: RequestId | null = null;
 
   constructor(context: NodeContext<Message>, options: PrimaryBackupOptions) {
     this.context = context;
@@ -90,16 +90,16 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
 
   private perform({ request, query }: Task): void {
     const { client, sequence, operation } = query;
-    const before = this.answered.get(client);
-    if (before !== undefined && before.sequence >= sequence) {
-      if (before.sequence === sequence) this.context.reply(request, before.answer satisfies Reply);
+    const previous = this.lastResponses.get(client);
+    if (previous !== undefined && previous.sequence >= sequence) {
+      if (previous.sequence === sequence) this.context.reply(request, previous.answer satisfies Reply);
       return;
     }
     const { answer, change } = execute(this.registers, operation);
     const update: Update = { change, client, sequence, answer, node: this.context.id, request };
     // The bug: an update that only the primary has is lost if the primary fails.
     if (this.bugs.has('answers-before-backups')) this.apply(update);
-    this.underWay = request;
+    this.inFlight = request;
     this.broadcast.order(update);
   }
 
@@ -110,17 +110,20 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
 
   private apply({ change, client, sequence, answer, node, request }: Update): void {
     if (change !== null) this.registers.set(change.key, change.value);
-    this.answered.set(client, { sequence, answer });
+    this.lastResponses.set(client, { sequence, answer });
     if (node !== this.context.id) return;
-    this.underWay = null;
+    this.inFlight = null;
     this.context.reply(request, answer satisfies Reply);
   }
 
-  /** On a backup, redirects queued requests. An in-flight request is unknown: the next primary may have its update. */
+  /**
+   * On a backup, redirects queued requests to the primary. The outcome of an in-flight request is reported as unknown,
+   * because the next primary may have its update.
+   */
   private redirectClients(): void {
-    const { context, broadcast, tasks, underWay } = this;
-    if (underWay !== null) context.reply(underWay, { type: 'unknown' } satisfies Reply);
-    this.underWay = null;
+    const { context, broadcast, tasks, inFlight } = this;
+    if (inFlight !== null) context.reply(inFlight, { type: 'unknown' } satisfies Reply);
+    this.inFlight = null;
     this.tasks = [];
     for (const { request } of tasks)
       context.reply(request, { type: 'not-leader', leader: broadcast.leader } satisfies Reply);

@@ -35,12 +35,17 @@ export class Coordinator {
   }
 
   /** The replicas of a key. */
-  homeOf(key: string): NodeId[] {
+  replicasOf(key: string): NodeId[] {
     return ringFrom(this.nodes, key).slice(0, this.replicas);
   }
 
   begin(request: RequestId, query: Query): void {
-    const operation = newOperation(request, query, this.homeOf(String(query.key)), this.context.monotonic());
+    const operation = newOperation(
+      request,
+      query,
+      this.replicasOf(String(query.key)),
+      this.context.monotonic(),
+    );
     this.operations.set(operation.id, operation);
     // The bug: a wall-clock timestamp skips the query phase, but a clock that is set back makes a later write lose.
     if (operation.write !== null && this.options.bugs.has('wall-clock'))
@@ -54,7 +59,7 @@ export class Coordinator {
     if (operation?.phase !== 'query') return;
     operation.answered.set(from, ts);
     if (isLater(ts, operation.version.ts)) operation.version = { key: operation.key, ts, value };
-    if (this.hasQuorum(operation, this.r)) this.queried(operation);
+    if (this.hasQuorum(operation, this.r)) this.onQueryComplete(operation);
   }
 
   /** Handles a replica's acknowledgement that the version, or a later one, is on its disk. */
@@ -71,8 +76,8 @@ export class Coordinator {
     // The bug: if the key's replicas do not respond, other nodes hold the version until it can be handed off
     // (DeCandia et al. 2007, §4.6). Two such quorums need not intersect.
     if (this.options.bugs.has('sloppy-quorum')) operation.asked = ringFrom(this.nodes, operation.key);
-    const late = this.context.monotonic() - operation.began >= this.options.patience;
-    if (late) this.onTooFew(operation);
+    const timedOut = this.context.monotonic() - operation.began >= this.options.patience;
+    if (timedOut) this.onQuorumTimeout(operation);
     else this.sendRequests(operation);
   }
 
@@ -82,19 +87,19 @@ export class Coordinator {
     this.context.setTimer(id, this.options.resend);
     const message: Message =
       phase === 'query' ? { type: 'query', op: id, key } : { type: 'store', op: id, version };
-    // This node comes last, because it may write to disk, which holds back all later messages until the sync.
+    // Send to this node last: it may write to disk, which holds back all later messages until the sync.
     const { answered, asked } = operation;
     const me = this.context.id;
     for (const node of asked) if (node !== me && !answered.has(node)) this.output.send(node, message);
     if (asked.includes(me) && !answered.has(me)) this.output.send(me, message);
   }
 
-  private hasQuorum({ answered }: Operation, enough: number): boolean {
-    // A node that continues without a quorum needs its own copy, as its peers may be unreachable next time.
-    return answered.size >= enough && (this.options.tooFew === 'refuse' || answered.has(this.context.id));
+  private hasQuorum({ answered }: Operation, quorumSize: number): boolean {
+    // A node that may continue without a quorum also waits for its own copy, because its peers may be unreachable next time.
+    return answered.size >= quorumSize && (this.options.tooFew === 'refuse' || answered.has(this.context.id));
   }
 
-  private queried(operation: Operation): void {
+  private onQueryComplete(operation: Operation): void {
     const { write, version } = operation;
     if (write !== null) this.beginStore(operation, version.ts.n + 1);
     else if (this.options.writeBack) this.beginStore(operation, version.ts.n);
@@ -111,13 +116,13 @@ export class Coordinator {
   }
 
   /** The CAP trade-off: reject and stay consistent, or continue and stay available (Gilbert and Lynch 2002). */
-  private onTooFew(operation: Operation): void {
+  private onQuorumTimeout(operation: Operation): void {
     if (this.options.tooFew === 'refuse') {
       // A write that reached even one replica may become visible later, so its outcome is unknown.
       const hadNoEffect = operation.write === null || operation.phase === 'query';
       this.end(operation, { type: hadNoEffect ? 'fail' : 'info', error: 'no-quorum' });
     } else if (!operation.answered.has(this.context.id)) this.sendRequests(operation);
-    else if (operation.phase === 'query') this.queried(operation);
+    else if (operation.phase === 'query') this.onQueryComplete(operation);
     else this.finish(operation);
   }
 

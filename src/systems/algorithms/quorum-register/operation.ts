@@ -18,9 +18,9 @@ export interface Operation {
   phase: 'query' | 'store';
   /** The replicas that the current phase contacts. */
   asked: readonly NodeId[];
-  /** Replicas that have answered in this phase, in the query phase with their timestamps. */
+  /** The replicas that have responded in this phase. In the query phase, each maps to the timestamp that it reported. */
   answered: Map<NodeId, Timestamp>;
-  /** The latest version seen; in the store phase the one to store. */
+  /** In the query phase, the latest version seen so far. In the store phase, the version being stored. */
   version: KeyedVersion;
 }
 

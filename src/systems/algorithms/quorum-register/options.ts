@@ -1,9 +1,9 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 
-/** How a register is replicated. Times in nanoseconds. */
+/** Replication settings for a register. Times are in nanoseconds. */
 export interface QuorumOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Replicas of a key (n); 0: every node. */
+  /** The number of replicas per key (n). 0 means every node. */
   readonly replicas: number;
   /** The sizes of the read quorum (r) and the write quorum (w). 0 means a majority of the replicas. */
   readonly r: number;
@@ -16,6 +16,6 @@ export interface QuorumOptions {
   readonly patience: Nanos;
   /** Retransmission interval for unanswered messages. */
   readonly resend: Nanos;
-  /** Mean time between two gossip rounds of a node. */
+  /** Mean time between a node's gossip rounds. */
   readonly gossip: Nanos;
 }

@@ -28,9 +28,9 @@ export class QuorumNode implements NodeProgram<Message, Query> {
   }
 
   onStart(): void {
-    for (const version of readRecords<KeyedVersion>(this.context, FILE)) this.keep(version);
+    for (const version of readRecords<KeyedVersion>(this.context, FILE)) this.mergeVersion(version);
     this.output.restart(this.versions.all());
-    this.gossipLater();
+    this.scheduleGossip();
   }
 
   onRequest(request: RequestId, query: Query): void {
@@ -56,8 +56,8 @@ export class QuorumNode implements NodeProgram<Message, Query> {
         for (const version of message.versions) this.store(version);
         break;
       case 'digest': {
-        const lacking = this.versions.laterThan(message.stamps);
-        const versions = lacking.filter(({ key }) => this.coordinator.homeOf(key).includes(from));
+        const newer = this.versions.laterThan(message.stamps);
+        const versions = newer.filter(({ key }) => this.coordinator.replicasOf(key).includes(from));
         if (versions.length > 0) this.output.send(from, { type: 'versions', versions });
         if (message.answer) this.output.send(from, this.digest(false));
         break;
@@ -70,7 +70,7 @@ export class QuorumNode implements NodeProgram<Message, Query> {
       this.coordinator.onTimer(name);
       return;
     }
-    this.gossipLater();
+    this.scheduleGossip();
     const { peers, random } = this.context;
     if (peers.length > 0) this.output.send(random.pick(peers), this.digest(true));
   }
@@ -80,12 +80,12 @@ export class QuorumNode implements NodeProgram<Message, Query> {
   }
 
   private store(version: KeyedVersion): void {
-    if (this.keep(version)) this.output.record(version);
+    if (this.mergeVersion(version)) this.output.record(version);
   }
 
-  private keep(version: KeyedVersion): boolean {
+  private mergeVersion(version: KeyedVersion): boolean {
     if (!this.versions.keep(version)) return false;
-    // Without a tombstone a deleted key looks like one that this replica has never heard of.
+    // The bug: without a tombstone, a deleted key looks like a key that this replica has never stored.
     if (version.value === null && this.options.bugs.has('no-tombstone')) this.versions.forget(version.key);
     return true;
   }
@@ -94,7 +94,7 @@ export class QuorumNode implements NodeProgram<Message, Query> {
     return { type: 'digest', stamps: this.versions.stamps(), answer };
   }
 
-  private gossipLater(): void {
+  private scheduleGossip(): void {
     const { gossip } = this.options;
     this.context.setTimer(GOSSIP, gossip / 2 + this.context.random.int(gossip));
   }

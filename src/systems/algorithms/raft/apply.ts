@@ -8,8 +8,11 @@ import { takeSnapshot } from './snapshot.ts';
 
 /** Applies newly committed entries and responds to the waiting clients (figure 3.1, rules for all servers). */
 export function applyCommitted(node: RaftNode): void {
-  const eager = node.bugs['apply-before-commit'] && node.role === 'leader';
-  const upTo = Math.min(eager ? node.journal.durableIndex : node.commitIndex, lastIndex(node.log));
+  const appliesUncommitted = node.bugs['apply-before-commit'] && node.role === 'leader';
+  const upTo = Math.min(
+    appliesUncommitted ? node.journal.durableIndex : node.commitIndex,
+    lastIndex(node.log),
+  );
   while (node.appliedIndex < upTo) {
     node.appliedIndex++;
     apply(node, entryAt(node.log, node.appliedIndex));

@@ -1,6 +1,6 @@
 import type { Bug } from '../../../core/world/system.ts';
 
-/** Common Raft implementation bugs that can be switched on. The code tests each one where the mistake would be made. */
+/** Common Raft implementation bugs that can be switched on. Each flag is checked where the mistake would be made. */
 export const BUGS = {
   'vote-not-persisted': {
     about: 'term and vote live in memory only: a restarted node votes a second time in the same term',
@@ -74,6 +74,6 @@ export type BugName = keyof typeof BUGS;
 export type Bugs = Readonly<Record<BugName, boolean>>;
 
 /** Converts the set of enabled bugs to a record. */
-export function switches(on: ReadonlySet<string>): Bugs {
+export function bugFlags(on: ReadonlySet<string>): Bugs {
   return Object.fromEntries(Object.keys(BUGS).map((name) => [name, on.has(name)])) as Bugs;
 }

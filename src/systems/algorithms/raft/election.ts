@@ -1,22 +1,22 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
-import { lead } from './leader/leadership.ts';
+import { becomeLeader } from './leader/leadership.ts';
 import { lastIndex, lastTerm } from './log.ts';
 import type { Vote, VoteRequest } from './messages.ts';
 import { quorum, type RaftNode } from './node.ts';
-import { enterTerm, follow, recordVote, waitForLeader } from './role.ts';
+import { becomeFollower, enterTerm, recordVote, resetElectionTimer } from './role.ts';
 
 /** Handles the election timer: starts a pre-vote, unless a leader was heard from in the meantime. */
 export function onElectionTimer(node: RaftNode): void {
   if (node.role === 'leader') return;
-  const left = node.quietSince + node.electionTimeout - node.context.monotonic();
-  if (left > 0) {
-    node.context.setTimer('election', left);
+  const remaining = node.quietSince + node.electionTimeout - node.context.monotonic();
+  if (remaining > 0) {
+    node.context.setTimer('election', remaining);
     return;
   }
-  waitForLeader(node);
+  resetElectionTimer(node);
   // A removed node stays passive, but only once its removal is committed: until then it may be needed (Ongaro 2014, §4.2.2).
   if (!node.voters.includes(node.context.id) && node.votersIndex <= node.commitIndex) return;
-  follow(node, null);
+  becomeFollower(node, null);
   node.role = 'pre-candidate';
   requestVotes(node);
 }
@@ -24,7 +24,7 @@ export function onElectionTimer(node: RaftNode): void {
 /** Responds to a candidate. A granted vote is sent only once it is on disk (figure 3.1, RequestVote). */
 export function onVoteRequest(node: RaftNode, from: NodeId, request: VoteRequest): void {
   const { term, pre } = request;
-  if (term > node.term && hearsLeader(node)) {
+  if (term > node.term && hasRecentLeader(node)) {
     denyVote(node, from, pre);
     return;
   }
@@ -39,7 +39,7 @@ export function onVoteRequest(node: RaftNode, from: NodeId, request: VoteRequest
       node.votedFor = from;
       recordVote(node);
     }
-    waitForLeader(node);
+    resetElectionTimer(node);
     node.promises.push({ to: from, term, recorded: node.journal.recorded });
   }
 }
@@ -50,14 +50,14 @@ export function onVote(node: RaftNode, from: NodeId, { term, pre, granted }: Vot
     if (term > node.term) enterTerm(node, term);
     return;
   }
-  const wanted = pre
+  const isForCurrentElection = pre
     ? node.role === 'pre-candidate' && term === node.term + 1
     : node.role === 'candidate' && term === node.term;
-  if (wanted) countVote(node, from);
+  if (isForCurrentElection) countVote(node, from);
 }
 
-/** Sends the votes that have become durable. Once a candidate's own vote is durable, it requests the others. */
-export function keepPromises(node: RaftNode): void {
+/** Sends the votes that have become durable. Once a candidate's vote for itself is durable, it sends its vote requests. */
+export function sendDurableVotes(node: RaftNode): void {
   const { promises, journal, context } = node;
   while (promises.length > 0 && promises[0]!.recorded <= journal.durable) {
     const { to, term } = promises.shift()!;
@@ -67,8 +67,8 @@ export function keepPromises(node: RaftNode): void {
   }
 }
 
-/** Whether a leader was heard within the minimum election timeout. If so, candidates are rejected (§4.2.3). */
-function hearsLeader(node: RaftNode): boolean {
+/** Whether this node heard from a leader within the minimum election timeout. If so, it rejects candidates (§4.2.3). */
+function hasRecentLeader(node: RaftNode): boolean {
   if (node.role === 'leader') return true;
   return node.context.monotonic() - node.leaderHeardAt < node.settings['election-timeout'];
 }
@@ -76,8 +76,11 @@ function hearsLeader(node: RaftNode): boolean {
 /** Whether the candidate's log is at least as up to date as this node's (§3.6.1). */
 function isUpToDate({ log, bugs }: RaftNode, candidate: VoteRequest): boolean {
   if (bugs['no-up-to-date-check']) return true;
-  const ours = lastTerm(log);
-  return candidate.lastTerm > ours || (candidate.lastTerm === ours && candidate.lastIndex >= lastIndex(log));
+  const localTerm = lastTerm(log);
+  return (
+    candidate.lastTerm > localTerm ||
+    (candidate.lastTerm === localTerm && candidate.lastIndex >= lastIndex(log))
+  );
 }
 
 function denyVote(node: RaftNode, candidate: NodeId, pre: boolean): void {
@@ -91,7 +94,7 @@ function becomeCandidate(node: RaftNode): void {
   recordVote(node);
   node.role = 'candidate';
   node.votes.clear();
-  waitForLeader(node);
+  resetElectionTimer(node);
   node.promises.push({ to: node.context.id, term: node.term, recorded: node.journal.recorded });
 }
 
@@ -117,5 +120,5 @@ function countVote(node: RaftNode, voter: NodeId): void {
   for (const member of voters) if (votes.has(member)) granted++;
   if (granted < quorum(voters)) return;
   if (node.role === 'pre-candidate') becomeCandidate(node);
-  else lead(node);
+  else becomeLeader(node);
 }

@@ -7,7 +7,7 @@ export type Body =
   | { readonly type: 'noop' }
   /** A new membership. It takes effect as soon as the entry is in a node's log, even if uncommitted (§4.1). */
   | { readonly type: 'members'; readonly voters: readonly NodeId[] }
-  /** A client's request; `sequence` counts that client's requests, so that a retried one is recognised (§6.3). */
+  /** A client request. `sequence` numbers that client's requests, so that retries can be detected (§6.3). */
   | {
       readonly type: 'command';
       readonly client: string;
@@ -15,7 +15,7 @@ export type Body =
       readonly operation: Operation;
     };
 
-/** One entry of the replicated log. Immutable: nodes share it. */
+/** One entry of the replicated log. It is immutable, because simulated nodes share the object. */
 export interface Entry {
   readonly index: number;
   readonly term: number;

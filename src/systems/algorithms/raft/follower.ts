@@ -4,11 +4,11 @@ import type { Entry } from './entry.ts';
 import { firstOfTerm, lastIndex, termAt } from './log.ts';
 import type { Append, Appended, Install } from './messages.ts';
 import type { RaftNode } from './node.ts';
-import { enterTerm, follow } from './role.ts';
+import { becomeFollower, enterTerm } from './role.ts';
 import { saveSnapshot } from './snapshot.ts';
-import { appendEntry, cutLog } from './write-log.ts';
+import { appendEntry, truncateLog } from './write-log.ts';
 
-/** Figure 3.1, AppendEntries, receiver. New entries are acknowledged once they are on disk. */
+/** Handles AppendEntries (figure 3.1). New entries are acknowledged once they are on disk. */
 export function onAppend(node: RaftNode, from: NodeId, message: Append): void {
   if (!acceptLeader(node, from, message.term)) return;
   const { log, journal } = node;
@@ -21,7 +21,7 @@ export function onAppend(node: RaftNode, from: NodeId, message: Append): void {
   }
   const matched = prevIndex + entries.length;
   writeEntries(node, entries);
-  if (node.bugs['truncate-committed'] && lastIndex(log) > matched) cutLog(node, matched + 1);
+  if (node.bugs['truncate-committed'] && lastIndex(log) > matched) truncateLog(node, matched + 1);
   if (matched > node.matchedIndex) node.matchedIndex = matched;
   if (Math.min(commit, matched) > node.commitIndex) {
     node.commitIndex = Math.min(commit, matched);
@@ -30,7 +30,7 @@ export function onAppend(node: RaftNode, from: NodeId, message: Append): void {
   if (entries.length === 0 || matched <= journal.durableIndex) acknowledge(node, round);
 }
 
-/** Figure 5.3, InstallSnapshot, receiver. The snapshot is acknowledged once it is installed. */
+/** Handles InstallSnapshot (figure 5.3). The snapshot is acknowledged once it is installed. */
 export function onInstall(node: RaftNode, from: NodeId, { term, snapshot }: Install): void {
   if (!acceptLeader(node, from, term)) return;
   if (snapshot.index > node.commitIndex) {
@@ -51,11 +51,11 @@ export function acknowledgeDurable(node: RaftNode): void {
 /** Accepts the sender as the leader of the current term. Returns false if its term is stale. */
 function acceptLeader(node: RaftNode, from: NodeId, term: number): boolean {
   if (term < node.term) {
-    node.context.send(from, answerOf(node, false, 0, 0));
+    node.context.send(from, appendResponse(node, false, 0, 0));
     return false;
   }
   if (term > node.term) enterTerm(node, term);
-  if (node.role !== 'follower' || node.leader !== from) follow(node, from);
+  if (node.role !== 'follower' || node.leader !== from) becomeFollower(node, from);
   node.leaderHeardAt = node.context.monotonic();
   node.quietSince = node.leaderHeardAt;
   return true;
@@ -68,7 +68,7 @@ function writeEntries(node: RaftNode, entries: readonly Entry[]): void {
     if (entry.index <= log.baseIndex) continue;
     const term = termAt(log, entry.index);
     if (term === entry.term) continue;
-    if (term !== -1) cutLog(node, entry.index);
+    if (term !== -1) truncateLog(node, entry.index);
     appendEntry(node, entry);
   }
 }
@@ -81,10 +81,10 @@ function durableMatchIndex({ matchedIndex, journal }: RaftNode): number {
 function acknowledge(node: RaftNode, round: number): void {
   const index = durableMatchIndex(node);
   node.acknowledgedIndex = index;
-  node.context.send(node.leader!, answerOf(node, true, index, round));
+  node.context.send(node.leader!, appendResponse(node, true, index, round));
 }
 
-function answerOf({ term }: RaftNode, ok: boolean, index: number, round: number): Appended {
+function appendResponse({ term }: RaftNode, ok: boolean, index: number, round: number): Appended {
   return { type: 'appended', term, ok, index, conflictIndex: 0, conflictTerm: 0, round };
 }
 

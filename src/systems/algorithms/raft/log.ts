@@ -18,7 +18,7 @@ export function lastIndex(log: Log): number {
   return log.baseIndex + log.entries.length;
 }
 
-/** The term of the last entry; 0 if there never was one. */
+/** The term of the last entry, or 0 if the log has never had an entry. */
 export function lastTerm(log: Log): number {
   const { entries } = log;
   return entries.length === 0 ? log.baseTerm : entries[entries.length - 1]!.term;

@@ -4,14 +4,14 @@ import { entryAt, lastIndex } from './log.ts';
 import type { RaftNode } from './node.ts';
 
 /** Adopts the configuration in `entry`, if any. It takes effect as soon as it is in the log (Ongaro 2014, §4.1). */
-export function noteMembers(node: RaftNode, { index, body }: Entry): void {
+export function adoptMembers(node: RaftNode, { index, body }: Entry): void {
   if (body.type !== 'members') return;
   node.voters = body.voters;
   node.votersIndex = index;
 }
 
 /** Reverts to the latest remaining configuration, after entries were truncated or replaced by a snapshot. */
-export function findMembers(node: RaftNode): void {
+export function recomputeMembers(node: RaftNode): void {
   const { voters, index } = membersAsOf(node, lastIndex(node.log));
   node.voters = voters;
   node.votersIndex = index;

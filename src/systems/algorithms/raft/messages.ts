@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Entry } from './entry.ts';
 
-/** RequestVote, or the pre-vote that finds out whether it could succeed (Ongaro 2014, figure 3.1 and §9.6). */
+/** RequestVote, or a pre-vote, which tests whether an election could succeed (Ongaro 2014, figure 3.1 and §9.6). */
 export interface VoteRequest {
   readonly type: 'vote-request';
   /** The term in which the sender is a candidate, or would be. */
@@ -27,7 +27,7 @@ export interface Append {
   readonly prevTerm: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
-  /** The leader's latest read round (§6.4). A response confirms that the sender was still leader when it began. */
+  /** The leader's latest read round (§6.4). A response confirms that the sender was still leader when that round began. */
   readonly round: number;
 }
 
@@ -43,7 +43,7 @@ export interface Appended {
   readonly round: number;
 }
 
-/** InstallSnapshot in one piece (figure 5.3). */
+/** InstallSnapshot (figure 5.3), without chunking. */
 export interface Install {
   readonly type: 'install';
   readonly term: number;
@@ -59,6 +59,6 @@ export interface Snapshot {
   readonly term: number;
   /** The members as of `index`. */
   readonly voters: readonly NodeId[];
-  /** State machine and dedupe table as JSON text. */
+  /** The state machine and the deduplication table, as JSON. */
   readonly state: string;
 }

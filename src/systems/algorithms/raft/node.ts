@@ -36,15 +36,15 @@ export interface RaftNode {
 
   role: Role;
   leader: NodeId | null;
-  /** When a leader was last heard; monotonic time. */
+  /** When this node last heard from a leader, in monotonic time. */
   leaderHeardAt: Nanos;
   /** When the current election timeout began: the last contact with a leader, or the last vote. Monotonic time. */
   quietSince: Nanos;
-  /** Randomized again for each wait. */
+  /** The current election timeout. It is randomized again whenever the timer restarts. */
   electionTimeout: Nanos;
   /** Nodes that voted for this candidate or pre-candidate. */
   readonly votes: Set<NodeId>;
-  /** Votes that were granted and not yet sent, oldest first: each waits until it is durable. */
+  /** Granted votes that wait to become durable before they are sent, oldest first. */
   readonly promises: VotePromise[];
 
   /** On a follower: the last index at which the log is known to match the leader's. */
@@ -60,7 +60,7 @@ export interface RaftNode {
 export interface VotePromise {
   readonly to: NodeId;
   readonly term: number;
-  /** The journal's change with this number must be durable before the vote is sent. */
+  /** The vote is sent once `journal.durable` reaches this change number. */
   readonly recorded: number;
 }
 
@@ -74,7 +74,7 @@ export interface Leadership {
   readonly pending: Map<number, RequestId>;
   /** A cache that `membersOf` rebuilds when the configuration changes. */
   members: Members | null;
-  /** The log's last index at the time when no follower could be sent more, or -1 if there may be more to send. */
+  /** Lets `replicate` skip its work: the last log index when it last found nothing more to send, or -1 if it must run again. */
   replicated: number;
   /** Reads that wait for their round, oldest first. */
   readonly reads: Read[];
@@ -86,7 +86,7 @@ export interface Leadership {
 /** The nodes that count towards a majority. */
 export interface Members {
   readonly voters: readonly NodeId[];
-  /** Whether the leader is one of them. */
+  /** Whether the leader is one of the voters. */
   readonly isMember: boolean;
   readonly followers: ReadonlySet<Progress>;
   /** The followers' `match` and `round` values, sorted. `majority.ts` keeps them consistent with `Progress`. */
@@ -106,7 +106,7 @@ export interface Progress {
   next: number;
   /** The last index at which the follower's durable log is known to match the leader's. */
   match: number;
-  /** The latest read round it confirmed. */
+  /** The latest read round that the follower has confirmed. */
   round: number;
   heardAt: Nanos;
   installSentAt: Nanos;
@@ -117,7 +117,7 @@ export interface Read {
   readonly operation: Operation;
   /** The read index: the read waits until this entry is applied. */
   readonly index: number;
-  /** It may be answered once this round is confirmed. */
+  /** The read may be answered once this round is confirmed. */
   readonly round: number;
 }
 

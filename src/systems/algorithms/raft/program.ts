@@ -4,17 +4,17 @@ import type { Query } from '../shared/log-client.ts';
 import { shownData } from '../shared/state-machine-data.ts';
 import { applyCommitted } from './apply.ts';
 import type { Bugs } from './bugs.ts';
-import { keepPromises, onElectionTimer, onVote, onVoteRequest } from './election.ts';
+import { onElectionTimer, onVote, onVoteRequest, sendDurableVotes } from './election.ts';
 import { acknowledgeDurable, onAppend, onInstall } from './follower.ts';
 import { advanceCommit } from './leader/commit.ts';
 import { onHeartbeatTimer } from './leader/leadership.ts';
 import { answerReads, confirmRounds } from './leader/read-index.ts';
-import { noteAnswer, replicate } from './leader/replication.ts';
+import { onAppendResponse, replicate } from './leader/replication.ts';
 import { lastIndex } from './log.ts';
 import type { Appended, Message } from './messages.ts';
 import type { RaftNode } from './node.ts';
 import { onQuery } from './requests.ts';
-import { enterTerm, waitForLeader } from './role.ts';
+import { enterTerm, resetElectionTimer } from './role.ts';
 import type { Settings } from './settings.ts';
 import { adoptSnapshot } from './snapshot.ts';
 import { startNode } from './start.ts';
@@ -29,7 +29,7 @@ export class RaftProgram implements NodeProgram<Message, Query> {
   }
 
   onStart(): void {
-    waitForLeader(this.node);
+    resetElectionTimer(this.node);
     this.flush();
   }
 
@@ -93,7 +93,7 @@ export class RaftProgram implements NodeProgram<Message, Query> {
     const { node } = this;
     if (message.term > node.term) enterTerm(node, message.term);
     if (message.term < node.term || node.leadership === null) return;
-    if (noteAnswer(node, from, message)) this.commit();
+    if (onAppendResponse(node, from, message)) this.commit();
     confirmRounds(node);
   }
 
@@ -116,7 +116,7 @@ export class RaftProgram implements NodeProgram<Message, Query> {
   private flush(): void {
     const { node } = this;
     const { journal, log } = node;
-    keepPromises(node);
+    sendDurableVotes(node);
     // While a sync is in flight, new entries accumulate and are later replicated as one batch.
     if (node.leadership !== null && journal.inFlight === null) replicate(node);
     while (beginSync(journal, log)) this.onDurable();

@@ -1,9 +1,9 @@
 import type { ParameterValues } from '../../../core/world/parameters.ts';
 import type { System } from '../../../core/world/system.ts';
 import { LogClient } from '../shared/log-client.ts';
-import { BUGS, switches } from './bugs.ts';
+import { BUGS, bugFlags } from './bugs.ts';
 import { RaftProgram } from './program.ts';
-import { LEAST_MEMBERS, PARAMETERS } from './settings.ts';
+import { MIN_MEMBERS, PARAMETERS } from './settings.ts';
 
 /** Consensus by a replicated log (Ongaro, "Consensus: Bridging Theory and Practice", 2014). */
 export const raft: System = {
@@ -27,7 +27,7 @@ export const raft: System = {
         property: 'progress',
         given: 'a majority of the members can communicate within an election timeout',
         // A silent but live node may be removed, so only the fault tolerance of the smallest membership is guaranteed.
-        tolerates: (LEAST_MEMBERS - 1) >> 1,
+        tolerates: (MIN_MEMBERS - 1) >> 1,
       },
     ],
   },
@@ -47,9 +47,9 @@ export const raft: System = {
   parameters: PARAMETERS,
   deploy({ workload, bugs, parameters }) {
     const settings = parameters as ParameterValues<typeof PARAMETERS>;
-    const on = switches(bugs);
+    const flags = bugFlags(bugs);
     return {
-      program: (context) => new RaftProgram(context, settings, on),
+      program: (context) => new RaftProgram(context, settings, flags),
       client: (context) => new LogClient(context, settings['try-timeout'], workload),
       changesMembers: true,
     };

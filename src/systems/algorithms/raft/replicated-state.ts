@@ -12,7 +12,7 @@ export function emptyState(): ReplicatedState {
   return { machine: emptyStateMachine(), sessions: new Map() };
 }
 
-/** The state as JSON text; `dropSessions` is the bug that forgets the dedupe table. */
+/** Serializes the state as JSON. `dropSessions` enables the bug that omits the deduplication table. */
 export function encodeState({ machine, sessions }: ReplicatedState, dropSessions: boolean): string {
   return JSON.stringify({
     ...stateMachineData(machine),

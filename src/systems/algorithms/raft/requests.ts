@@ -17,10 +17,10 @@ export function onQuery(node: RaftNode, request: RequestId, query: Query): void 
     beginRead(node, request, operation);
     return;
   }
-  const done = node.state.sessions.get(client);
-  if (done !== undefined && done.sequence >= sequence) {
+  const session = node.state.sessions.get(client);
+  if (session !== undefined && session.sequence >= sequence) {
     // A retry of an applied request. Its response is final, even if this node is no longer the real leader.
-    if (done.sequence === sequence) context.reply(request, done.answer satisfies Reply);
+    if (session.sequence === sequence) context.reply(request, session.answer satisfies Reply);
     return;
   }
   const { index } = propose(node, { type: 'command', client, sequence, operation });

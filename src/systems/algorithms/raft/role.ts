@@ -14,11 +14,11 @@ export function enterTerm(node: RaftNode, term: number): void {
   node.term = term;
   node.votedFor = null;
   recordVote(node);
-  follow(node, null);
+  becomeFollower(node, null);
 }
 
-/** Becomes a follower in the current term, of `leader` if it is known. */
-export function follow(node: RaftNode, leader: NodeId | null): void {
+/** Becomes a follower in the current term. `leader` is null if the leader is unknown. */
+export function becomeFollower(node: RaftNode, leader: NodeId | null): void {
   if (node.leadership !== null) stepDown(node);
   if (node.leader !== leader || leader === null) {
     node.matchedIndex = 0;
@@ -31,7 +31,7 @@ export function follow(node: RaftNode, leader: NodeId | null): void {
 }
 
 /** Restarts the election timer with a new random timeout. */
-export function waitForLeader(node: RaftNode): void {
+export function resetElectionTimer(node: RaftNode): void {
   const { context, settings } = node;
   const shortest = settings['election-timeout'];
   node.quietSince = context.monotonic();
@@ -45,7 +45,7 @@ function stepDown(node: RaftNode): void {
   const { pending, reads } = node.leadership!;
   node.leadership = null;
   context.cancelTimer('heartbeat');
-  waitForLeader(node);
+  resetElectionTimer(node);
   for (const request of pending.values()) context.reply(request, { type: 'unknown' } satisfies Reply);
   for (const { request } of reads)
     context.reply(request, { type: 'not-leader', leader: null } satisfies Reply);

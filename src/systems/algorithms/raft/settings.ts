@@ -1,7 +1,6 @@
 import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
 
-/** Settings, with defaults. */
 export const PARAMETERS = {
   'election-timeout': {
     type: 'duration',
@@ -35,5 +34,5 @@ export const PARAMETERS = {
 /** The parsed parameter values. */
 export type Settings = ParameterValues<typeof PARAMETERS>;
 
-/** A membership never gets smaller than this. */
-export const LEAST_MEMBERS = 3;
+/** The minimum number of members. */
+export const MIN_MEMBERS = 3;

@@ -1,5 +1,5 @@
 import { compactTo, restartLog, termAt } from './log.ts';
-import { findMembers, membersAsOf } from './members.ts';
+import { membersAsOf, recomputeMembers } from './members.ts';
 import type { Snapshot } from './messages.ts';
 import type { RaftNode } from './node.ts';
 import { decodeState, encodeState } from './replicated-state.ts';
@@ -41,6 +41,6 @@ export function adoptSnapshot(node: RaftNode, snapshot: Snapshot): void {
   } else {
     restartLog(log, index, term);
     journal.durableIndex = index;
-    findMembers(node);
+    recomputeMembers(node);
   }
 }

@@ -1,7 +1,7 @@
 import type { NodeContext } from '../../../core/world/node-program.ts';
 import type { Bugs } from './bugs.ts';
 import { compactTo } from './log.ts';
-import { findMembers } from './members.ts';
+import { recomputeMembers } from './members.ts';
 import type { Message } from './messages.ts';
 import type { RaftNode } from './node.ts';
 import { decodeState, emptyState } from './replicated-state.ts';
@@ -43,7 +43,7 @@ export function startNode(context: NodeContext<Message>, settings: Settings, bug
     heardRound: 0,
     leadership: null,
   };
-  findMembers(node);
+  recomputeMembers(node);
   if (recovered !== null) {
     // The recovered data may be only in the page cache, and may be followed by a torn tail. Rewriting the log fixes
     // both, and the node acknowledges nothing until the rewrite is durable.

@@ -1,6 +1,6 @@
 import type { Body, Entry } from './entry.ts';
 import { lastIndex, truncateFrom } from './log.ts';
-import { findMembers, noteMembers } from './members.ts';
+import { adoptMembers, recomputeMembers } from './members.ts';
 import type { RaftNode } from './node.ts';
 import { recordCut, recordEntry } from './storage/journal.ts';
 
@@ -8,7 +8,7 @@ import { recordCut, recordEntry } from './storage/journal.ts';
 export function appendEntry(node: RaftNode, entry: Entry): void {
   node.log.entries.push(entry);
   recordEntry(node.journal, entry);
-  noteMembers(node, entry);
+  adoptMembers(node, entry);
 }
 
 /** On the leader: appends a new entry in the current term. */
@@ -19,8 +19,8 @@ export function propose(node: RaftNode, body: Body): Entry {
 }
 
 /** Truncates the log from `index`. On disk, the next entry written at that index implies the truncation. */
-export function cutLog(node: RaftNode, index: number): void {
+export function truncateLog(node: RaftNode, index: number): void {
   truncateFrom(node.log, index);
   recordCut(node.journal, index);
-  if (node.votersIndex >= index) findMembers(node);
+  if (node.votersIndex >= index) recomputeMembers(node);
 }

@@ -21,10 +21,10 @@ interface Entry {
 export class GrowableArray implements OperationBased<Edit> {
   private readonly bugs: ReadonlySet<string>;
   private readonly entries: Entry[] = [];
-  /** Lamport's clock (1978): no known id has a later time. */
+  /** Lamport clock: the highest time among the known ids. */
   private clock = 0;
   /** The element that was deleted last. */
-  private deleted: unknown = null;
+  private lastDeleted: unknown = null;
 
   constructor(bugs: ReadonlySet<string>) {
     this.bugs = bugs;
@@ -52,7 +52,7 @@ export class GrowableArray implements OperationBased<Edit> {
 
   answer(edit: Edit): Readonly<Record<string, unknown>> {
     const state = this.query();
-    return edit.kind === 'insert' ? { state } : { state, element: this.deleted };
+    return edit.kind === 'insert' ? { state } : { state, element: this.lastDeleted };
   }
 
   private newId(origin: NodeId): Id {
@@ -62,8 +62,8 @@ export class GrowableArray implements OperationBased<Edit> {
 
   private insert({ behind, id, element }: Edit & { readonly kind: 'insert' }): void {
     this.clock = Math.max(this.clock, id.n);
-    if (this.find(id) >= 0) return;
-    let index = behind === null ? 0 : this.find(behind) + 1;
+    if (this.indexOf(id) >= 0) return;
+    let index = behind === null ? 0 : this.indexOf(behind) + 1;
     // Skip the concurrent inserts at this position that have greater ids (Roh et al. 2011, algorithm 8).
     if (!this.bugs.has('siblings-unordered'))
       while (index < this.entries.length && isLater(this.entries[index]!.id, id)) index++;
@@ -71,16 +71,16 @@ export class GrowableArray implements OperationBased<Edit> {
   }
 
   private delete(id: Id): void {
-    const index = this.find(id);
+    const index = this.indexOf(id);
     if (index < 0) return;
     const entry = this.entries[index]!;
     entry.isDeleted = true;
-    this.deleted = entry.element;
+    this.lastDeleted = entry.element;
     // The bug: another replica may concurrently insert after this element, and needs its tombstone.
     if (this.bugs.has('tombstones-collected')) this.entries.splice(index, 1);
   }
 
-  private find({ n, writer }: Id): number {
+  private indexOf({ n, writer }: Id): number {
     return this.entries.findIndex(({ id }) => id.n === n && id.writer === writer);
   }
 

@@ -2,7 +2,7 @@ import type { System } from '../../../core/world/system.ts';
 import { operationBasedSystem } from '../shared/crdt/operation-based.ts';
 import { GrowableArray } from './growable-array.ts';
 
-/** A text that replicas edit concurrently, as a linked list whose elements never move. */
+/** Collaborative text editing with a linked list whose elements never move. */
 export const rga: System = operationBasedSystem({
   name: 'rga',
   about:

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { NodeContext, NodeProgram, RequestId } from '../../../core/world/node-program.ts';
 import type { Query } from './request-client.ts';
 
-/** Gives each event of one node its timestamp. */
+/** Assigns timestamps to the events of one node. */
 export interface LogicalClock<T> {
   /** Timestamps a local event. */
   local(): T;
@@ -12,7 +12,7 @@ export interface LogicalClock<T> {
   receive(stamp: T): T;
 }
 
-/** An event, the message concerned if there is one, and its time by the logical clock. */
+/** A logged event: its kind, the message id (null for a local event) and its logical timestamp. */
 type LoggedEvent<T> = readonly [event: 'local' | 'send' | 'receive', message: string | null, stamp: T];
 
 export interface StampedMessage<T> {

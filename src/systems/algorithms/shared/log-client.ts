@@ -20,28 +20,28 @@ export type Reply =
   | Answer
   /** This attempt did not add the request to any log, and never will. */
   | { readonly type: 'not-leader'; readonly leader: NodeId | null }
-  /** The request is in the log of a leader that no longer leads: it may yet be committed. */
+  /** A leader added the request to its log and then lost leadership. The request may still be committed. */
   | { readonly type: 'unknown' };
 
-/** Maximum number of attempts per operation. An election takes far less time than these do. */
+/** Maximum number of attempts per operation. Together they last much longer than an election. */
 const MAX_ATTEMPTS = 10;
 /** Mean pause before a retry when no leader is known. The actual pause is 0.5 to 1.5 times this. */
 const PAUSE: Nanos = 60 * MILLISECOND;
 
-/** The result of one try. */
+/** The result of one attempt. */
 type Outcome =
   | Reply
   /** The connection was refused, so the node did not receive the request. */
   | { readonly type: 'refused' }
-  /** No answer. */
+  /** No response arrived. */
   | { readonly type: 'timeout' | 'reset' };
 
 const TIMEOUT: Outcome = { type: 'timeout' };
 
 /**
  * A client of a leader-based replicated log. It tries its home node, follows redirects to the leader, and otherwise
- * tries a random node. It stays with a leader for as long as that responds. Every attempt of an operation has the same
- * sequence number, so the operation takes effect at most once (Ongaro 2014, §6.3).
+ * tries a random node. It stays with a leader for as long as the leader responds. Every attempt of an operation has the
+ * same sequence number, so the operation takes effect at most once (Ongaro 2014, §6.3).
  */
 export class LogClient implements Client {
   private readonly context: ClientContext;
@@ -109,15 +109,15 @@ export class LogClient implements Client {
   private attempt(query: Query): Promise<Outcome> {
     const { context, tryTimeout } = this;
     return new Promise((resolve, reject) => {
-      let isOpen = true;
-      const end = (outcome: unknown) => {
-        if (isOpen) resolve(outcome as Outcome);
-        isOpen = false;
+      let isPending = true;
+      const settle = (outcome: unknown) => {
+        if (isPending) resolve(outcome as Outcome);
+        isPending = false;
       };
       const fail = (error: unknown) =>
-        error instanceof ConnectionError ? end({ type: error.code }) : reject(error);
-      context.sleep(tryTimeout).then(() => end(TIMEOUT), fail);
-      context.request(this.node, query).then(end, fail);
+        error instanceof ConnectionError ? settle({ type: error.code }) : reject(error);
+      context.sleep(tryTimeout).then(() => settle(TIMEOUT), fail);
+      context.request(this.node, query).then(settle, fail);
     });
   }
 

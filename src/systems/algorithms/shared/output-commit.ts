@@ -11,10 +11,10 @@ type Output<M> =
 const TAG = 'output-commit';
 
 /**
- * A node's record file together with all of its output. A message or response is held back until every record written
+ * Manages a node's record file and all of its output. A message or response is held back until every record written
  * before it is on disk, so no other node or client relies on state that a crash can undo (the output commit problem;
- * Elnozahy, Alvisi, Wang and Johnson 2002, §2.4). Messages from the node to itself wait too: its own vote must be as
- * durable as any other.
+ * Elnozahy, Alvisi, Wang and Johnson 2002, §2.4). Messages from the node to itself wait too, because its own vote must
+ * be as durable as a peer's vote.
  */
 export class OutputCommit<M> {
   private readonly context: NodeContext<M>;
@@ -22,7 +22,7 @@ export class OutputCommit<M> {
   private readonly deliver: (message: M) => void;
   /** Record counts: written so far, durable, and durable once the sync in flight completes. */
   private written = 0;
-  private safe = 0;
+  private durable = 0;
   private syncing: number | null = null;
   private held: Output<M>[] = [];
 
@@ -36,35 +36,35 @@ export class OutputCommit<M> {
   /** Replaces the file with `records`. Recovered records may not have been durable, so output waits for the sync. */
   restart(records: readonly object[]): void {
     replaceRecords(this.context.disk, this.file, records);
-    this.noteWritten();
+    this.onWritten();
   }
 
   record(record: object): void {
     appendRecord(this.context.disk, this.file, record);
-    this.noteWritten();
+    this.onWritten();
   }
 
   send(to: NodeId, message: M): void {
-    this.release({ after: this.written, to, message });
+    this.sendOrHold({ after: this.written, to, message });
   }
 
   reply(request: RequestId, answer: unknown): void {
-    this.release({ after: this.written, request, answer });
+    this.sendOrHold({ after: this.written, request, answer });
   }
 
   /** Handles the end of a sync. Throws if it failed: the disk's contents are then unknown, and the node must restart. */
   onSynced(error?: DiskError): void {
     if (error !== undefined) throw error;
-    this.safe = this.syncing!;
+    this.durable = this.syncing!;
     this.syncing = null;
-    if (this.written > this.safe) this.sync();
+    if (this.written > this.durable) this.sync();
     const held = this.held;
     this.held = [];
-    for (const output of held) this.release(output);
+    for (const output of held) this.sendOrHold(output);
   }
 
   /** Starts a sync unless one is in flight. Records written during a sync share the next one (group commit). */
-  private noteWritten(): void {
+  private onWritten(): void {
     this.written++;
     if (this.syncing === null) this.sync();
   }
@@ -74,8 +74,8 @@ export class OutputCommit<M> {
     this.context.disk.sync(TAG);
   }
 
-  private release(output: Output<M>): void {
-    if (output.after > this.safe) this.held.push(output);
+  private sendOrHold(output: Output<M>): void {
+    if (output.after > this.durable) this.held.push(output);
     else if ('request' in output) this.context.reply(output.request, output.answer);
     else if (output.to === this.context.id) this.deliver(output.message);
     else this.context.send(output.to, output.message);

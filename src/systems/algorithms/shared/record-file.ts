@@ -2,9 +2,11 @@ import { COARSE_DISK } from '../../../core/faults/disk.ts';
 import type { Disk, NodeContext } from '../../../core/world/node-program.ts';
 
 /**
- * Reads an append-only file with one JSON record per line. Reading ends at the two kinds of damage that a power loss can
- * cause: a torn last line, which never parses because it lacks its closing bracket, and a zeroed sector that was never
- * written, after which nothing was synced. Any other damage stops the node.
+ * Reads an append-only file with one JSON record per line. Reading stops silently at the two kinds of damage that a
+ * power loss can cause:
+ * - a torn last line, which never parses because it lacks its closing bracket;
+ * - a zeroed sector that was never written, which means that nothing after it was synced.
+ * Any other damage stops the node.
  */
 export function readRecords<R extends object>(
   { disk, stop }: Pick<NodeContext<never>, 'disk' | 'stop'>,
@@ -18,7 +20,7 @@ export function readRecords<R extends object>(
       records.push(JSON.parse(line) as R);
     } catch {
       if (i === lines.length - 1) break;
-      if (!(COARSE_DISK in disk) && lacksSector(lines.slice(0, i + 1).join('\n'))) break;
+      if (!(COARSE_DISK in disk) && hasUnwrittenSector(lines.slice(0, i + 1).join('\n'))) break;
       stop(`${file}, record ${i + 1}: damaged, and not by a torn write`);
     }
   }
@@ -28,7 +30,7 @@ export function readRecords<R extends object>(
 const SECTOR = 512;
 
 /** Whether the first zero byte starts a run of zeros up to the end of its sector. JSON has no zero bytes. */
-function lacksSector(text: string): boolean {
+function hasUnwrittenSector(text: string): boolean {
   const bytes = Buffer.from(text);
   const first = bytes.indexOf(0);
   return first !== -1 && bytes.subarray(first, first + SECTOR - (first % SECTOR)).every((byte) => byte === 0);

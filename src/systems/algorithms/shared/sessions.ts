@@ -1,16 +1,20 @@
-/** The answer to a client's latest performed request. */
+/** The sequence number and response of a client's latest performed request. */
 export interface Session<A> {
   readonly sequence: number;
   readonly answer: A;
 }
 
 /**
- * The dedupe table (Ongaro 2014, §6.3): part of the replicated state, since a retried request may reach another leader.
- * A client has one request at a time, so its latest answer is all that it can ask for again. Sessions never expire.
+ * The deduplication table (Ongaro 2014, §6.3). It is part of the replicated state, because a retry may reach another
+ * leader. A client has one request in flight at a time, so only its latest response must be kept. Sessions never
+ * expire.
  */
 export type Sessions<A> = Map<string, Session<A>>;
 
-/** Performs a request once, and returns the saved answer for a retry. Returns null if the client has sent a newer one. */
+/**
+ * Performs a request once, and returns the saved response for a retry. Returns null if the client has since sent a
+ * newer request.
+ */
 export function performOnce<A>(
   sessions: Sessions<A>,
   client: string,

@@ -1,6 +1,6 @@
 import type { StateMachine } from './state-machine.ts';
 
-/** A state machine as plain JSON data, for a snapshot. */
+/** Converts a state machine to plain JSON data, for a snapshot. */
 export function stateMachineData(machine: StateMachine): Record<string, unknown> {
   return {
     registers: [...machine.registers],
@@ -42,17 +42,17 @@ export function stateMachineFrom(data: unknown): StateMachine {
   };
 }
 
-/** The content of a state machine, by the names of its objects, for reports. */
+/** Formats a state machine for reports: one entry per object, named by its key or, without a key, by its kind. */
 export function shownData(machine: StateMachine): Record<string, unknown> {
   const { registers, sets, lists, counters, queues } = machine;
-  const named = (what: string, objects: ReadonlyMap<unknown, unknown>) =>
-    [...objects].map(([key, value]) => [key ?? what, shownValue(value)]);
+  const entriesOf = (kind: string, objects: ReadonlyMap<unknown, unknown>) =>
+    [...objects].map(([key, value]) => [key ?? kind, shownValue(value)]);
   return Object.fromEntries([
-    ...named('register', registers),
-    ...named('set', sets),
-    ...named('list', lists),
-    ...named('counter', counters),
-    ...named('queue', queues),
+    ...entriesOf('register', registers),
+    ...entriesOf('set', sets),
+    ...entriesOf('list', lists),
+    ...entriesOf('counter', counters),
+    ...entriesOf('queue', queues),
   ]);
 }
 

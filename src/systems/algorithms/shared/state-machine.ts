@@ -4,7 +4,7 @@ import { type LogOperation, type MessageLogs, performOnLog } from './message-log
 
 type Key = NonNullable<Invocation['key']>;
 
-/** Operations of the state machine. */
+/** An operation on the state machine. */
 export interface Operation {
   readonly f: string;
   readonly key: Key | null;
@@ -52,11 +52,11 @@ export function emptyStateMachine(): StateMachine {
 }
 
 /** Workloads whose function names clash with those of sets or registers, and get a prefix: `add` → `counter-add`. */
-const AMBIGUOUS: ReadonlySet<string> = new Set(['counter', 'bank', 'likes', 'kafka']);
+const PREFIXED_WORKLOADS: ReadonlySet<string> = new Set(['counter', 'bank', 'likes', 'kafka']);
 
-/** The operation of the state machine for a client's invocation in a workload. */
+/** Converts a client's invocation in `workload` to a state machine operation. */
 export function operationOf(workload: string, { f, key, value }: Invocation): Operation {
-  return { f: AMBIGUOUS.has(workload) ? `${workload}-${f}` : f, key: key ?? null, value };
+  return { f: PREFIXED_WORKLOADS.has(workload) ? `${workload}-${f}` : f, key: key ?? null, value };
 }
 
 const READS: ReadonlySet<string> = new Set([
@@ -142,7 +142,10 @@ function read(machine: StateMachine, key: Key | null): unknown {
   return key === null ? [] : (machine.registers.get(key) ?? null);
 }
 
-/** Returns whether an add or remove changed the set or, for `contains`, whether the user is in it. */
+/**
+ * Performs an operation of the `likes` workload. An add or remove returns whether it changed the set, and `contains`
+ * returns whether the user is in the set.
+ */
 function like({ sets }: StateMachine, f: string, key: Key | null, user: unknown): boolean {
   const users = sets.get(key) ?? new Set();
   sets.set(key, users);

@@ -37,8 +37,8 @@ export class StubbornLinks<M> {
   /** Retransmits the unacknowledged messages. */
   resend(): void {
     for (const [to, messages] of this.unacknowledged) {
-      const first = [...take(messages.values(), BATCH)];
-      if (first.length > 0) this.transmit(to, first);
+      const batch = [...take(messages.values(), BATCH)];
+      if (batch.length > 0) this.transmit(to, batch);
     }
   }
 }

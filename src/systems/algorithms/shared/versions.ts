@@ -1,6 +1,6 @@
 import { isLater, NEVER, type Timestamp } from './timestamp.ts';
 
-/** A value and when it was written. */
+/** A value with the timestamp of its write. */
 export interface Version {
   readonly ts: Timestamp;
   readonly value: unknown;
@@ -24,7 +24,7 @@ export class Versions {
     return this.byKey.get(key) ?? NO_VERSION;
   }
 
-  /** Keeps a version if it is later than the current one. Returns whether it did. */
+  /** Stores a version if it is later than the key's current version. Returns true if it was stored. */
   keep(version: KeyedVersion): boolean {
     if (!isLater(version.ts, this.get(version.key).ts)) return false;
     this.byKey.set(version.key, version);

@@ -13,22 +13,25 @@ import type { Transaction, Workspace } from './transactions.ts';
 import { transactionOf } from './transactions.ts';
 
 /** Maximum number of attempts at one transaction. */
-const ATTEMPTS = 12;
+const MAX_ATTEMPTS = 12;
 /** Maximum number of nodes tried for one request. */
-const TRIES = 6;
+const MAX_NODES_TRIED = 6;
 /** The backoff unit: after the nth aborted attempt, the client pauses for up to n times this. */
-const PAUSE: Nanos = 20 * MILLISECOND;
+const BACKOFF: Nanos = 20 * MILLISECOND;
 
 type Outcome = Reply | { readonly type: 'refused' | 'reset' | 'timeout' };
 
-/** A client library: it drives a transaction's reads and locks, buffers its writes, and asks a leader to commit (§4.2.1). */
+/**
+ * A Spanner client. It reads and locks a transaction's keys, buffers the writes, and asks a leader to commit (Corbett
+ * et al. 2012, §4.2.1).
+ */
 export class SpannerClient implements Client {
   private readonly context: ClientContext;
   private readonly settings: Settings;
   private readonly workload: string;
   private readonly leaders = new Map<Group, NodeId>();
   private home: NodeId = '';
-  private begun = 0;
+  private attemptCount = 0;
   private closed = false;
 
   constructor(context: ClientContext, settings: Settings, workload: string) {
@@ -49,12 +52,12 @@ export class SpannerClient implements Client {
     const transaction = transactionOf(this.workload, invocation);
     if (transaction.writes.length === 0) return this.readOnly(transaction);
     let age: string | null = null;
-    for (let i = 1; i <= ATTEMPTS && !this.closed; i++) {
+    for (let i = 1; i <= MAX_ATTEMPTS && !this.closed; i++) {
       const attempt = await this.attempt(transaction, age);
       if (attempt.completion !== null) return attempt.completion;
       // A retry keeps its age, so it eventually becomes the oldest transaction and wins every conflict.
       age = attempt.age;
-      await this.pause(i * PAUSE);
+      await this.pause(i * BACKOFF);
     }
     return { type: 'fail', error: 'aborted' };
   }
@@ -63,11 +66,11 @@ export class SpannerClient implements Client {
   private async readOnly({ reads, run }: Transaction): Promise<Completion> {
     const query: Query = { type: 'snapshot', keys: reads };
     let node = this.home;
-    for (let i = 0; i < TRIES && !this.closed; i++) {
+    for (let i = 0; i < MAX_NODES_TRIED && !this.closed; i++) {
       const reply = await this.request(node, query);
       if (reply.type === 'values') return run(new Map(reply.values)).completion;
       node = this.context.random.pick(this.context.nodes);
-      await this.pause(PAUSE);
+      await this.pause(BACKOFF);
     }
     return { type: 'fail', error: 'unavailable' };
   }
@@ -75,17 +78,17 @@ export class SpannerClient implements Client {
   /** Makes one attempt. The completion is null if the attempt was aborted. */
   private async attempt(
     transaction: Transaction,
-    before: string | null,
+    previousAge: string | null,
   ): Promise<{ completion: Completion | null; age: string | null }> {
-    const txn = `${this.context.id}.${++this.begun}`;
+    const txn = `${this.context.id}.${++this.attemptCount}`;
     const { reads, writes } = transaction;
     const workspace: Workspace = new Map();
-    let age = before;
+    let age = previousAge;
     const keys = [...new Set([...(reads ?? []), ...writes])];
     for (const key of keys) {
       const group = groupOf(key, this.settings.groups);
       const exclusive = writes.includes(key);
-      const reply = await this.askLeader(group, { type: 'lock', group, txn, age, key, exclusive });
+      const reply = await this.requestFromLeader(group, { type: 'lock', group, txn, age, key, exclusive });
       if (reply.type !== 'locked') {
         this.release(txn, keys);
         return { completion: null, age };
@@ -101,8 +104,8 @@ export class SpannerClient implements Client {
     const reply = await this.commit(txn, this.partsOf(keys, written));
     if (reply.type === 'committed') return { completion, age };
     this.release(txn, keys);
-    const nothingDone = ['aborted', 'not-leader', 'refused'].includes(reply.type);
-    return { completion: nothingDone ? null : { type: 'info', error: reply.type }, age };
+    const hadNoEffect = ['aborted', 'not-leader', 'refused'].includes(reply.type);
+    return { completion: hadNoEffect ? null : { type: 'info', error: reply.type }, age };
   }
 
   /** Splits a transaction by group. Groups with writes come first, and the first group is the coordinator. */
@@ -124,14 +127,14 @@ export class SpannerClient implements Client {
     return this.request(this.leaderOf(parts[0]!.group), { type: 'commit', txn, parts }, null);
   }
 
-  private async askLeader(group: Group, query: Query): Promise<Outcome> {
+  private async requestFromLeader(group: Group, query: Query): Promise<Outcome> {
     let reply: Outcome = { type: 'timeout' };
-    for (let i = 0; i < TRIES && !this.closed; i++) {
+    for (let i = 0; i < MAX_NODES_TRIED && !this.closed; i++) {
       reply = await this.request(this.leaderOf(group), query);
       if (reply.type === 'locked' || reply.type === 'aborted') return reply;
-      const known = reply.type === 'not-leader' ? reply.leader : null;
-      this.leaders.set(group, known ?? this.context.random.pick(this.context.nodes));
-      if (known === null) await this.pause(PAUSE);
+      const leaderHint = reply.type === 'not-leader' ? reply.leader : null;
+      this.leaders.set(group, leaderHint ?? this.context.random.pick(this.context.nodes));
+      if (leaderHint === null) await this.pause(BACKOFF);
     }
     return reply;
   }
@@ -152,17 +155,17 @@ export class SpannerClient implements Client {
     timeout: Nanos | null = this.settings['try-timeout'],
   ): Promise<Outcome> {
     const answer = this.context.request(node, query) as Promise<Outcome>;
-    const late = (): Outcome => ({ type: 'timeout' });
+    const timedOut = (): Outcome => ({ type: 'timeout' });
     try {
       if (timeout === null) return await answer;
-      return await Promise.race([answer, this.context.sleep(timeout).then(late)]);
+      return await Promise.race([answer, this.context.sleep(timeout).then(timedOut)]);
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
       return { type: error.code };
     }
   }
 
-  private pause(longest: Nanos): Promise<void> {
-    return this.context.sleep(1 + this.context.random.int(longest));
+  private pause(maxPause: Nanos): Promise<void> {
+    return this.context.sleep(1 + this.context.random.int(maxPause));
   }
 }

@@ -5,38 +5,38 @@ import type { Entry, Group, GroupMessage, Outcome, Part, Reply, Txn } from './me
 import type { Replica } from './replica.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** The interface through which a coordinator uses the group that this node leads. */
+/** The operations that a coordinator needs from the group that this node leads. */
 export interface LedGroup {
   readonly group: Group;
   readonly replica: Replica;
   readonly locks: Locks;
   readonly surroundings: Surroundings;
   readonly monotonic: Nanos;
-  /** Whether an entry of this name is proposed and not yet applied. */
-  isUnderWay(name: string): boolean;
-  /** Assigns a timestamp later than all that this leader has assigned before. */
+  /** Whether an entry with this name has been proposed and not yet applied. */
+  isInFlight(name: string): boolean;
+  /** Assigns a timestamp later than all timestamps that this leader has assigned before. */
   assign(atLeast: Nanos): Nanos;
   propose(name: string, entry: Entry): void;
   sendToLeader(message: GroupMessage): void;
   reply(request: RequestId, reply: Reply): void;
-  wakeIn(txn: Txn, delay: Nanos): void;
+  setCommitWaitTimer(txn: Txn, delay: Nanos): void;
   holds(txn: Txn, part: Part): boolean;
   free(txn: Txn): void;
 }
 
 /** A transaction in the prepare phase. */
 interface Collecting {
-  readonly own: Part;
-  readonly others: readonly Part[];
+  readonly localPart: Part;
+  readonly remoteParts: readonly Part[];
   readonly prepared: Map<Group, Nanos>;
   readonly since: Nanos;
 }
 
-/** The leader of a group as the coordinator of two-phase commit among the leaders of groups (§4.2.1). */
+/** Runs two-phase commit among group leaders, on the leader of the coordinating group (Corbett et al. 2012, §4.2.1). */
 export class Coordinator {
   private readonly group: LedGroup;
   private readonly collecting = new Map<Txn, Collecting>();
-  /** Clients that wait for an outcome. */
+  /** Client requests that wait for an outcome. */
   private readonly requests = new Map<Txn, RequestId>();
   /** For each transaction, the groups that have acknowledged its outcome. */
   private readonly finished = new Map<Txn, Set<Group>>();
@@ -46,16 +46,16 @@ export class Coordinator {
   }
 
   /** Starts committing a client's transaction. The first part belongs to this group. */
-  begin(request: RequestId, txn: Txn, [own, ...others]: readonly Part[]): void {
+  begin(request: RequestId, txn: Txn, [localPart, ...remoteParts]: readonly Part[]): void {
     const { group } = this;
-    if (own === undefined || !group.holds(txn, own)) {
+    if (localPart === undefined || !group.holds(txn, localPart)) {
       group.free(txn);
       group.reply(request, { type: 'aborted' });
       return;
     }
-    group.locks.commits(txn);
+    group.locks.markCommitting(txn);
     this.requests.set(txn, request);
-    this.collecting.set(txn, { own, others, prepared: new Map(), since: group.monotonic });
+    this.collecting.set(txn, { localPart, remoteParts, prepared: new Map(), since: group.monotonic });
     this.prepareOrDecide(txn);
   }
 
@@ -79,19 +79,21 @@ export class Coordinator {
     else if (outcome !== undefined) this.commitWait(txn, outcome);
   }
 
-  onWaited(txn: Txn): void {
+  /** Called when the commit wait timer fires. */
+  onCommitWaitTimer(txn: Txn): void {
     this.onDecided(txn);
   }
 
   /** Called once the outcome has taken effect in this group. */
   onEffect(txn: Txn): void {
-    this.endIfAllKnow(txn);
+    this.endIfAllAcknowledged(txn);
   }
 
+  /** Handles a participant's acknowledgement of the outcome. */
   onFinished(txn: Txn, by: Group): void {
-    const known = this.finished.get(txn) ?? new Set();
-    this.finished.set(txn, known.add(by));
-    this.endIfAllKnow(txn);
+    const acknowledged = this.finished.get(txn) ?? new Set();
+    this.finished.set(txn, acknowledged.add(by));
+    this.endIfAllAcknowledged(txn);
   }
 
   /** Answers an in-doubt participant. A transaction that is neither decided nor in progress here is aborted. */
@@ -133,27 +135,27 @@ export class Coordinator {
   /** Sends a prepare to each participant that has not prepared, or commits if all have. */
   private prepareOrDecide(txn: Txn): void {
     const { group } = this;
-    const { others, prepared } = this.collecting.get(txn)!;
-    const missing = others.filter((part) => !prepared.has(part.group));
+    const { remoteParts, prepared } = this.collecting.get(txn)!;
+    const missing = remoteParts.filter((part) => !prepared.has(part.group));
     for (const part of missing)
       group.sendToLeader({ type: 'ask-prepare', group: part.group, txn, part, by: group.group });
-    if (missing.length > 0 || group.isUnderWay(`decide ${txn}`)) return;
+    if (missing.length > 0 || group.isInFlight(`decide ${txn}`)) return;
     // The commit timestamp is at least every prepare timestamp, and at least TT.now().latest (§4.1.2: start).
     const ts = group.assign(Math.max(group.surroundings.time.latest(), ...prepared.values()));
     this.decide(txn, ts);
   }
 
   private decide(txn: Txn, outcome: Outcome): void {
-    const { own, others } = this.collecting.get(txn)!;
-    const participants = others.map((part) => part.group);
-    this.group.propose(`decide ${txn}`, { f: 'decide', txn, part: own, participants, outcome });
+    const { localPart, remoteParts } = this.collecting.get(txn)!;
+    const participants = remoteParts.map((part) => part.group);
+    this.group.propose(`decide ${txn}`, { f: 'decide', txn, part: localPart, participants, outcome });
   }
 
   /** Commit wait: hides a commit from its client and from readers until its timestamp has certainly passed (§4.1.2). */
   private commitWait(txn: Txn, outcome: Nanos): void {
     const { group } = this;
     if (this.mayAnnounce(outcome)) this.announce(txn, outcome);
-    else group.wakeIn(txn, Math.max(1, outcome - group.surroundings.time.earliest() + 1));
+    else group.setCommitWaitTimer(txn, Math.max(1, outcome - group.surroundings.time.earliest() + 1));
   }
 
   private mayAnnounce(outcome: Outcome): boolean {
@@ -172,15 +174,15 @@ export class Coordinator {
     for (const to of group.replica.decided.get(txn)?.participants ?? [])
       if (this.finished.get(txn)?.has(to) !== true)
         group.sendToLeader({ type: 'outcome', group: to, txn, by: group.group, outcome });
-    this.endIfAllKnow(txn);
+    this.endIfAllAcknowledged(txn);
   }
 
-  private endIfAllKnow(txn: Txn): void {
+  private endIfAllAcknowledged(txn: Txn): void {
     const { replica } = this.group;
     const decided = replica.decided.get(txn);
     if (decided === undefined || replica.open.has(txn)) return;
-    const known = this.finished.get(txn);
-    if (!decided.participants.every((group) => known?.has(group) === true)) return;
+    const acknowledged = this.finished.get(txn);
+    if (!decided.participants.every((group) => acknowledged?.has(group) === true)) return;
     this.group.propose(`end ${txn}`, { f: 'end', txn });
   }
 }

@@ -20,20 +20,20 @@ export class GroupProgram extends MultiPaxosProgram {
   readonly surroundings: Surroundings;
   private readonly coordinator: Coordinator;
   private readonly context: NodeContext<PaxosMessage>;
-  /** The last observed Paxos leadership. `ready` is set once all entries of earlier leaders are applied. */
+  /** The Paxos leadership that `watchLeadership` last saw. `ready` is set once all entries of earlier leaders are applied. */
   private leadership: Leadership | null = null;
   private ready = false;
   /** The greatest timestamp that this leader has assigned. */
-  private assigned: Nanos = 0;
-  private proposed = 0;
+  private lastAssigned: Nanos = 0;
+  private proposalCount = 0;
   /** The names of the entries in flight, to avoid proposing one twice. */
-  private readonly underWay = new Set<string>();
-  /** When a transaction last asked for a lock; monotonic time. */
-  private readonly seen = new Map<Txn, Nanos>();
+  private readonly inFlight = new Set<string>();
+  /** When each transaction last requested a lock, in monotonic time. */
+  private readonly lastActiveAt = new Map<Txn, Nanos>();
 
   constructor(context: NodeContext<PaxosMessage>, group: Group, surroundings: Surroundings) {
-    const { settings, first } = surroundings;
-    const replica = new Replica(group, first, (entry) => this.onApplied(entry));
+    const { settings, initialValues } = surroundings;
+    const replica = new Replica(group, initialValues, (entry) => this.onApplied(entry));
     super(context, { settings, bugs: new Set(), machine: replica });
     this.replica = replica;
     this.group = group;
@@ -56,12 +56,12 @@ export class GroupProgram extends MultiPaxosProgram {
 
   override onTimer(name: string): void {
     if (name === 'look') this.maintain();
-    else if (name.startsWith('wait ')) this.coordinator.onWaited(name.slice('wait '.length));
+    else if (name.startsWith('wait ')) this.coordinator.onCommitWaitTimer(name.slice('wait '.length));
     else super.onTimer(name);
     this.watchLeadership();
   }
 
-  /** A client's query, which only a leader can answer. */
+  /** Handles a client's lock, commit or release request, which only the leader can serve. */
   onTransaction(request: RequestId, query: Exclude<Query, { type: 'snapshot' }>): void {
     this.watchLeadership();
     if (!this.leading) this.reply(request, { type: 'not-leader', leader: this.node.leader });
@@ -71,8 +71,8 @@ export class GroupProgram extends MultiPaxosProgram {
     else if (!this.locks.isCommitting(query.txn)) this.free(query.txn);
   }
 
-  isUnderWay(name: string): boolean {
-    return this.underWay.has(name);
+  isInFlight(name: string): boolean {
+    return this.inFlight.has(name);
   }
 
   get monotonic(): Nanos {
@@ -81,16 +81,16 @@ export class GroupProgram extends MultiPaxosProgram {
 
   /** Assigns a timestamp of at least `atLeast`, later than all earlier ones (§4.1.2: monotonicity). */
   assign(atLeast: Nanos): Nanos {
-    this.assigned = Math.max(this.assigned + 1, this.replica.last + 1, atLeast);
-    return this.assigned;
+    this.lastAssigned = Math.max(this.lastAssigned + 1, this.replica.last + 1, atLeast);
+    return this.lastAssigned;
   }
 
   /** Proposes a log entry, unless an entry with the same `name` is in flight. */
   propose(name: string, entry: Entry): void {
-    if (this.underWay.has(name) || !this.leading) return;
-    this.underWay.add(name);
+    if (this.inFlight.has(name) || !this.leading) return;
+    this.inFlight.add(name);
     const { round } = this.leadership!.ballot;
-    const client = `${this.context.id}/${round}/${++this.proposed}`;
+    const client = `${this.context.id}/${round}/${++this.proposalCount}`;
     const operation = { f: entry.f, key: null, value: entry };
     propose(this.node, { type: 'command', client, sequence: 1, operation }, null);
   }
@@ -110,7 +110,7 @@ export class GroupProgram extends MultiPaxosProgram {
     this.node.output.reply(request, reply);
   }
 
-  wakeIn(txn: Txn, delay: Nanos): void {
+  setCommitWaitTimer(txn: Txn, delay: Nanos): void {
     this.context.setTimer(`wait ${txn}`, delay);
   }
 
@@ -123,7 +123,7 @@ export class GroupProgram extends MultiPaxosProgram {
   }
 
   free(txn: Txn): void {
-    this.seen.delete(txn);
+    this.lastActiveAt.delete(txn);
     this.locks.release(txn);
   }
 
@@ -132,15 +132,15 @@ export class GroupProgram extends MultiPaxosProgram {
     return this.ready && this.node.leadership === this.leadership;
   }
 
-  /** Two-phase locking: a lock is kept until the transaction has taken effect. */
+  /** Locks and reads a key. Under two-phase locking, the lock is held until the transaction has taken effect. */
   private lock(request: RequestId, { txn, age, key, exclusive }: Extract<Query, { type: 'lock' }>): void {
-    const since = age ?? `${this.surroundings.time.latest()} ${txn}`;
-    this.seen.set(txn, this.monotonic);
+    const priority = age ?? `${this.surroundings.time.latest()} ${txn}`;
+    this.lastActiveAt.set(txn, this.monotonic);
     const granted = (ok: boolean): void => {
       const value = this.replica.read(key);
-      this.reply(request, ok ? { type: 'locked', value, age: since } : { type: 'aborted' });
+      this.reply(request, ok ? { type: 'locked', value, age: priority } : { type: 'aborted' });
     };
-    this.locks.request({ txn, age: since, key, exclusive, granted });
+    this.locks.request({ txn, age: priority, key, exclusive, granted });
   }
 
   private onGroupMessage(message: GroupMessage): void {
@@ -161,8 +161,8 @@ export class GroupProgram extends MultiPaxosProgram {
         this.coordinator.onInquiry(message.txn, message.by);
         break;
       case 'advance':
-        // Guarantees that all future entries are later than `ts` (§4.2.4, which uses a promise instead of an entry).
-        if (this.assigned < message.ts) this.tick(message.ts);
+        // Log a tick, which guarantees that all future entries are later than `ts`. §4.2.4 does this without an entry.
+        if (this.lastAssigned < message.ts) this.tick(message.ts);
         break;
     }
   }
@@ -177,10 +177,10 @@ export class GroupProgram extends MultiPaxosProgram {
     const name = `prepare ${txn}`;
     if (open !== undefined) {
       this.sendToLeader({ type: 'prepared', group: coordinator, txn, by: this.group, ts: open.ts });
-    } else if (this.underWay.has(name)) {
+    } else if (this.inFlight.has(name)) {
       return;
     } else if (!this.replica.finished.has(txn) && this.holds(txn, part)) {
-      this.locks.commits(txn);
+      this.locks.markCommitting(txn);
       const ts = this.assign(this.surroundings.time.latest());
       this.propose(name, { f: 'prepare', txn, part, coordinator, ts });
     } else {
@@ -202,7 +202,7 @@ export class GroupProgram extends MultiPaxosProgram {
   private onApplied(entry: Entry): void {
     this.surroundings.applied();
     if (!this.leading) return;
-    if ('txn' in entry) this.underWay.delete(`${entry.f} ${entry.txn}`);
+    if ('txn' in entry) this.inFlight.delete(`${entry.f} ${entry.txn}`);
     if (entry.f === 'prepare') {
       const { coordinator: group, txn, ts } = entry;
       this.sendToLeader({ type: 'prepared', group, txn, by: this.group, ts });
@@ -220,14 +220,14 @@ export class GroupProgram extends MultiPaxosProgram {
     if (leadership !== this.leadership) {
       this.leadership = leadership;
       this.ready = false;
-      this.underWay.clear();
-      this.seen.clear();
+      this.inFlight.clear();
+      this.lastActiveAt.clear();
       this.locks.clear();
       this.coordinator.resign();
     }
     if (this.ready || leadership === null || applied < leadership.firstFree - 1) return;
     this.ready = true;
-    this.assigned = this.replica.last;
+    this.lastAssigned = this.replica.last;
     // Transactions that an earlier leader prepared still hold their locks, which are rebuilt from the log (§4.2.1).
     if (!this.surroundings.bugs.has('locks-not-restored'))
       for (const [txn, { part }] of this.replica.open)
@@ -241,7 +241,7 @@ export class GroupProgram extends MultiPaxosProgram {
     if (!this.leading) return;
     const { settings } = this.surroundings;
     for (const txn of this.locks.active())
-      if (this.monotonic - (this.seen.get(txn) ?? 0) > settings.idle) this.free(txn);
+      if (this.monotonic - (this.lastActiveAt.get(txn) ?? 0) > settings.idle) this.free(txn);
     for (const [txn, { coordinator }] of this.replica.open)
       if (coordinator !== this.group)
         this.sendToLeader({ type: 'inquiry', group: coordinator, txn, by: this.group });

@@ -18,7 +18,7 @@ type Holders = Map<Txn, boolean>;
 export class Locks {
   private readonly holders = new Map<string, Holders>();
   private readonly ages = new Map<Txn, string>();
-  /** Transactions that can't be wounded any more: they are about to commit. */
+  /** Transactions that are about to commit, and so can no longer be wounded. */
   private readonly committing = new Set<Txn>();
   private waiting: Request[] = [];
 
@@ -26,16 +26,16 @@ export class Locks {
   request(request: Request): void {
     this.ages.set(request.txn, request.age);
     this.waiting.push(request);
-    this.serve();
+    this.grantWaiting();
   }
 
   holds(txn: Txn, key: string, exclusive: boolean): boolean {
-    const own = this.holders.get(key)?.get(txn);
-    return own !== undefined && (own || !exclusive);
+    const heldExclusively = this.holders.get(key)?.get(txn);
+    return heldExclusively !== undefined && (heldExclusively || !exclusive);
   }
 
   /** Marks a transaction as committing, so that it can no longer be wounded. */
-  commits(txn: Txn): void {
+  markCommitting(txn: Txn): void {
     this.committing.add(txn);
   }
 
@@ -52,7 +52,7 @@ export class Locks {
   /** Releases the transaction's locks and cancels its pending requests. */
   release(txn: Txn): void {
     this.drop(txn);
-    this.serve();
+    this.grantWaiting();
   }
 
   /** Releases all locks, after a change of leadership. */
@@ -74,19 +74,19 @@ export class Locks {
     this.ages.delete(txn);
     this.committing.delete(txn);
     for (const holders of this.holders.values()) holders.delete(txn);
-    const own = this.waiting.filter((request) => request.txn === txn);
+    const cancelled = this.waiting.filter((request) => request.txn === txn);
     this.waiting = this.waiting.filter((request) => request.txn !== txn);
-    for (const { granted } of own) granted(false);
+    for (const { granted } of cancelled) granted(false);
   }
 
   /** Grants every request that can be granted, oldest first. */
-  private serve(): void {
+  private grantWaiting(): void {
     const queue = this.waiting.slice().sort((a, b) => (a.age < b.age ? -1 : 1));
     for (const request of queue) {
       if (!this.waiting.includes(request)) continue;
-      const rivals = this.rivalsOf(request);
-      for (const rival of rivals) if (this.mayWound(request, rival)) this.drop(rival);
-      if (this.rivalsOf(request).length > 0) continue;
+      const conflicts = this.conflictingHolders(request);
+      for (const holder of conflicts) if (this.mayWound(request, holder)) this.drop(holder);
+      if (this.conflictingHolders(request).length > 0) continue;
       this.waiting = this.waiting.filter((other) => other !== request);
       const holders = this.holdersOf(request.key);
       holders.set(request.txn, request.exclusive || holders.get(request.txn) === true);
@@ -94,14 +94,14 @@ export class Locks {
     }
   }
 
-  private rivalsOf({ txn, key, exclusive }: Request): Txn[] {
+  private conflictingHolders({ txn, key, exclusive }: Request): Txn[] {
     const others = [...this.holdersOf(key)].filter(([holder]) => holder !== txn);
     return others.filter(([, heldExclusively]) => heldExclusively || exclusive).map(([holder]) => holder);
   }
 
-  private mayWound({ age }: Request, rival: Txn): boolean {
-    const other = this.ages.get(rival);
-    return other !== undefined && age < other && !this.committing.has(rival);
+  private mayWound({ age }: Request, holder: Txn): boolean {
+    const other = this.ages.get(holder);
+    return other !== undefined && age < other && !this.committing.has(holder);
   }
 
   private holdersOf(key: string): Holders {

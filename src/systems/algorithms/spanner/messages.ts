@@ -6,7 +6,7 @@ import type { Message as PaxosMessage } from '../shared/multi-paxos/messages.ts'
 export type Group = number;
 export type Txn = string;
 
-/** The locks of a transaction in one group, and its writes there. */
+/** The part of a transaction that belongs to one group: the keys that it only reads there, and its writes. */
 export interface Part {
   readonly group: Group;
   readonly reads: readonly string[];
@@ -16,7 +16,7 @@ export interface Part {
 /** The commit timestamp, or `abort`. */
 export type Outcome = Nanos | 'abort';
 
-/** An entry in the log of a group (§4.2.1). */
+/** An entry in a group's log (Corbett et al. 2012, §4.2.1). */
 export type Entry =
   /** A participant guarantees that it can commit its part, at `ts` or later. */
   | {
@@ -74,9 +74,9 @@ export type GroupMessage =
   | { readonly type: 'finished'; readonly group: Group; readonly txn: Txn; readonly by: Group }
   /** A prepared participant asks for the outcome. */
   | { readonly type: 'inquiry'; readonly group: Group; readonly txn: Txn; readonly by: Group }
-  /** A replica wants to read at this time. */
+  /** Asks the leader to advance the group's safe time to `ts`, for a snapshot read. */
   | { readonly type: 'advance'; readonly group: Group; readonly ts: Nanos }
-  /** From a node to itself: the state of this group that a snapshot read saw is durable. */
+  /** Sent by a node to itself. Its arrival confirms that the group state which a snapshot read saw is durable. */
   | { readonly type: 'shown'; readonly group: Group; readonly read: number };
 
 /** A client's request. */

@@ -23,12 +23,12 @@ interface SnapshotRead {
 
 /** A read is dropped after this time, because its client has moved to another node. */
 const READ_TIMEOUT: Nanos = 3_000_000_000;
-const READS = 'reads';
+const READS_TIMER = 'reads';
 
 export interface SpannerOptions {
   readonly settings: Settings;
   readonly bugs: ReadonlySet<string>;
-  readonly first: ReadonlyMap<string, unknown>;
+  readonly initialValues: ReadonlyMap<string, unknown>;
 }
 
 /** A server with a replica of every group. */
@@ -38,15 +38,15 @@ export class SpannerNode implements NodeProgram<Message, Query> {
   private readonly time: TrueTime;
   private readonly groups: readonly GroupProgram[];
   private readonly reads = new Map<number, SnapshotRead>();
-  private begun = 0;
-  private readonly shownLists = new WeakMap<object, unknown>();
-  private shown: { readonly version: string; readonly state: Readonly<Record<string, unknown>> } = {
+  private readCount = 0;
+  private readonly formattedLists = new WeakMap<object, unknown>();
+  private cachedState: { readonly version: string; readonly state: Readonly<Record<string, unknown>> } = {
     version: '',
     state: {},
   };
 
   constructor(context: NodeContext<Message>, options: SpannerOptions) {
-    const { settings, bugs, first } = options;
+    const { settings, bugs, initialValues } = options;
     this.context = context;
     this.options = options;
     // The bug: with too small an epsilon, commit wait is too short and reads can be stale.
@@ -55,20 +55,25 @@ export class SpannerNode implements NodeProgram<Message, Query> {
       settings,
       bugs,
       time: this.time,
-      first,
+      initialValues,
       deliver: (message) => this.deliver(context.id, message),
       applied: () => this.serveReads(),
     };
     const numbers = Array.from({ length: settings.groups }, (_, group) => group);
     this.groups = numbers.map((group) => {
-      const own = new Map([...first].filter(([key]) => groupOf(key, settings.groups) === group));
-      return new GroupProgram(groupContext(context, group), group, { ...surroundings, first: own });
+      const groupValues = new Map(
+        [...initialValues].filter(([key]) => groupOf(key, settings.groups) === group),
+      );
+      return new GroupProgram(groupContext(context, group), group, {
+        ...surroundings,
+        initialValues: groupValues,
+      });
     });
   }
 
   onStart(): void {
     for (const group of this.groups) group.onStart();
-    this.context.setTimer(READS, this.options.settings.resend);
+    this.context.setTimer(READS_TIMER, this.options.settings.resend);
   }
 
   onMessage(from: NodeId, { group, message }: Message): void {
@@ -83,8 +88,8 @@ export class SpannerNode implements NodeProgram<Message, Query> {
 
   /** Timer names and sync tags are prefixed with their group's number. */
   onTimer(name: string): void {
-    if (name === READS) {
-      this.context.setTimer(READS, this.options.settings.resend);
+    if (name === READS_TIMER) {
+      this.context.setTimer(READS_TIMER, this.options.settings.resend);
       this.requestSafeTime();
       return;
     }
@@ -106,20 +111,20 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     const { groups } = this;
     const led = groups.filter((group) => group.leads()).map(({ group }) => group);
     const version = [led, ...groups.map(({ replica }) => replica.last)].join(' ');
-    if (version === this.shown.version) return this.shown.state;
+    if (version === this.cachedState.version) return this.cachedState.state;
     const data = groups.flatMap(({ replica }) =>
-      replica.keys().map((key) => [key, this.shownList(replica.read(key))]),
+      replica.keys().map((key) => [key, this.formatValue(replica.read(key))]),
     );
     const state = { leadsGroups: led.join(' '), ...Object.fromEntries(data) };
-    this.shown = { version, state };
+    this.cachedState = { version, state };
     return state;
   }
 
   /** Formats a value for reports. Lists are immutable, so each is formatted only once. */
-  private shownList(value: unknown): unknown {
+  private formatValue(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
-    const text = this.shownLists.get(value) ?? shownValue(value);
-    this.shownLists.set(value, text);
+    const text = this.formattedLists.get(value) ?? shownValue(value);
+    this.formattedLists.set(value, text);
     return text;
   }
 
@@ -138,7 +143,7 @@ export class SpannerNode implements NodeProgram<Message, Query> {
   private beginRead(request: RequestId, keys: readonly string[] | null): void {
     const at = this.time.latest();
     const since = this.context.monotonic();
-    this.reads.set(++this.begun, { request, keys, at, since, unconfirmed: null });
+    this.reads.set(++this.readCount, { request, keys, at, since, unconfirmed: null });
     this.serveReads();
     this.requestSafeTime();
   }

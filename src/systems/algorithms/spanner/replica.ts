@@ -3,11 +3,11 @@ import type { StateMachine } from '../shared/multi-paxos/node.ts';
 import type { Answer, Operation } from '../shared/state-machine.ts';
 import type { Entry, Group, Outcome, Part, Txn } from './messages.ts';
 
-/** A transaction that is prepared, or decided, and has not taken effect here. */
-export interface Open {
+/** A transaction that is prepared or decided, but has not yet taken effect in this group. */
+export interface OpenTransaction {
   readonly part: Part | null;
   readonly coordinator: Group;
-  /** It takes effect at this time or later. */
+  /** A lower bound on the commit timestamp. */
   readonly ts: Nanos;
 }
 
@@ -22,23 +22,23 @@ interface Version {
   readonly value: unknown;
 }
 
-/** The state of one group, the same on each of its replicas after the same entries of its log. */
+/** The replicated state machine of one group. */
 export class Replica implements StateMachine {
-  readonly open = new Map<Txn, Open>();
+  readonly open = new Map<Txn, OpenTransaction>();
   readonly decided = new Map<Txn, Decided>();
   /** Transactions that have taken effect here, or never will. */
   readonly finished = new Set<Txn>();
-  /** The time of the last entry: t_safe of Paxos (Corbett et al. 2012, §4.1.3). */
+  /** The highest timestamp of any applied entry: the Paxos safe time (Corbett et al. 2012, §4.1.3). */
   last: Nanos = 0;
   private readonly versions = new Map<string, Version[]>();
   private readonly group: Group;
-  private readonly first: ReadonlyMap<string, unknown>;
+  private readonly initialValues: ReadonlyMap<string, unknown>;
   private readonly applied: (entry: Entry) => void;
 
-  /** `first` holds the initial values of keys. `applied` is called after each entry is applied. */
-  constructor(group: Group, first: ReadonlyMap<string, unknown>, applied: (entry: Entry) => void) {
+  /** `applied` is called after each entry is applied. */
+  constructor(group: Group, initialValues: ReadonlyMap<string, unknown>, applied: (entry: Entry) => void) {
     this.group = group;
-    this.first = first;
+    this.initialValues = initialValues;
     this.applied = applied;
   }
 
@@ -49,22 +49,25 @@ export class Replica implements StateMachine {
     return { type: 'ok', value: null };
   }
 
-  /** Whether this replica has all that a read at `t` must see: t ≤ min(t_safe of Paxos, t_safe of the transactions) (§4.1.3). */
+  /**
+   * Whether this replica has every write that a read at `t` must see (§4.1.3): the log has reached `t`, and no open
+   * transaction can still commit at or before `t`.
+   */
   isSafe(t: Nanos): boolean {
     if (this.last < t) return false;
     for (const { ts } of this.open.values()) if (ts <= t) return false;
     return true;
   }
 
-  /** The latest version at `t` or before. */
+  /** The value of `key` at time `t`. */
   read(key: string, t: Nanos = Number.POSITIVE_INFINITY): unknown {
     const versions = this.versions.get(key) ?? [];
-    return versions.findLast(({ ts }) => ts <= t)?.value ?? this.first.get(key) ?? null;
+    return versions.findLast(({ ts }) => ts <= t)?.value ?? this.initialValues.get(key) ?? null;
   }
 
   /** Every key that ever had a value here. */
   keys(): string[] {
-    return [...new Set([...this.first.keys(), ...this.versions.keys()])];
+    return [...new Set([...this.initialValues.keys(), ...this.versions.keys()])];
   }
 
   private apply(entry: Entry): void {

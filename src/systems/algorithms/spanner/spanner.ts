@@ -2,7 +2,7 @@ import type { System } from '../../../core/world/system.ts';
 import { SpannerClient } from './client.ts';
 import { SpannerNode } from './program.ts';
 import { PARAMETERS, type Settings } from './settings.ts';
-import { firstValues } from './transactions.ts';
+import { initialValuesOf } from './transactions.ts';
 
 /** A database of several Paxos groups. It orders transactions by clocks with a known error bound. */
 export const spanner: System = {
@@ -66,9 +66,9 @@ export const spanner: System = {
   parameters: PARAMETERS,
   deploy({ workload, bugs, parameters }) {
     const settings = parameters as Settings;
-    const first = firstValues(workload);
+    const initialValues = initialValuesOf(workload);
     return {
-      program: (context) => new SpannerNode(context, { settings, bugs, first }),
+      program: (context) => new SpannerNode(context, { settings, bugs, initialValues }),
       client: (context) => new SpannerClient(context, settings, workload),
     };
   },

@@ -1,7 +1,7 @@
 import { ALL_MONEY, FIRST_ACCOUNT } from '../../../core/world/bank-accounts.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 
-/** Values that a transaction has read, or writes, by key. */
+/** The values that a transaction has read or will write, by key. */
 export type Workspace = Map<string, unknown>;
 
 /** A workload's operation as a transaction. */
@@ -15,12 +15,12 @@ export interface Transaction {
 
 type MicroOperation = readonly [f: 'r' | 'append', key: string | number, value: unknown];
 
-const NOTHING: Workspace = new Map();
-const ACCOUNT = 'account:';
+const EMPTY: Workspace = new Map();
+const ACCOUNT_PREFIX = 'account:';
 
 /** The initial values of a workload's keys. */
-export function firstValues(workload: string): ReadonlyMap<string, unknown> {
-  return workload === 'bank' ? new Map([[`${ACCOUNT}${FIRST_ACCOUNT}`, ALL_MONEY]]) : NOTHING;
+export function initialValuesOf(workload: string): ReadonlyMap<string, unknown> {
+  return workload === 'bank' ? new Map([[`${ACCOUNT_PREFIX}${FIRST_ACCOUNT}`, ALL_MONEY]]) : EMPTY;
 }
 
 export function transactionOf(workload: string, { f, value }: Invocation): Transaction {
@@ -52,14 +52,14 @@ function transfer(move: {
   readonly to: number;
   readonly amount: number;
 }): Transaction {
-  const [from, to] = [`${ACCOUNT}${move.from}`, `${ACCOUNT}${move.to}`];
+  const [from, to] = [`${ACCOUNT_PREFIX}${move.from}`, `${ACCOUNT_PREFIX}${move.to}`];
   return {
     reads: [],
     writes: [from, to],
     run(read) {
       const balance = (account: string) => (read.get(account) ?? 0) as number;
       if (balance(from) < move.amount)
-        return { completion: { type: 'fail', error: 'insufficient' }, written: NOTHING };
+        return { completion: { type: 'fail', error: 'insufficient' }, written: EMPTY };
       const written: Workspace = new Map([
         [from, balance(from) - move.amount],
         [to, balance(to) + move.amount],
@@ -75,9 +75,9 @@ function readAllBalances(): Transaction {
     writes: [],
     run(read) {
       // Skip accounts that did not exist yet at the snapshot's timestamp.
-      const used = [...read].filter(([, value]) => value !== null);
-      const balances = used.map(([key, value]) => [key.slice(ACCOUNT.length), value] as const);
-      return { completion: { type: 'ok', value: Object.fromEntries(balances) }, written: NOTHING };
+      const existing = [...read].filter(([, value]) => value !== null);
+      const balances = existing.map(([key, value]) => [key.slice(ACCOUNT_PREFIX.length), value] as const);
+      return { completion: { type: 'ok', value: Object.fromEntries(balances) }, written: EMPTY };
     },
   };
 }

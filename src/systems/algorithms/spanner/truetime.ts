@@ -9,7 +9,7 @@ export interface TrueTime {
   after(t: Nanos): boolean;
 }
 
-/** `epsilon`: how far from true time the wall clock may be. */
+/** Creates a TrueTime from a wall clock that is within `epsilon` of true time. */
 export function trueTime(context: NodeContext<never>, epsilon: Nanos): TrueTime {
   return {
     earliest: () => context.wallClock() - epsilon,

@@ -12,7 +12,7 @@ import {
 import type { TotalOrderMessage } from '../shared/total-order/state.ts';
 import { TOTAL_ORDER_TIMER, TotalOrder } from '../shared/total-order/total-order.ts';
 
-/** A broadcast command: a client's operation, the node that responds, and that node's wall-clock time of the request. */
+/** A broadcast client operation. `node` responds to `request`, which it received at wall-clock time `asked`. */
 interface Command {
   readonly operation: Operation;
   readonly node: NodeId;
@@ -23,7 +23,7 @@ interface Command {
 type Message = TotalOrderMessage<Command>;
 
 export interface ReplicationOptions {
-  /** The workload whose operations clients ask for. */
+  /** The name of the workload that the clients run. */
   readonly workload: string;
   readonly bugs: ReadonlySet<string>;
   readonly heartbeat: Nanos;
@@ -59,10 +59,10 @@ export class Replica implements NodeProgram<Message, Query> {
     const { context, bugs, machine } = this;
     const operation = operationOf(this.workload, query);
     // The bug: a write that is already acknowledged elsewhere may not have been delivered here.
-    const stale = bugs.has('local-read') && isReadOnly(operation);
+    const readsLocally = bugs.has('local-read') && isReadOnly(operation);
     // The bug: each replica performs its own commands early, and so in a different order than the others.
-    if (stale || bugs.has('applies-own-first')) context.reply(request, perform(machine, operation));
-    if (stale) return;
+    if (readsLocally || bugs.has('applies-own-first')) context.reply(request, perform(machine, operation));
+    if (readsLocally) return;
     this.broadcast.broadcast({ operation, node: context.id, request, asked: context.wallClock() });
   }
 
@@ -80,12 +80,12 @@ export class Replica implements NodeProgram<Message, Query> {
 
   private deliver({ operation, node, request, asked }: Command): void {
     const { context, bugs, machine } = this;
-    const own = node === context.id;
-    if (own && bugs.has('applies-own-first')) return;
+    const isLocal = node === context.id;
+    if (isLocal && bugs.has('applies-own-first')) return;
     // The bug: replicas differ in clock and delivery time, so only some of them drop the command.
     const late = context.wallClock() - asked > DEADLINE;
     const dropped = late && bugs.has('nondeterministic-apply');
     const answer = dropped ? { type: 'fail', error: 'deadline' } : perform(machine, operation);
-    if (own) context.reply(request, answer);
+    if (isLocal) context.reply(request, answer);
   }
 }

@@ -11,7 +11,7 @@ export interface Messenger {
 /** One of two generals who must attack together or not at all. Each is the other's only peer. */
 export class TwoGeneralsProgram implements NodeProgram<Messenger, Query> {
   private readonly context: NodeContext<Messenger>;
-  /** The number of the last messenger. Its sender and its receiver attack. */
+  /** The number of the last messenger. Its sender attacks, and its receiver attacks if it arrives. */
   private readonly last: number;
   private readonly attacks = new Set<string>();
 

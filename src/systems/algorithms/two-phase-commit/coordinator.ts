@@ -24,7 +24,7 @@ export interface CommitOptions {
   readonly resend: Nanos;
   /** A vote that has not arrived after this time counts as a no. */
   readonly voteTimeout: Nanos;
-  /** Whether a participant in doubt asks the other participants too. */
+  /** Whether an in-doubt participant also asks the other participants for the decision (cooperative termination). */
   readonly cooperative: boolean;
 }
 
@@ -90,13 +90,13 @@ export class Coordinator {
   }
 
   onTimer(name: string): void {
-    const txn = [...this.transactions.keys()].find((known) => timerOf(known) === name);
+    const txn = [...this.transactions.keys()].find((id) => timerOf(id) === name);
     if (txn === undefined) return;
     const transaction = this.transactions.get(txn)!;
     const { voting, decision } = transaction;
-    const late = voting !== null && this.context.monotonic() - voting.since >= this.options.voteTimeout;
+    const timedOut = voting !== null && this.context.monotonic() - voting.since >= this.options.voteTimeout;
     // Until it has all votes, the coordinator may abort unilaterally (§7.4, timeout actions).
-    if (decision === null && late) this.abort(txn, transaction, 'no-vote');
+    if (decision === null && timedOut) this.abort(txn, transaction, 'no-vote');
     else this.sendRequests(txn);
   }
 

@@ -17,7 +17,10 @@ type Vote =
       decision: Decision | null;
     };
 
-/** The participant role of a node: it votes on the transactions that touch its shard. */
+/**
+ * The participant role of a node: it votes on the transactions that touch its shard. Sections refer to Bernstein,
+ * Hadzilacos and Goodman 1987.
+ */
 export class Participant {
   private readonly context: NodeContext<Message>;
   private readonly output: OutputCommit<Message>;
@@ -25,40 +28,41 @@ export class Participant {
   private readonly shard: Shard;
   private readonly votes = new Map<Work['txn'], Vote>();
   /** Called for every vote and decision. */
-  private readonly note: (record: LogRecord) => void;
+  private readonly onRecord: (record: LogRecord) => void;
 
   constructor(
     context: NodeContext<Message>,
     output: OutputCommit<Message>,
     options: CommitOptions,
-    note: (record: LogRecord) => void,
+    onRecord: (record: LogRecord) => void,
   ) {
     this.context = context;
     this.output = output;
     this.options = options;
     this.shard = new Shard(context.id);
-    this.note = note;
+    this.onRecord = onRecord;
   }
 
   /** Replays a logged vote or decision. Transactions that are in doubt get their locks back. */
   restore(record: LogRecord): void {
     if (record.what === 'no') this.votes.set(record.txn, { vote: 'no' });
-    if (record.what === 'yes') this.votes.set(record.txn, this.prepared(record.work, record.coordinator));
-    if (record.what === 'commit' || record.what === 'abort') this.end(record.txn, record.what);
+    if (record.what === 'yes')
+      this.votes.set(record.txn, this.restorePrepared(record.work, record.coordinator));
+    if (record.what === 'commit' || record.what === 'abort') this.applyDecision(record.txn, record.what);
   }
 
   /** After a restart: schedules an inquiry for each transaction that is in doubt. */
   resume(): void {
-    for (const [txn, vote] of this.votes) if (isInDoubt(vote)) this.inquireLater(txn);
+    for (const [txn, vote] of this.votes) if (isInDoubt(vote)) this.scheduleInquiry(txn);
   }
 
   /** Votes once. A yes guarantees that this node can commit, and forbids a unilateral abort (§7.4, step 2). */
   onVoteRequest(coordinator: NodeId, work: Work): void {
     const { txn } = work;
-    const before = this.votes.get(txn);
-    if (before !== undefined) {
-      if (before.vote === 'no') this.output.send(coordinator, { type: 'vote', txn, vote: 'no' });
-      else if (before.decision === null) this.sendYes(coordinator, work);
+    const previous = this.votes.get(txn);
+    if (previous !== undefined) {
+      if (previous.vote === 'no') this.output.send(coordinator, { type: 'vote', txn, vote: 'no' });
+      else if (previous.decision === null) this.sendYes(coordinator, work);
       return;
     }
     if (!this.shard.prepare(work)) {
@@ -68,10 +72,10 @@ export class Participant {
     }
     this.votes.set(txn, { vote: 'yes', work, coordinator, decision: null });
     const record: LogRecord = { what: 'yes', txn, time: this.context.wallClock(), work, coordinator };
-    // The bug: if a crash loses the yes, the others commit a transaction that this node has forgotten.
-    this.keep(record, !this.options.bugs.has('participant-forgets-yes'));
+    // The bug: if a crash loses the yes vote, the other nodes commit a transaction that this node has forgotten.
+    this.log(record, !this.options.bugs.has('participant-forgets-yes'));
     this.sendYes(coordinator, work);
-    this.inquireLater(txn);
+    this.scheduleInquiry(txn);
   }
 
   onDecision(from: NodeId, txn: Work['txn'], decision: Decision): void {
@@ -82,7 +86,7 @@ export class Participant {
 
   /** Handles a timeout while in doubt: the only safe action is to ask for the decision (§7.4, timeout actions). */
   onTimer(txn: string): void {
-    const entry = [...this.votes].find(([known]) => String(known) === txn);
+    const entry = [...this.votes].find(([id]) => String(id) === txn);
     if (entry === undefined || !isInDoubt(entry[1])) return;
     const [name, { coordinator, work }] = entry;
     // The bug: the coordinator may have counted this node's yes, and already committed.
@@ -90,7 +94,7 @@ export class Participant {
       this.decide(name, 'abort');
       return;
     }
-    this.inquireLater(name);
+    this.scheduleInquiry(name);
     const recipients = this.options.cooperative
       ? new Set([coordinator, ...work.participants])
       : [coordinator];
@@ -110,39 +114,39 @@ export class Participant {
 
   private sendYes(coordinator: NodeId, work: Work): void {
     const { txn } = work;
-    const found = work.f === 'read' ? { balances: this.shard.read(work) } : {};
-    this.output.send(coordinator, { type: 'vote', txn, vote: 'yes', ...found });
+    const readResult = work.f === 'read' ? { balances: this.shard.read(work) } : {};
+    this.output.send(coordinator, { type: 'vote', txn, vote: 'yes', ...readResult });
   }
 
   private voteNo(txn: Work['txn']): void {
     this.votes.set(txn, { vote: 'no' });
-    this.keep({ what: 'no', txn, time: this.context.wallClock() });
+    this.log({ what: 'no', txn, time: this.context.wallClock() });
   }
 
   private decide(txn: Work['txn'], decision: Decision): void {
-    this.keep({ what: decision, txn, time: this.context.wallClock() });
-    this.end(txn, decision);
+    this.log({ what: decision, txn, time: this.context.wallClock() });
+    this.applyDecision(txn, decision);
     this.context.cancelTimer(String(txn));
   }
 
-  private end(txn: Work['txn'], decision: Decision): void {
+  private applyDecision(txn: Work['txn'], decision: Decision): void {
     const vote = this.votes.get(txn);
     if (vote?.vote === 'yes') vote.decision = decision;
     if (decision === 'commit') this.shard.commit(txn);
     else this.shard.abort(txn);
   }
 
-  private prepared(work: Work, coordinator: NodeId): Vote {
+  private restorePrepared(work: Work, coordinator: NodeId): Vote {
     this.shard.prepare(work);
     return { vote: 'yes', work, coordinator, decision: null };
   }
 
-  private keep(record: LogRecord, persist = true): void {
-    this.note(record);
+  private log(record: LogRecord, persist = true): void {
+    this.onRecord(record);
     if (persist) this.output.record(record);
   }
 
-  private inquireLater(txn: Work['txn']): void {
+  private scheduleInquiry(txn: Work['txn']): void {
     this.context.setTimer(String(txn), this.options.resend);
   }
 }

@@ -10,7 +10,7 @@ import { Participant } from './participant.ts';
 
 const FILE = 'log';
 
-/** A node that coordinates its clients' transactions, and participates in those that touch its accounts. */
+/** A node that coordinates its clients' transactions, and participates in every transaction that touches its accounts. */
 export class CommitNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly output: OutputCommit<Message>;
@@ -22,14 +22,14 @@ export class CommitNode implements NodeProgram<Message, Query> {
     this.context = context;
     this.output = new OutputCommit(context, FILE, (message) => this.onMessage(context.id, message));
     this.coordinator = new Coordinator(context, this.output, options);
-    this.participant = new Participant(context, this.output, options, (record) => this.note(record));
+    this.participant = new Participant(context, this.output, options, (record) => this.addEvent(record));
   }
 
   onStart(): void {
     const records = readRecords<LogRecord>(this.context, FILE);
     const decided = new Map<LogRecord['txn'], readonly NodeId[]>();
     for (const record of records) {
-      this.note(record);
+      this.addEvent(record);
       if (record.what === 'decided') decided.set(record.txn, record.participants);
       else if (record.what === 'end') decided.delete(record.txn);
       else this.participant.restore(record);
@@ -76,7 +76,7 @@ export class CommitNode implements NodeProgram<Message, Query> {
   }
 
   /** Records a vote or decision for the checker. Reads, which have string ids, change nothing and are skipped. */
-  private note(record: LogRecord): void {
+  private addEvent(record: LogRecord): void {
     if (record.what === 'end' || typeof record.txn === 'string') return;
     const what = record.what === 'decided' ? 'commit' : record.what;
     this.events.push([what, record.txn, record.time]);

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { Nanos } from '../../../../core/world/nanos.ts';
 import type { Leadership, RaftNode } from '../node.ts';
-import { LEAST_MEMBERS } from '../settings.ts';
+import { MIN_MEMBERS } from '../settings.ts';
 import { propose } from '../write-log.ts';
 import { membersOf, quorumHeardAt } from './majority.ts';
 
@@ -19,8 +19,9 @@ export function proposeChange(node: RaftNode, now: Nanos): void {
 }
 
 /**
- * The previous change must be committed. So must an entry of the leader's own term, or else an earlier leader's change
- * may still be pending unseen (Ongaro 2015, raft-dev, "bug in single-server membership changes").
+ * Whether a membership change may start. The previous change must be committed. An entry of the leader's own term must
+ * be committed too, or else an earlier leader's change may still be pending unnoticed (Ongaro 2015, raft-dev, "bug in
+ * single-server membership changes").
  */
 function mayChange(node: RaftNode, leadership: Leadership): boolean {
   if (node.bugs['two-membership-changes']) return true;
@@ -31,16 +32,16 @@ function mayChange(node: RaftNode, leadership: Leadership): boolean {
 function nextMembership(node: RaftNode, { progress }: Leadership, now: Nanos): NodeId[] | null {
   const { voters, settings, commitIndex } = node;
   const { followers } = membersOf(node);
-  for (const other of progress.values()) {
-    const { peer, heardAt, match } = other;
-    const silent = now - heardAt;
-    const isMember = followers.has(other);
+  for (const follower of progress.values()) {
+    const { peer, heardAt, match } = follower;
+    const silentFor = now - heardAt;
+    const isMember = followers.has(follower);
     const isWanted = !node.unwanted.has(peer);
-    if (isMember && (silent > settings['remove-after'] || !isWanted) && voters.length > LEAST_MEMBERS) {
-      const left = voters.filter((voter) => voter !== peer);
-      if (canCommit(node, left, now)) return left;
+    if (isMember && (silentFor > settings['remove-after'] || !isWanted) && voters.length > MIN_MEMBERS) {
+      const remaining = voters.filter((voter) => voter !== peer);
+      if (canCommit(node, remaining, now)) return remaining;
     }
-    if (!isMember && isWanted && silent < settings['election-timeout'] && match >= commitIndex)
+    if (!isMember && isWanted && silentFor < settings['election-timeout'] && match >= commitIndex)
       return [...voters, peer].sort();
   }
   return null;

@@ -6,7 +6,7 @@ import { quorumMatch } from './majority.ts';
 export function advanceCommit(node: RaftNode): void {
   const index = quorumMatch(node);
   if (index <= node.commitIndex) return;
-  // Entries of earlier terms are committed only by one of this term that follows them (§3.6.2, figure 3.7).
+  // An entry of an earlier term is committed only indirectly, by a later entry of the current term (§3.6.2, figure 3.7).
   if (termAt(node.log, index) !== node.term && !node.bugs['commit-earlier-term']) return;
   node.commitIndex = index;
 }

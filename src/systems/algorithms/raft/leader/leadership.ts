@@ -1,14 +1,14 @@
 import { NOOP } from '../entry.ts';
 import { lastIndex } from '../log.ts';
 import type { Progress, RaftNode } from '../node.ts';
-import { follow } from '../role.ts';
+import { becomeFollower } from '../role.ts';
 import { propose } from '../write-log.ts';
 import { proposeChange } from './autopilot.ts';
 import { quorumHeardAt } from './majority.ts';
 import { sendHeartbeats } from './replication.ts';
 
 /** Becomes the leader of the current term (figure 3.1, rules for leaders). */
-export function lead(node: RaftNode): void {
+export function becomeLeader(node: RaftNode): void {
   const { context, log, bugs } = node;
   node.role = 'leader';
   node.leader = context.id;
@@ -48,7 +48,7 @@ export function onHeartbeatTimer(node: RaftNode): void {
   const now = context.monotonic();
   const removed = !node.voters.includes(context.id) && node.votersIndex <= node.commitIndex;
   if (removed || now - quorumHeardAt(node, now) > settings['step-down-after']) {
-    follow(node, null);
+    becomeFollower(node, null);
     return;
   }
   proposeChange(node, now);

@@ -50,7 +50,7 @@ export function quorumRound(node: RaftNode): number {
 /** The latest time by which the leader had heard from a majority of `voters`. */
 export function quorumHeardAt(node: RaftNode, now: Nanos, voters = node.voters): Nanos {
   const { context, leadership } = node;
-  // No `Ranking` here: times outgrow V8's small integers, and would turn its log indexes into floats too.
+  // Do not use `Ranking` for times: they exceed V8's small integers, which would deoptimize it for log indexes too.
   const times = new Float64Array(voters.length);
   for (let i = 0; i < voters.length; i++) {
     const heardAt = voters[i] === context.id ? now : leadership!.progress.get(voters[i]!)?.heardAt;
@@ -59,9 +59,11 @@ export function quorumHeardAt(node: RaftNode, now: Nanos, voters = node.voters):
   return times.sort()[voters.length - quorum(voters)] ?? Number.NEGATIVE_INFINITY;
 }
 
-/** The greatest value that a majority has reached, with or without the leader, whose value is `own`. */
-function quorumReached({ voters, isMember }: Members, followers: Ranking, own: number): number {
-  const wanted = quorum(voters);
-  const withoutLeader = followers.reachedBy(wanted);
-  return isMember ? Math.max(withoutLeader, Math.min(own, followers.reachedBy(wanted - 1))) : withoutLeader;
+/** The greatest value that a majority has reached. The leader's own value counts only if the leader is a member. */
+function quorumReached({ voters, isMember }: Members, followers: Ranking, leaderValue: number): number {
+  const quorumSize = quorum(voters);
+  const withoutLeader = followers.reachedBy(quorumSize);
+  return isMember
+    ? Math.max(withoutLeader, Math.min(leaderValue, followers.reachedBy(quorumSize - 1)))
+    : withoutLeader;
 }

@@ -16,7 +16,7 @@ export function beginRead(node: RaftNode, request: RequestId, operation: Operati
     return;
   }
   const leadership = node.leadership!;
-  // Until an entry of its own term is committed, a leader doesn't know which of the earlier ones are.
+  // Until an entry of its own term is committed, a leader does not know which earlier entries are committed.
   const index = Math.max(node.commitIndex, leadership.firstIndex);
   leadership.reads.push({ request, operation, index, round: leadership.round + 1 });
   if (leadership.confirmedRound === leadership.round) beginRound(node);

@@ -53,7 +53,7 @@ function hasRoom({ next, match }: Progress): boolean {
 function sendAppend(node: RaftNode, progress: Progress, previous: Append | null): Append | null {
   if (progress.next <= node.log.baseIndex) progress.mode = 'install';
   if (progress.mode === 'install') {
-    install(node, progress);
+    sendSnapshot(node, progress);
     return previous;
   }
   const prevIndex = progress.next - 1;
@@ -82,7 +82,7 @@ function appendAfter(node: RaftNode, prevIndex: number, limit: number): Append {
 }
 
 /** Sends the snapshot, or only a heartbeat if the snapshot was sent recently (§5.2). */
-function install(node: RaftNode, progress: Progress): void {
+function sendSnapshot(node: RaftNode, progress: Progress): void {
   const { context, term, log, snapshot } = node;
   const now = context.monotonic();
   if (now - progress.installSentAt < INSTALL_RETRY) {
@@ -97,18 +97,18 @@ function install(node: RaftNode, progress: Progress): void {
  * Handles a follower's response to an AppendEntries or a snapshot, and sends it the entries that it still lacks.
  * Returns true if its match index advanced.
  */
-export function noteAnswer(node: RaftNode, from: NodeId, message: Appended): boolean {
+export function onAppendResponse(node: RaftNode, from: NodeId, message: Appended): boolean {
   const progress = node.leadership!.progress.get(from)!;
   progress.heardAt = node.context.monotonic();
   if (message.round > progress.round) raiseRound(node, progress, message.round);
   const { match } = progress;
-  if (message.ok) accepted(node, progress, message.index);
-  else if (!node.bugs['never-resends']) refused(node, progress, message);
+  if (message.ok) onAccepted(node, progress, message.index);
+  else if (!node.bugs['never-resends']) onRejected(node, progress, message);
   if (canSendMore(node, progress)) node.leadership!.replicated = MORE_TO_SEND;
   return progress.match > match;
 }
 
-function accepted(node: RaftNode, progress: Progress, index: number): void {
+function onAccepted(node: RaftNode, progress: Progress, index: number): void {
   if (index > progress.match) raiseMatch(node, progress, index);
   if (index >= progress.next) progress.next = index + 1;
   // The durable log may lag behind the sent entries, so a probe or install ends only once the follower catches up.
@@ -116,13 +116,13 @@ function accepted(node: RaftNode, progress: Progress, index: number): void {
   if (canSendMore(node, progress)) sendAppend(node, progress, null);
 }
 
-/** The logs diverge before `prevIndex`: backs up by a whole term at a time (the optimization at the end of §3.5). */
-function refused(node: RaftNode, progress: Progress, message: Appended): void {
+/** Handles a rejected AppendEntries: backs up by a whole term at a time (the optimization at the end of §3.5). */
+function onRejected(node: RaftNode, progress: Progress, message: Appended): void {
   const { index, conflictIndex, conflictTerm } = message;
   if (progress.mode === 'install' || index <= progress.match) return;
   if (progress.mode === 'probe' && index !== progress.next - 1) return;
-  const ours = conflictTerm === 0 ? 0 : lastOfTerm(node.log, conflictTerm);
-  const next = ours > 0 && ours < index ? ours + 1 : conflictIndex;
+  const lastOfConflictTerm = conflictTerm === 0 ? 0 : lastOfTerm(node.log, conflictTerm);
+  const next = lastOfConflictTerm > 0 && lastOfConflictTerm < index ? lastOfConflictTerm + 1 : conflictIndex;
   progress.next = Math.max(progress.match + 1, Math.min(next, index));
   progress.mode = 'probe';
   sendAppend(node, progress, null);

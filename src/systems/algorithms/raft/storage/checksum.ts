@@ -4,10 +4,10 @@ const TABLE = Int32Array.from({ length: 256 }, (_, n) => {
   return c;
 });
 
-/** Two hex digits per byte value. `toString(16)` is slower than computing a record's checksum. */
+/** A lookup table of two hex digits per byte value, because `toString(16)` would take longer than the checksum itself. */
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
-/** Prefixes a text with its checksum. */
+/** Prefixes `text` with its checksum. */
 export function sealed(text: string): string {
   return `${checksum(text)} ${text}`;
 }
@@ -18,7 +18,7 @@ export function unsealed(sealedText: string): string | null {
   return sealedText.startsWith(`${checksum(text)} `) ? text : null;
 }
 
-/** CRC-32 (IEEE 802.3) over the UTF-16 code units of a text, as 8 hexadecimal digits. */
+/** CRC-32 (IEEE 802.3) over the UTF-16 code units of `text`, as 8 hexadecimal digits. */
 export function checksum(text: string): string {
   let c = ~0;
   for (let i = 0; i < text.length; i++) {

@@ -17,14 +17,15 @@ export const LOG_FILE = 'log';
 export type Step = 'append' | 'save' | 'publish' | 'rewrite' | 'switch';
 
 /**
- * A node's write-ahead log. Records that arrive during a sync are buffered and written together by the next sync
- * (group commit). Changes are numbered: one takes effect when recorded, and is durable once `durable` reaches its number.
+ * A node's write-ahead log. Records that arrive during a sync are buffered and written together by the next sync (group
+ * commit). Changes are numbered from 1. A change takes effect in memory when it is recorded, and is durable once
+ * `durable` reaches its number.
  */
 export interface Journal {
   readonly disk: Disk;
   /** The bug: entries count as durable once written. */
   readonly skipsSync: boolean;
-  /** Current term and vote as recorded. */
+  /** The most recently recorded term and vote. */
   term: number;
   votedFor: NodeId | null;
   /** Records that are not yet in the log file. */
@@ -33,7 +34,7 @@ export interface Journal {
   /** The length of the log file in characters. `synced` is the length of its durable prefix. */
   length: number;
   synced: number;
-  /** Changes recorded so far. */
+  /** The number of changes recorded so far. */
   recorded: number;
   /** The number of changes that are durable. */
   durable: number;
@@ -41,7 +42,7 @@ export interface Journal {
   durableIndex: number;
   next: Step;
   inFlight: Step | null;
-  /** The values of `durable`, `durableIndex` and `synced` once the sync under way is done. */
+  /** The values that `durable`, `durableIndex` and `synced` will have when the sync in flight completes. */
   readonly covers: { recorded: number; index: number; length: number };
   /** The snapshot to save, until it is published. */
   saving: Snapshot | null;
@@ -89,7 +90,10 @@ export function recordCut(journal: Journal, index: number): void {
   journal.covers.index = Math.min(journal.covers.index, index - 1);
 }
 
-/** Begins the next step, unless a sync is under way or nothing is to be done. True if it needs no sync. */
+/**
+ * Starts the next step, unless a sync is in flight or there is nothing to write. Returns true if the step skipped its
+ * sync (see `skipsSync`), so that the caller must complete it at once.
+ */
 export function beginSync(journal: Journal, log: Log): boolean {
   if (journal.inFlight !== null) return false;
   const { disk, next } = journal;
@@ -108,10 +112,10 @@ export function beginSync(journal: Journal, log: Log): boolean {
       disk.rename(`${LOG_FILE}.new`, LOG_FILE);
       break;
   }
-  const urgent = journal.bufferHasTerm || next !== 'append';
+  const mustSync = journal.bufferHasTerm || next !== 'append';
   if (next === 'append' || next === 'save' || next === 'publish') appendBuffer(journal, log);
   journal.inFlight = next;
-  if (journal.skipsSync && !urgent) return true;
+  if (journal.skipsSync && !mustSync) return true;
   disk.sync(next);
   return false;
 }

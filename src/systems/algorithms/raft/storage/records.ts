@@ -33,21 +33,21 @@ export function entryRecord(synced: number, index: number, term: number, body: B
 }
 
 /** Caches the JSON of entry bodies, which nodes share and write again at every log rewrite. */
-const texts = new WeakMap<Body, string>();
+const jsonCache = new WeakMap<Body, string>();
 
 function textOf(body: Body): string {
-  let text = texts.get(body);
-  if (text === undefined) texts.set(body, (text = JSON.stringify(body)));
+  let text = jsonCache.get(body);
+  if (text === undefined) jsonCache.set(body, (text = JSON.stringify(body)));
   return text;
 }
 
 function bodyOf(text: string): Body {
   const body = JSON.parse(text) as Body;
-  texts.set(body, text);
+  jsonCache.set(body, text);
   return body;
 }
 
-/** A whole log as a new file. */
+/** Serializes a whole log as the contents of a new file. */
 export function logFileText({ term, votedFor, log }: LogFile): string {
   let text = record(0, `B ${log.baseIndex} ${log.baseTerm} ${log.entries.length + 1}`);
   text += termRecord(0, term, votedFor);
@@ -55,24 +55,24 @@ export function logFileText({ term, votedFor, log }: LogFile): string {
   return text;
 }
 
-/** Reads a log file; cuts off a torn tail. Throws a `CorruptionError` when synced records are damaged. */
+/** Parses a log file and drops a torn tail. Throws a `CorruptionError` if synced records are damaged. */
 export function parseLogFile(text: string): LogFile {
   const file: LogFile = { term: 0, votedFor: null, log: emptyLog() };
   const lines = text.split('\n');
-  let expected = 0;
-  let at = 0;
+  let rewrittenLines = 0;
+  let offset = 0;
   for (let i = 0; i < lines.length; i++) {
     const line = lines[i]!;
     const isLast = i === lines.length - 1;
     if (isLast && line === '') break;
     const fields = isLast ? null : parseRecord(line);
     if (fields === null) {
-      requireTornTail(lines, i, at, expected);
+      requireTornTail(lines, i, offset, rewrittenLines);
       break;
     }
-    if (fields[1] === 'B') expected = Number(fields[4]) + 1;
+    if (fields[1] === 'B') rewrittenLines = Number(fields[4]) + 1;
     replay(file, fields);
-    at += line.length + 1;
+    offset += line.length + 1;
   }
   return file;
 }
@@ -81,24 +81,32 @@ function record(synced: number, body: string): string {
   return `${sealed(`${synced} ${body}`)}\n`;
 }
 
-/** Splits a record into synced, kind and up to three more fields (the last may contain spaces). Null if damaged. */
+/** Splits a record into `synced`, the kind and up to three more fields (the last may contain spaces). Returns null if damaged. */
 function parseRecord(line: string): string[] | null {
   const fields = unsealed(line)?.split(' ');
   if (fields === undefined) return null;
   return fields.length <= 5 ? fields : [...fields.slice(0, 4), fields.slice(4).join(' ')];
 }
 
-/** Throws unless the unreadable line `bad`, at offset `at`, can be a torn tail: nothing from there on was synced. */
-function requireTornTail(lines: readonly string[], bad: number, at: number, expected: number): void {
-  // A damaged newline joins the next record to this line.
-  const hidden = [...lines[bad]!.matchAll(/[0-9a-f]{8} \d+ [BTE] /g)].map(({ index }) =>
-    lines[bad]!.slice(index),
+/**
+ * Throws unless the unreadable line `badLine`, at `offset`, can be a torn tail, which means that nothing from there on
+ * was synced. The first `rewrittenLines` lines come from a log rewrite, so they were always synced.
+ */
+function requireTornTail(
+  lines: readonly string[],
+  badLine: number,
+  offset: number,
+  rewrittenLines: number,
+): void {
+  // A damaged newline joins the next record to this line, so look for records inside it.
+  const joined = [...lines[badLine]!.matchAll(/[0-9a-f]{8} \d+ [BTE] /g)].map(({ index }) =>
+    lines[badLine]!.slice(index),
   );
-  const later = [...hidden, ...lines.slice(bad + 1, -1)].map(parseRecord);
-  const wasSynced = later.some((fields) => fields !== null && (Number(fields[0]) > at || bad === 0));
-  if (wasSynced || bad < expected)
+  const later = [...joined, ...lines.slice(badLine + 1, -1)].map(parseRecord);
+  const wasSynced = later.some((fields) => fields !== null && (Number(fields[0]) > offset || badLine === 0));
+  if (wasSynced || badLine < rewrittenLines)
     throw new CorruptionError(
-      `log, line ${bad + 1}: damaged though it was synced; this node lost its promises`,
+      `log, line ${badLine + 1}: damaged though it was synced; this node lost its promises`,
     );
 }
 

@@ -6,7 +6,7 @@ import { CorruptionError } from './records.ts';
 /** The file of the latest snapshot. A snapshot that is being saved has the suffix `.new`. */
 export const SNAPSHOT_FILE = 'snapshot';
 
-/** A snapshot as a file: `checksum index term voters`, then the state. */
+/** Serializes a snapshot: the line `checksum index term voters`, followed by the state. */
 export function snapshotText({ index, term, voters, state }: Snapshot): string {
   return sealed(`${index} ${term} ${voters.join(',')}\n${state}`);
 }

@@ -35,7 +35,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
   private readonly spread: Spread<P, K>;
   private readonly log: DeliveryLog;
   /** The number of messages that this node has broadcast. */
-  private made = 0;
+  private broadcastCount = 0;
 
   constructor(context: NodeContext<K>, options: BroadcastOptions<P, K>) {
     this.context = context;
@@ -53,10 +53,10 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
       this.spread.restore(message);
       // The bug: the counter is not restored, so sequence numbers are reused.
       if (this.options.bugs.has('sequence-reset')) continue;
-      if (message.origin === this.context.id) this.made = message.n;
+      if (message.origin === this.context.id) this.broadcastCount = message.n;
     }
     this.output.restart(messages);
-    this.tickLater();
+    this.scheduleTick();
   }
 
   /** `broadcast` broadcasts a value. `log` returns this node's broadcasts and deliveries so far. */
@@ -76,7 +76,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
   }
 
   onTimer(): void {
-    this.tickLater();
+    this.scheduleTick();
     this.spread.onTick();
     const announcement = this.options.order.announcement?.();
     if (announcement !== undefined) this.broadcast(this.newMessage(announcement));
@@ -87,7 +87,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
   }
 
   private newMessage(payload: P): Message<P> {
-    return { origin: this.context.id, n: ++this.made, payload };
+    return { origin: this.context.id, n: ++this.broadcastCount, payload };
   }
 
   private broadcast(message: Message<P>): void {
@@ -108,7 +108,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
     }
   }
 
-  private tickLater(): void {
+  private scheduleTick(): void {
     this.context.setTimer(TICK, this.options.tick);
   }
 }

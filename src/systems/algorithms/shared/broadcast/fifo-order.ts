@@ -8,7 +8,7 @@ export class FifoOrder<P extends Payload> implements Order<P> {
   private readonly next = new Map<NodeId, number>();
   private readonly heldBack = new Map<NodeId, Map<number, Message<P>>>();
 
-  /** `bugs`: `no-hold-back`. */
+  /** Supported bug: `no-hold-back`. */
   constructor(bugs: ReadonlySet<string>) {
     this.bugs = bugs;
   }

@@ -25,7 +25,7 @@ export class Flooding<P> implements Spread<P, FloodPacket<P>> {
   private readonly options: FloodingOptions;
   private readonly links: StubbornLinks<Message<P>>;
   /** The ids of all messages seen by this node. */
-  private readonly known = new Set<string>();
+  private readonly seenIds = new Set<string>();
 
   constructor(host: SpreadContext<P, FloodPacket<P>>, options: FloodingOptions) {
     this.host = host;
@@ -34,14 +34,14 @@ export class Flooding<P> implements Spread<P, FloodPacket<P>> {
   }
 
   broadcast(message: Message<P>): void {
-    this.known.add(idOf(message));
+    this.seenIds.add(idOf(message));
     for (const peer of this.host.context.peers) this.links.send(peer, idOf(message), message);
   }
 
   /** Restores a message after a crash. The acknowledgements were not persisted, so it is sent to all peers again. */
   restore(message: Message<P>): void {
     const { id, peers } = this.host.context;
-    this.known.add(idOf(message));
+    this.seenIds.add(idOf(message));
     if (message.origin !== id && !this.options.relay) return;
     for (const peer of peers) if (peer !== message.origin) this.links.sendLater(peer, idOf(message), message);
   }
@@ -64,12 +64,12 @@ export class Flooding<P> implements Spread<P, FloodPacket<P>> {
     const id = idOf(message);
     // The sender evidently has this message, so treat it as acknowledged.
     this.links.acknowledge(from, [id]);
-    if (this.known.has(id)) {
+    if (this.seenIds.has(id)) {
       // The bug: a duplicate is delivered again.
       if (this.options.bugs.has('no-dedupe')) this.host.accept(message);
       return;
     }
-    this.known.add(id);
+    this.seenIds.add(id);
     this.host.accept(message);
     if (!this.options.relay) return;
     for (const peer of this.host.context.peers)

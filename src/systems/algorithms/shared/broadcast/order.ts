@@ -9,7 +9,7 @@ export interface Order<P extends Payload> {
   payload(value: unknown): P;
   /** Handles a message that arrived or was broadcast here. Returns the messages that are now deliverable, in order. */
   receive(message: Message<P>): readonly Message<P>[];
-  /** A message that the node should broadcast now though no client asked for it. */
+  /** Polled on every tick. Returns a protocol message that the node must broadcast now, if there is one. */
   announcement?(): P | undefined;
 }
 

@@ -44,7 +44,7 @@ interface OperationBasedOptions {
 const FILE = 'updates';
 const TICK = 'tick';
 
-/** A replica of an operation-based object on reliable causal broadcast (ibid., §2.3, algorithm 2). */
+/** A replica of an operation-based CRDT, on top of reliable causal broadcast (Shapiro et al. 2011, §2.3, algorithm 2). */
 export class OperationBasedReplica<E extends object> implements NodeProgram<Packet, Query> {
   private readonly context: NodeContext<Packet>;
   private readonly object: OperationBased<E>;
@@ -98,8 +98,8 @@ export class OperationBasedReplica<E extends object> implements NodeProgram<Pack
     const message = { origin, n: number, payload: this.order.payload(effect) };
     this.accept(message);
     this.spread.broadcast(message);
-    const more = this.object.answer?.(effect);
-    this.output.reply(request, { type: 'ok', value: { update: `${origin}:${number}`, saw, ...more } });
+    const extraFields = this.object.answer?.(effect);
+    this.output.reply(request, { type: 'ok', value: { update: `${origin}:${number}`, saw, ...extraFields } });
   }
 
   onMessage(from: NodeId, packet: Packet): void {
@@ -138,11 +138,14 @@ export interface OperationBasedType<E> {
   readonly safety: readonly Guarantee[];
   readonly bugs: Readonly<Record<string, Bug>>;
   readonly serves: System['serves'];
-  /** Creates the empty object for a process that starts. */
+  /** Creates an empty CRDT. Called each time a node starts. */
   object(bugs: ReadonlySet<string>): OperationBased<E>;
 }
 
-/** Defines a system for an operation-based CRDT. The bug `fifo-only` drops causal order, and `no-retry` reliability. */
+/**
+ * Defines a system for an operation-based CRDT. The bug `fifo-only` disables causal order, and the bug `no-retry`
+ * disables retransmission.
+ */
 export function operationBasedSystem<E extends object>({
   how,
   safety,

@@ -17,7 +17,7 @@ import type { Update } from './update.ts';
 export interface StateBased<S> {
   readonly empty: S;
   update(state: S, update: Update): S;
-  merge(mine: S, theirs: S): S;
+  merge(local: S, remote: S): S;
   query(state: S, key: string): unknown;
 }
 
@@ -35,32 +35,35 @@ interface Gossip<S> {
 
 const FILE = 'state';
 
-/** A replica of a state-based CRDT. It periodically sends its whole state to a random peer (ibid., §2.2, algorithm 1). */
+/**
+ * A replica of a state-based CRDT. It periodically sends its whole state to a random peer (Shapiro et al. 2011, §2.2,
+ * algorithm 1).
+ */
 export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
   private readonly context: NodeContext<Gossip<S>>;
   private readonly object: StateBased<S>;
-  private readonly gossip: Nanos;
+  private readonly gossipInterval: Nanos;
   private readonly output: OutputCommit<Gossip<S>>;
   private payload: Payload<S>;
 
   constructor(context: NodeContext<Gossip<S>>, object: StateBased<S>, gossip: Nanos) {
     this.context = context;
     this.object = object;
-    this.gossip = gossip;
+    this.gossipInterval = gossip;
     this.output = new OutputCommit(context, FILE, () => {});
     this.payload = { state: object.empty, updates: {} };
   }
 
   onStart(): void {
     this.persist(readRecords<Payload<S>>(this.context, FILE)[0] ?? this.payload);
-    this.gossipLater();
+    this.scheduleGossip();
   }
 
   onRequest(request: RequestId, { f, key, value }: Query): void {
     const { state, updates } = this.payload;
     if (f === 'read') {
-      const shown = this.object.query(state, String(key));
-      this.output.reply(request, { type: 'ok', value: { updates, state: shown } });
+      const result = this.object.query(state, String(key));
+      this.output.reply(request, { type: 'ok', value: { updates, state: result } });
       return;
     }
     const origin = this.context.id;
@@ -85,7 +88,7 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
   }
 
   onTimer(): void {
-    this.gossipLater();
+    this.scheduleGossip();
     const { peers, random } = this.context;
     if (peers.length > 0) this.output.send(random.pick(peers), { payload: this.payload, answer: true });
   }
@@ -100,8 +103,8 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
     this.output.restart([payload]);
   }
 
-  private gossipLater(): void {
-    this.context.setTimer('gossip', this.gossip / 2 + this.context.random.int(this.gossip));
+  private scheduleGossip(): void {
+    this.context.setTimer('gossip', this.gossipInterval / 2 + this.context.random.int(this.gossipInterval));
   }
 }
 
@@ -121,13 +124,13 @@ export interface StateBasedType<S> {
   readonly sources: readonly string[];
   readonly bugs: Readonly<Record<string, Bug>>;
   readonly serves: System['serves'];
-  /** Creates the CRDT for a process that starts. */
+  /** Creates the CRDT. Called each time a node starts. */
   object(bugs: ReadonlySet<string>): StateBased<S>;
 }
 
 const SHAPIRO = 'Shapiro, Preguiça, Baquero and Zawirski, Conflict-free Replicated Data Types, SSS 2011';
 
-/** A system of replicas of a state-based object. */
+/** Defines a system for a state-based CRDT. */
 export function stateBasedSystem<S>({ how, sources, object, ...rest }: StateBasedType<S>): System {
   return {
     ...rest,

@@ -1,22 +1,22 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { type Ballot, isAbove, isSame } from '../synod/ballot.ts';
 import { learnUpTo } from './learner.ts';
-import { grantLease, helpsAnother } from './lease.ts';
+import { grantLease, isLeasedToOther } from './lease.ts';
 import type { Accept, Accepted, Prepare, Value } from './messages.ts';
 import type { PaxosNode } from './node.ts';
 import { recordAccepted, recordPromise } from './records.ts';
-import { resign, waitForLeader } from './role.ts';
+import { resetElectionTimer, resign } from './role.ts';
 
 /** Phase 1b: promises to reject lower ballots in every slot, and reports the accepted proposals. */
-export function onPrepare(node: PaxosNode, from: NodeId, { ballot, from: first }: Prepare): void {
+export function onPrepare(node: PaxosNode, from: NodeId, { ballot, from: firstSlot }: Prepare): void {
   // Ignore the candidate during another node's lease, so that an isolated node cannot depose a working leader.
-  if (helpsAnother(node, from)) return;
+  if (isLeasedToOther(node, from)) return;
   if (!promise(node, ballot)) {
     node.output.send(from, { type: 'refused', ballot, promised: node.promised });
     return;
   }
-  waitForLeader(node);
-  const accepted = node.log.slice(first).flatMap((a) => a ?? []);
+  resetElectionTimer(node);
+  const accepted = node.log.slice(firstSlot).flatMap((a) => a ?? []);
   node.output.send(from, { type: 'promise', ballot, accepted });
 }
 
@@ -39,7 +39,7 @@ export function onAccept(node: PaxosNode, from: NodeId, message: Accept): void {
   }
   node.leader = from;
   grantLease(node, from);
-  waitForLeader(node);
+  resetElectionTimer(node);
   for (const { slot, value } of proposals) accept(node, slot, ballot, value);
   node.output.send(from, { type: 'accepted', ballot, slots: proposals.map(({ slot }) => slot), sentAt });
   learnUpTo(node, from, message);
@@ -47,8 +47,8 @@ export function onAccept(node: PaxosNode, from: NodeId, message: Accept): void {
 
 /** Accepts a proposal of the promised ballot, unless the slot is already known to be chosen. */
 export function accept(node: PaxosNode, slot: number, ballot: Ballot, value: Value): void {
-  const known = node.log[slot];
-  if (known !== undefined && (known.chosen || isSame(known.ballot, ballot))) return;
+  const existing = node.log[slot];
+  if (existing !== undefined && (existing.chosen || isSame(existing.ballot, ballot))) return;
   const accepted: Accepted = { slot, ballot, value, chosen: false };
   node.log[slot] = accepted;
   recordAccepted(node, accepted);

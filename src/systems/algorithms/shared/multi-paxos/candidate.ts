@@ -1,29 +1,29 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { type Ballot, isAbove, isSame } from '../synod/ballot.ts';
 import { promise } from './acceptor.ts';
-import { lead } from './leader.ts';
-import { helpsAnother } from './lease.ts';
+import { becomeLeader } from './leader.ts';
+import { isLeasedToOther } from './lease.ts';
 import type { Accepted, Prepare, Promised, Refused } from './messages.ts';
 import type { PaxosNode } from './node.ts';
-import { resign, waitForLeader } from './role.ts';
+import { resetElectionTimer, resign } from './role.ts';
 
 /** Handles the election timeout: retransmits the current ballot's prepare, or starts a new ballot. */
 export function onElectionTimer(node: PaxosNode): void {
   if (node.leadership !== null) return;
-  waitForLeader(node);
+  resetElectionTimer(node);
   if (node.candidacy !== null) sendPrepares(node, node.candidacy.ballot, node.candidacy.from);
-  else if (!helpsAnother(node, node.context.id)) startBallot(node);
+  else if (!isLeasedToOther(node, node.context.id)) startBallot(node);
 }
 
 /** Phase 1a, for all slots that are not known to be chosen (Lamport 2001, §3). */
 function startBallot(node: PaxosNode): void {
   const { context, log } = node;
-  const round = Math.max(node.promised.round, node.highestMet) + 1;
+  const round = Math.max(node.promised.round, node.highestRoundSeen) + 1;
   const ballot: Ballot = { round, node: context.id };
   // The node's own promise is durable before the ballot is sent, so it never reuses the ballot after a restart.
   promise(node, ballot);
   const from = node.applied + 1;
-  node.candidacy = { ballot, from, promised: new Set(), found: new Map() };
+  node.candidacy = { ballot, from, promised: new Set(), reported: new Map() };
   sendPrepares(node, ballot, from);
   const accepted = log.slice(from).flatMap((a) => a ?? []);
   onPromise(node, context.id, { type: 'promise', ballot, accepted });
@@ -39,21 +39,21 @@ export function onPromise(node: PaxosNode, from: NodeId, { ballot, accepted }: P
   const { candidacy } = node;
   if (candidacy === null || !isSame(candidacy.ballot, ballot)) return;
   candidacy.promised.add(from);
-  for (const proposal of accepted) noteFound(candidacy.found, proposal);
-  if (candidacy.promised.size === node.majority) lead(node, candidacy);
+  for (const proposal of accepted) keepHighestProposal(candidacy.reported, proposal);
+  if (candidacy.promised.size === node.majority) becomeLeader(node, candidacy);
 }
 
-function noteFound(found: Map<number, Accepted>, proposal: Accepted): void {
-  const best = found.get(proposal.slot);
+function keepHighestProposal(reported: Map<number, Accepted>, proposal: Accepted): void {
+  const best = reported.get(proposal.slot);
   if (best?.chosen === true) return;
   if (best === undefined || proposal.chosen || isAbove(proposal.ballot, best.ballot))
-    found.set(proposal.slot, proposal);
+    reported.set(proposal.slot, proposal);
 }
 
 /** Abandons the current ballot, because an acceptor has promised a higher one. */
 export function onRefused(node: PaxosNode, { ballot, promised }: Refused): void {
-  const own = node.leadership?.ballot ?? node.candidacy?.ballot;
-  if (own === undefined || !isSame(own, ballot)) return;
-  node.highestMet = Math.max(node.highestMet, promised.round);
+  const currentBallot = node.leadership?.ballot ?? node.candidacy?.ballot;
+  if (currentBallot === undefined || !isSame(currentBallot, ballot)) return;
+  node.highestRoundSeen = Math.max(node.highestRoundSeen, promised.round);
   resign(node);
 }

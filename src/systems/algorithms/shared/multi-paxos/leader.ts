@@ -10,13 +10,13 @@ import type { Candidacy, Leadership, PaxosNode } from './node.ts';
 const NOOP: Value = { type: 'noop' };
 
 /** Becomes leader after phase 1: re-proposes every value that may be chosen, and fills gaps (Lamport 2001, §3). */
-export function lead(node: PaxosNode, { ballot, from, found }: Candidacy): void {
+export function becomeLeader(node: PaxosNode, { ballot, from, reported }: Candidacy): void {
   const { context, log, bugs } = node;
   // The bug: a leader that uses only its own log gives new commands to slots that are already decided.
-  const known = bugs.has('gap-filled-with-new-value')
+  const recovered = bugs.has('gap-filled-with-new-value')
     ? new Map(log.slice(from).flatMap((a) => (a === undefined ? [] : [[a.slot, a]])))
-    : found;
-  const firstFree = Math.max(from - 1, ...known.keys()) + 1;
+    : reported;
+  const firstFree = Math.max(from - 1, ...recovered.keys()) + 1;
   node.candidacy = null;
   node.leader = context.id;
   const leadership: Leadership = {
@@ -25,15 +25,15 @@ export function lead(node: PaxosNode, { ballot, from, found }: Candidacy): void 
     next: firstFree,
     open: new Map(),
     pending: new Map(),
-    heard: new Map(),
+    acknowledgedSendTimes: new Map(),
   };
   node.leadership = leadership;
   context.cancelTimer('election');
   context.trace({ role: 'leader', ballot });
   for (let slot = from; slot < firstFree; slot++) {
-    const proposal = known.get(slot);
+    const proposal = recovered.get(slot);
     if (proposal?.chosen === true) choose(node, proposal);
-    else leadership.open.set(slot, { value: proposal?.value ?? NOOP, by: new Set() });
+    else leadership.open.set(slot, { value: proposal?.value ?? NOOP, acceptedBy: new Set() });
   }
   onHeartbeatTimer(node);
   for (const [slot, { value }] of leadership.open) acceptOwn(node, slot, value);
@@ -43,7 +43,7 @@ export function lead(node: PaxosNode, { ballot, from, found }: Candidacy): void 
 export function propose(node: PaxosNode, value: Value, request: RequestId | null): void {
   const leadership = node.leadership!;
   const slot = leadership.next++;
-  leadership.open.set(slot, { value, by: new Set() });
+  leadership.open.set(slot, { value, acceptedBy: new Set() });
   if (request !== null) leadership.pending.set(slot, request);
   for (const peer of node.context.peers) sendAccept(node, peer, [slot]);
   acceptOwn(node, slot, value);
@@ -55,7 +55,9 @@ export function onHeartbeatTimer(node: PaxosNode): void {
   if (leadership === null) return;
   grantLease(node, context.id);
   for (const peer of context.peers) {
-    const unanswered = [...leadership.open].filter(([, { by }]) => !by.has(peer)).map(([slot]) => slot);
+    const unanswered = [...leadership.open]
+      .filter(([, { acceptedBy }]) => !acceptedBy.has(peer))
+      .map(([slot]) => slot);
     sendAccept(node, peer, unanswered);
   }
   context.setTimer('heartbeat', node.settings.heartbeat);
@@ -65,8 +67,11 @@ export function onHeartbeatTimer(node: PaxosNode): void {
 export function onAccepted(node: PaxosNode, from: NodeId, message: AcceptedAnswer): void {
   const { leadership } = node;
   if (leadership === null || !isSame(leadership.ballot, message.ballot)) return;
-  const { heard } = leadership;
-  heard.set(from, Math.max(heard.get(from) ?? message.sentAt, message.sentAt));
+  const { acknowledgedSendTimes } = leadership;
+  acknowledgedSendTimes.set(
+    from,
+    Math.max(acknowledgedSendTimes.get(from) ?? message.sentAt, message.sentAt),
+  );
   for (const slot of message.slots) countAcceptance(node, leadership, slot, from);
   applyChosen(node);
 }
@@ -87,8 +92,8 @@ function countAcceptance(
 ): void {
   const proposed = open.get(slot);
   if (proposed === undefined) return;
-  proposed.by.add(acceptor);
-  if (proposed.by.size < node.majority) return;
+  proposed.acceptedBy.add(acceptor);
+  if (proposed.acceptedBy.size < node.majority) return;
   open.delete(slot);
   choose(node, { slot, ballot, value: proposed.value, chosen: true });
 }

@@ -9,14 +9,14 @@ import { recordAccepted } from './records.ts';
 /** Maximum number of values in one message to a lagging node. */
 const CHUNK = 100;
 
-/** Notes that a slot is decided. */
+/** Marks the value of a slot as chosen. */
 export function choose(node: PaxosNode, { slot, ballot, value }: Accepted): void {
-  const known = node.log[slot];
-  if (known?.chosen === true) return;
+  const existing = node.log[slot];
+  if (existing?.chosen === true) return;
   const accepted = { slot, ballot, value, chosen: true };
   node.log[slot] = accepted;
-  // If the value is already on disk, the decision need not be: it can be learned again after a restart.
-  if (known === undefined || !isSame(known.ballot, ballot)) recordAccepted(node, accepted);
+  // If the value is already on disk, skip the write: the decision can be learned again after a restart.
+  if (existing === undefined || !isSame(existing.ballot, ballot)) recordAccepted(node, accepted);
 }
 
 /** Applies chosen values in slot order, up to the first gap, and responds to the waiting clients. */
@@ -38,7 +38,10 @@ function apply({ machine, sessions, leadership, output }: PaxosNode, { slot, val
   if (answer !== null) output.reply(request, answer satisfies Reply);
 }
 
-/** Learns the slots up to the leader's `chosen`. Values accepted in its ballot are chosen; the rest are requested. */
+/**
+ * Learns the slots up to the leader's `chosen`. A value accepted in the leader's ballot is the chosen value. The other
+ * slots are requested from the leader.
+ */
 export function learnUpTo(node: PaxosNode, leader: NodeId, { ballot, chosen }: Accept): void {
   for (let slot = node.applied + 1; slot <= chosen; slot++) {
     const accepted = node.log[slot];
@@ -47,13 +50,13 @@ export function learnUpTo(node: PaxosNode, leader: NodeId, { ballot, chosen }: A
     if (isSame(accepted.ballot, ballot) || node.bugs.has('commits-other-ballot')) choose(node, accepted);
   }
   applyChosen(node);
-  if (node.applied < chosen) askForChosen(node, leader);
+  if (node.applied < chosen) requestChosen(node, leader);
 }
 
-function askForChosen(node: PaxosNode, leader: NodeId): void {
+function requestChosen(node: PaxosNode, leader: NodeId): void {
   const now = node.context.monotonic();
-  if (now - node.lackedAt < node.settings.heartbeat) return;
-  node.lackedAt = now;
+  if (now - node.lastCatchUpAt < node.settings.heartbeat) return;
+  node.lastCatchUpAt = now;
   node.output.send(leader, { type: 'lacks', from: node.applied + 1 });
 }
 

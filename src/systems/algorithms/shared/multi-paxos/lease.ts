@@ -23,16 +23,16 @@ export function awaitOldLeases(node: PaxosNode): void {
 }
 
 /** Whether an unexpired lease to another node forbids supporting `candidate`. */
-export function helpsAnother(node: PaxosNode, candidate: NodeId): boolean {
+export function isLeasedToOther(node: PaxosNode, candidate: NodeId): boolean {
   return node.lease.holder !== candidate && leaseClock(node) < node.lease.until;
 }
 
 /** Whether a majority has granted this leader a lease that has not expired, allowing for clock drift. */
 export function holdsLease(node: PaxosNode): boolean {
   const { settings, leadership, majority } = node;
-  const sent = [...leadership!.heard.values()].sort((a, b) => b - a);
+  const sendTimes = [...leadership!.acknowledgedSendTimes.values()].sort((a, b) => b - a);
   // The leader counts towards the majority itself, so it needs `majority - 1` other nodes.
-  const since = majority === 1 ? leaseClock(node) : (sent[majority - 2] ?? Number.NEGATIVE_INFINITY);
+  const since = majority === 1 ? leaseClock(node) : (sendTimes[majority - 2] ?? Number.NEGATIVE_INFINITY);
   const margin = Math.ceil((settings.lease * 2 * settings.drift) / 1e6);
   return leaseClock(node) < since + settings.lease - margin;
 }

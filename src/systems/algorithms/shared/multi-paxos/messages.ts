@@ -6,7 +6,7 @@ import type { Ballot } from '../synod/ballot.ts';
 export type Value =
   /** A no-op, which fills a gap (Lamport 2001, §3). */
   | { readonly type: 'noop' }
-  /** A client's request; `sequence` counts that client's requests, so that a retried one is recognised. */
+  /** A client request. `sequence` numbers that client's requests, so that retries can be detected. */
   | {
       readonly type: 'command';
       readonly client: string;
@@ -17,7 +17,7 @@ export type Value =
 /** A proposal that an acceptor has accepted for a slot. Immutable. */
 export interface Accepted {
   readonly slot: number;
-  /** The ballot in which it was proposed. */
+  /** The ballot in which the value was proposed. */
   readonly ballot: Ballot;
   readonly value: Value;
   /** Whether the value is known to be chosen. */
@@ -31,14 +31,14 @@ export interface Prepare {
   readonly from: number;
 }
 
-/** Phase 1b, with all that the sender has accepted for those slots. */
+/** Phase 1b: a promise, with every proposal that the sender has accepted in the prepared slots. */
 export interface Promised {
   readonly type: 'promise';
   readonly ballot: Ballot;
   readonly accepted: readonly Accepted[];
 }
 
-/** Phase 2a for some slots, or none: then it is just a heartbeat. */
+/** Phase 2a for zero or more slots. A message without proposals is a heartbeat. */
 export interface Accept {
   readonly type: 'accept';
   readonly ballot: Ballot;
@@ -57,7 +57,7 @@ export interface AcceptedAnswer {
   readonly sentAt: Nanos;
 }
 
-/** The sender has promised a higher ballot. */
+/** Rejects `ballot`, because the sender has promised a higher ballot. */
 export interface Refused {
   readonly type: 'refused';
   readonly ballot: Ballot;

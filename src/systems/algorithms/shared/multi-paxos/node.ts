@@ -32,12 +32,12 @@ export interface PaxosNode {
   /** Learner state: every slot up to this one is chosen and applied. */
   applied: number;
   /** When the node last requested missing values, in monotonic time. */
-  lackedAt: Nanos;
+  lastCatchUpAt: Nanos;
 
   /** The last known leader, or null if this node has since promised a higher ballot. */
   leader: NodeId | null;
   /** The highest round reported in a rejection of this node's ballots. */
-  highestMet: number;
+  highestRoundSeen: number;
   candidacy: Candidacy | null;
   leadership: Leadership | null;
 }
@@ -45,11 +45,11 @@ export interface PaxosNode {
 /** The state of a candidate during phase 1. */
 export interface Candidacy {
   readonly ballot: Ballot;
-  /** The first slot that it doesn't know to be chosen. */
+  /** The first slot that the candidate does not know to be chosen. */
   readonly from: number;
   readonly promised: Set<NodeId>;
   /** For each slot, the proposal with the highest ballot that a promise has reported. */
-  readonly found: Map<number, Accepted>;
+  readonly reported: Map<number, Accepted>;
 }
 
 /** The state of a leader, which has completed phase 1 for all future slots. */
@@ -60,16 +60,16 @@ export interface Leadership {
   next: number;
   /** The leader's proposals that are not yet known to be chosen, by slot. */
   readonly open: Map<number, Proposed>;
-  /** Clients that wait for their slot to be applied. */
+  /** Client requests that wait for their slot to be applied, by slot. */
   readonly pending: Map<number, RequestId>;
   /** For each peer, the send time (by this node's clock) of the latest message that it acknowledged. */
-  readonly heard: Map<NodeId, Nanos>;
+  readonly acknowledgedSendTimes: Map<NodeId, Nanos>;
 }
 
 export interface Proposed {
   readonly value: Value;
-  /** Nodes that have accepted it. */
-  readonly by: Set<NodeId>;
+  /** The nodes that have accepted the value. */
+  readonly acceptedBy: Set<NodeId>;
 }
 
 /** Creates a node with empty state, for `recover` to fill. */
@@ -84,9 +84,9 @@ export function newNode(
     log: [],
     lease: { holder: '', until: 0 },
     applied: 0,
-    lackedAt: Number.NEGATIVE_INFINITY,
+    lastCatchUpAt: Number.NEGATIVE_INFINITY,
     leader: null,
-    highestMet: 0,
+    highestRoundSeen: 0,
     candidacy: null,
     leadership: null,
   };

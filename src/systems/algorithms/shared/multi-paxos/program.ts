@@ -13,7 +13,7 @@ import { newNode, type PaxosNode, type StateMachine } from './node.ts';
 import { FILE } from './records.ts';
 import { recover } from './recovery.ts';
 import { onQuery } from './requests.ts';
-import { waitForLeader } from './role.ts';
+import { resetElectionTimer } from './role.ts';
 import type { Settings } from './settings.ts';
 
 export interface ReplicaOptions {
@@ -36,7 +36,7 @@ export class MultiPaxosProgram implements NodeProgram<Message, Query> {
     const { node } = this;
     recover(node, readRecords(node.context, FILE));
     awaitOldLeases(node);
-    waitForLeader(node);
+    resetElectionTimer(node);
   }
 
   onMessage(from: NodeId, message: Message): void {

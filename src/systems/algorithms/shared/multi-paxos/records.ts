@@ -7,7 +7,10 @@ export const FILE = 'log';
 /** A record in the file: a promise or an accepted proposal. A later record for a slot replaces an earlier one. */
 export type LogRecord =
   | { readonly promised: Ballot }
-  /** `known`: when this was written, the last record of every slot up to `known` was known to be chosen. */
+  /**
+   * `known` is the applied slot when this record was written. For every slot up to it, the latest record holds the
+   * chosen value.
+   */
   | (Accepted & { readonly known: number });
 
 export function recordPromise({ output, promised }: PaxosNode): void {

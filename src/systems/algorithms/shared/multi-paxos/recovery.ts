@@ -5,7 +5,7 @@ import type { LogRecord } from './records.ts';
 
 /** Restores the node from its records, then rewrites the file. */
 export function recover(node: PaxosNode, records: readonly LogRecord[]): void {
-  let known = 0;
+  let chosenUpTo = 0;
   for (const record of records) {
     if ('promised' in record) {
       node.promised = higher(node.promised, record.promised);
@@ -13,10 +13,10 @@ export function recover(node: PaxosNode, records: readonly LogRecord[]): void {
       const { slot, ballot, value, chosen } = record;
       node.log[slot] = { slot, ballot, value, chosen };
       node.promised = higher(node.promised, ballot);
-      known = Math.max(known, record.known);
+      chosenUpTo = Math.max(chosenUpTo, record.known);
     }
   }
-  for (let slot = 1; slot <= known; slot++) node.log[slot] = { ...node.log[slot]!, chosen: true };
+  for (let slot = 1; slot <= chosenUpTo; slot++) node.log[slot] = { ...node.log[slot]!, chosen: true };
   applyChosen(node);
   const entries = node.log.flatMap((accepted) => accepted ?? []);
   node.output.restart([

@@ -13,20 +13,20 @@ export function onQuery(node: PaxosNode, request: RequestId, query: Query): void
     output.reply(request, { type: 'not-leader', leader } satisfies Reply);
     return;
   }
-  if (isReadOnly(operation) && mayReadAtOnce(node)) {
+  if (isReadOnly(operation) && canReadLocally(node)) {
     output.reply(request, node.machine.perform(operation) satisfies Reply);
     return;
   }
-  const done = sessions.get(client);
-  if (done !== undefined && done.sequence >= sequence) {
-    if (done.sequence === sequence) output.reply(request, done.answer satisfies Reply);
+  const session = sessions.get(client);
+  if (session !== undefined && session.sequence >= sequence) {
+    if (session.sequence === sequence) output.reply(request, session.answer satisfies Reply);
     return;
   }
   propose(node, { type: 'command', client, sequence, operation }, request);
 }
 
 /** Whether a local read is safe: the lease excludes other leaders, and earlier leaders' decisions are all applied. */
-function mayReadAtOnce(node: PaxosNode): boolean {
-  const byLease = node.settings.reads === 'lease' || node.bugs.has('lease-by-wall-clock');
-  return byLease && holdsLease(node) && node.applied >= node.leadership!.firstFree - 1;
+function canReadLocally(node: PaxosNode): boolean {
+  const usesLeaseReads = node.settings.reads === 'lease' || node.bugs.has('lease-by-wall-clock');
+  return usesLeaseReads && holdsLease(node) && node.applied >= node.leadership!.firstFree - 1;
 }

@@ -2,7 +2,7 @@ import type { Reply } from '../log-client.ts';
 import type { PaxosNode } from './node.ts';
 
 /** Restarts the election timer, with a random timeout of one to two leases. */
-export function waitForLeader({ context, settings }: PaxosNode): void {
+export function resetElectionTimer({ context, settings }: PaxosNode): void {
   context.setTimer('election', context.random.between(settings.lease, 2 * settings.lease));
 }
 
@@ -14,7 +14,7 @@ export function resign(node: PaxosNode): void {
   if (leadership === null) return;
   node.leadership = null;
   context.cancelTimer('heartbeat');
-  waitForLeader(node);
+  resetElectionTimer(node);
   // The next leader may still choose these requests, so their outcome is unknown.
   for (const request of leadership.pending.values())
     output.reply(request, { type: 'unknown' } satisfies Reply);

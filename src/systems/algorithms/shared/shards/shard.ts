@@ -10,7 +10,7 @@ interface Locks {
   readonly readers: Set<Work['txn']>;
 }
 
-/** The balances of some accounts. */
+/** Balances by account name. */
 export type Balances = Readonly<Record<string, number>>;
 
 /**

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 
-/** The effect of a transaction, over all shards that it touches. */
+/** A transaction: a transfer or a read. `participants` are the shards that it touches. */
 export type Work =
   | {
       readonly f: 'transfer';
@@ -27,9 +27,9 @@ export function shardOf(account: string): NodeId {
   return account.slice(0, account.indexOf(':'));
 }
 
-/** Converts a client's request to a transaction. A transfer has its own id, and a read gets `name` as its id. */
-export function workOf(f: string, value: unknown, name: string): Work {
+/** Converts a client's request to a transaction. A transfer carries its own id. A read uses `readId`. */
+export function workOf(f: string, value: unknown, readId: string): Work {
   if (f === 'transfer') return { f, ...(value as Omit<Extract<Work, { f: 'transfer' }>, 'f'>) };
   const accounts = value as readonly string[];
-  return { f: 'read', txn: name, participants: [...new Set(accounts.map(shardOf))], accounts };
+  return { f: 'read', txn: readId, participants: [...new Set(accounts.map(shardOf))], accounts };
 }

@@ -10,7 +10,7 @@ export interface Proposal {
 export interface Acceptor {
   /** The highest ballot that the acceptor has responded to. It rejects lower ones. */
   promised: Ballot;
-  /** The proposal of the highest ballot that it has accepted. */
+  /** The accepted proposal with the highest ballot. */
   accepted: Proposal | null;
 }
 
@@ -18,14 +18,17 @@ export function newAcceptor(): Acceptor {
   return { promised: NO_BALLOT, accepted: null };
 }
 
-/** Phase 1b: promises to accept nothing below `ballot` any more; false if it has promised a higher one (Lamport 2001, §2.2). */
+/**
+ * Phase 1b: promises to reject ballots below `ballot` (Lamport 2001, §2.2). Returns false if a higher ballot is already
+ * promised.
+ */
 export function promise(acceptor: Acceptor, ballot: Ballot): boolean {
   if (isAbove(acceptor.promised, ballot)) return false;
   acceptor.promised = ballot;
   return true;
 }
 
-/** Phase 2b: accepts a proposal unless it has promised a higher ballot (Lamport 2001, §2.2, P1a). */
+/** Phase 2b: accepts a proposal unless a higher ballot is already promised (Lamport 2001, §2.2, P1a). */
 export function accept(acceptor: Acceptor, proposal: Proposal, bugs: ReadonlySet<string>): boolean {
   // The bug: accepting a lower ballot can form a majority for a value that a higher ballot has already ruled out.
   if (isAbove(acceptor.promised, proposal.ballot) && !bugs.has('accepts-lower-ballot')) return false;

@@ -4,36 +4,36 @@ import { type Ballot, isAbove, NO_BALLOT } from './ballot.ts';
 
 /** The state of a proposer, which starts one ballot after another until a value is decided. */
 export interface Proposer {
-  /** The proposer's own value, used if no acceptor reports an accepted one. */
-  readonly own: unknown;
-  /** Phases 1 and 2. */
+  /** The proposer's own value. It is proposed only if no acceptor reports an accepted value. */
+  readonly ownValue: unknown;
+  /** `prepare` is phase 1, and `accept` is phase 2. */
   phase: 'prepare' | 'accept';
   ballot: Ballot;
   /** The nodes that have answered in this phase. */
   answered: Set<NodeId>;
   /** Phase 1: the accepted proposal with the highest ballot among those reported. */
-  found: Proposal | null;
+  highestAccepted: Proposal | null;
   /** Phase 2: the proposed value. */
   value: unknown;
-  /** Some acceptor has promised a higher ballot than this one. */
+  /** Whether an acceptor has rejected the current ballot because it has promised a higher ballot. */
   outbid: boolean;
   /** The number of ballots that were outbid. */
   failures: number;
   /** The highest round reported in a rejection. */
-  highestMet: number;
+  highestRoundSeen: number;
 }
 
-export function newProposer(own: unknown): Proposer {
+export function newProposer(ownValue: unknown): Proposer {
   return {
-    own,
+    ownValue,
     phase: 'prepare',
     ballot: NO_BALLOT,
     answered: new Set(),
-    found: null,
+    highestAccepted: null,
     value: null,
     outbid: false,
     failures: 0,
-    highestMet: 0,
+    highestRoundSeen: 0,
   };
 }
 
@@ -42,23 +42,23 @@ export function begin(proposer: Proposer, ballot: Ballot): void {
   proposer.phase = 'prepare';
   proposer.ballot = ballot;
   proposer.answered = new Set();
-  proposer.found = null;
+  proposer.highestAccepted = null;
   proposer.outbid = false;
 }
 
 /** Records a promise for the current ballot, and the proposal that its sender has accepted. */
 export function notePromise(proposer: Proposer, from: NodeId, accepted: Proposal | null): void {
   proposer.answered.add(from);
-  const { found } = proposer;
-  if (accepted !== null && (found === null || isAbove(accepted.ballot, found.ballot)))
-    proposer.found = accepted;
+  const { highestAccepted } = proposer;
+  if (accepted !== null && (highestAccepted === null || isAbove(accepted.ballot, highestAccepted.ballot)))
+    proposer.highestAccepted = accepted;
 }
 
 /** Starts phase 2 once a majority has promised, with a value that is safe to propose (Lamport 2001, §2.2, P2c). */
 export function propose(proposer: Proposer, bugs: ReadonlySet<string>): void {
-  const { found, own } = proposer;
-  // An accepted value may already be decided, so it takes precedence over the proposer's own.
-  proposer.value = found === null || bugs.has('keeps-own-value') ? own : found.value;
+  const { highestAccepted, ownValue } = proposer;
+  // An accepted value may already be decided, so it takes precedence over the proposer's own value.
+  proposer.value = highestAccepted === null || bugs.has('keeps-own-value') ? ownValue : highestAccepted.value;
   proposer.phase = 'accept';
   proposer.answered = new Set();
 }

@@ -6,7 +6,7 @@ import { type Acceptor, accept, newAcceptor, type Proposal, promise } from './ac
 import { type Ballot, isSame } from './ballot.ts';
 import { begin, newProposer, notePromise, type Proposer, propose } from './proposer.ts';
 
-/** Messages between the nodes about one decision, named by its key. */
+/** Messages between nodes. `key` names the consensus instance. */
 export type SynodMessage =
   | { readonly type: 'prepare'; readonly key: string; readonly ballot: Ballot }
   | {
@@ -75,7 +75,7 @@ export class Synod {
     return [...this.acceptors].map(([key, acceptor]) => ({ key, ...acceptor }));
   }
 
-  /** Proposes `value` for the key. The decided value may be another one. */
+  /** Proposes `value` for the key. A different value may be decided. */
   propose(key: string, value: unknown): void {
     if (this.proposers.has(key)) return;
     const proposer = newProposer(value);
@@ -95,7 +95,7 @@ export class Synod {
     }
     const proposer = this.proposers.get(key);
     if (proposer === undefined || !isSame(proposer.ballot, ballot)) return;
-    if (message.type === 'refused') this.outbid(key, proposer, message.promised);
+    if (message.type === 'refused') this.onRejected(key, proposer, message.promised);
     else if (message.type === 'promise' && proposer.phase === 'prepare') {
       notePromise(proposer, from, message.accepted);
       if (proposer.answered.size < this.majority) return;
@@ -118,7 +118,7 @@ export class Synod {
   private beginBallot(key: string, proposer: Proposer): void {
     // The node's own promise is durable before any prepare is sent, so it never reuses the ballot after a restart
     // (Lamport 1998, §2.3: lastTried is kept in the ledger).
-    const round = Math.max(this.acceptor(key).promised.round, proposer.highestMet) + 1;
+    const round = Math.max(this.acceptor(key).promised.round, proposer.highestRoundSeen) + 1;
     begin(proposer, { round, node: this.context.id });
     this.sendRequests(key, proposer);
   }
@@ -158,15 +158,15 @@ export class Synod {
    * Handles a rejection. The other acceptors may still make this ballot succeed. If not, the next ballot starts after a
    * random exponential backoff, which keeps two proposers from outbidding each other for ever.
    */
-  private outbid(key: string, proposer: Proposer, promised: Ballot): void {
-    proposer.highestMet = Math.max(proposer.highestMet, promised.round);
+  private onRejected(key: string, proposer: Proposer, promised: Ballot): void {
+    proposer.highestRoundSeen = Math.max(proposer.highestRoundSeen, promised.round);
     if (proposer.outbid) return;
     proposer.outbid = true;
-    const longest = FIRST_BACKOFF * 2 ** Math.min(proposer.failures++, MAX_DOUBLINGS);
-    this.context.setTimer(key, this.context.random.int(longest));
+    const maxBackoff = FIRST_BACKOFF * 2 ** Math.min(proposer.failures++, MAX_DOUBLINGS);
+    this.context.setTimer(key, this.context.random.int(maxBackoff));
   }
 
-  /** A majority has accepted the proposal, so its value is decided. */
+  /** Reports the decision, once a majority has accepted the proposal. */
   private decide(key: string, value: unknown): void {
     this.proposers.delete(key);
     this.context.cancelTimer(key);

@@ -12,7 +12,7 @@ export interface TotalOrderNodeOptions {
   readonly bugs: ReadonlySet<string>;
   readonly heartbeat: Nanos;
   readonly suspectAfter: Nanos;
-  /** An order applied on top of the total order. It sees the same input on every node, so its output is the same too. */
+  /** An extra order, such as FIFO, applied on top of the total order. Its input, and so its output, is the same on every node. */
   readonly order: Order<Payload>;
 }
 
@@ -20,9 +20,9 @@ export interface TotalOrderNodeOptions {
 export class TotalOrderNode implements NodeProgram<TotalOrderMessage<Message<Payload>>, Query> {
   private readonly context: NodeContext<TotalOrderMessage<Message<Payload>>>;
   private readonly order: Order<Payload>;
-  private readonly total: TotalOrder<Message<Payload>>;
+  private readonly totalOrder: TotalOrder<Message<Payload>>;
   private readonly log: DeliveryLog;
-  private made = 0;
+  private broadcastCount = 0;
 
   constructor(
     context: NodeContext<TotalOrderMessage<Message<Payload>>>,
@@ -31,11 +31,14 @@ export class TotalOrderNode implements NodeProgram<TotalOrderMessage<Message<Pay
     this.context = context;
     this.order = order;
     this.log = new DeliveryLog(context.id);
-    this.total = new TotalOrder(context, { ...options, deliver: ({ payload }) => this.deliver(payload) });
+    this.totalOrder = new TotalOrder(context, {
+      ...options,
+      deliver: ({ payload }) => this.deliver(payload),
+    });
   }
 
   onStart(): void {
-    this.total.start();
+    this.totalOrder.start();
   }
 
   /** `broadcast` responds once its value is delivered here. `log` returns this node's broadcasts and deliveries so far. */
@@ -44,22 +47,22 @@ export class TotalOrderNode implements NodeProgram<TotalOrderMessage<Message<Pay
       this.context.reply(request, { type: 'ok', value: this.log.all() });
       return;
     }
-    const message = { origin: this.context.id, n: ++this.made, payload: this.order.payload(value) };
+    const message = { origin: this.context.id, n: ++this.broadcastCount, payload: this.order.payload(value) };
     this.log.broadcast(message);
     this.log.await(message, request);
-    this.total.broadcast(message);
+    this.totalOrder.broadcast(message);
   }
 
   onMessage(from: NodeId, message: TotalOrderMessage<Message<Payload>>): void {
-    this.total.onMessage(from, message);
+    this.totalOrder.onMessage(from, message);
   }
 
   onTimer(name: string): void {
-    if (name === TOTAL_ORDER_TIMER) this.total.onTimer();
+    if (name === TOTAL_ORDER_TIMER) this.totalOrder.onTimer();
   }
 
   leads(): boolean {
-    return this.total.leads;
+    return this.totalOrder.leads;
   }
 
   private deliver(message: Message<Payload>): void {

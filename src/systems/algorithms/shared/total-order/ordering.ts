@@ -11,7 +11,7 @@ export function order<P>(state: TotalOrderState<P>, item: Item<P>): void {
   if (state.ordered.has(item.id)) return;
   state.ordered.add(item.id);
   const start = state.log.push(item) - 1;
-  for (const peer of state.context.peers) prepare(state, peer, start, [item]);
+  for (const peer of state.context.peers) sendPrepare(state, peer, start, [item]);
   commit(state);
 }
 
@@ -19,11 +19,11 @@ export function order<P>(state: TotalOrderState<P>, item: Item<P>): void {
 export function prepareAll<P>(state: TotalOrderState<P>): void {
   for (const peer of state.context.peers) {
     const start = state.acknowledged.get(peer) ?? state.delivered;
-    prepare(state, peer, start, state.log.slice(start, start + BATCH));
+    sendPrepare(state, peer, start, state.log.slice(start, start + BATCH));
   }
 }
 
-function prepare<P>(
+function sendPrepare<P>(
   { context, view, delivered }: TotalOrderState<P>,
   to: NodeId,
   start: number,
@@ -40,11 +40,11 @@ export function onPrepare<P>(
 ): void {
   resetTimeout(state);
   const { log, unapplied } = state;
-  const follows = start <= log.length + unapplied.length;
-  const fresh = items.slice(Math.max(0, log.length + unapplied.length - start));
+  const isContiguous = start <= log.length + unapplied.length;
+  const newItems = items.slice(Math.max(0, log.length + unapplied.length - start));
   // The bug: items are acknowledged but logged only at commit, so a follower promoted before then lacks them.
   const to = state.options.bugs.has('acks-before-apply') ? unapplied : log;
-  if (follows) to.push(...fresh);
+  if (isContiguous) to.push(...newItems);
   log.push(...unapplied.splice(0, committed - log.length));
   // The bug: an item that no majority has yet may be replaced by the next leader.
   deliverUpTo(state, state.options.bugs.has('delivers-on-receipt') ? log.length : committed);
@@ -71,10 +71,10 @@ function commit<P>(state: TotalOrderState<P>): void {
 }
 
 export function deliverUpTo<P>(state: TotalOrderState<P>, committed: number): void {
-  const { log, own, options } = state;
+  const { log, submitted, options } = state;
   while (state.delivered < Math.min(committed, log.length)) {
     const item = log[state.delivered++]!;
-    own.delete(item.id);
+    submitted.delete(item.id);
     options.deliver(item);
   }
 }

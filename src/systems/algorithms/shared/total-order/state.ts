@@ -11,7 +11,7 @@ export interface Item<P> {
 export type TotalOrderMessage<P> =
   /** Asks the leader to order an item. */
   | { readonly type: 'submit'; readonly item: Item<P> }
-  /** The leader's items from index `start`, and the committed length. Without items it is a heartbeat. */
+  /** Carries the leader's items from index `start`, and the committed length. Without items it is a heartbeat. */
   | {
       readonly type: 'prepare';
       readonly view: number;
@@ -19,12 +19,12 @@ export type TotalOrderMessage<P> =
       readonly items: readonly Item<P>[];
       readonly committed: number;
     }
-  /** The sender has the first `length` items of the view's log. */
+  /** Acknowledges that the sender has the first `length` items of the view's log. */
   | { readonly type: 'prepared'; readonly view: number; readonly length: number }
-  /** The sender has left the views below this one. */
+  /** Announces that the sender has entered `view`, and left all lower views. */
   | { readonly type: 'change'; readonly view: number }
   | Vote<P>
-  /** The new view's log from index `start`. All earlier items are committed. */
+  /** Starts a view, and carries its log from index `start`. All earlier items are committed. */
   | {
       readonly type: 'start';
       readonly view: number;
@@ -32,7 +32,7 @@ export type TotalOrderMessage<P> =
       readonly items: readonly Item<P>[];
       readonly committed: number;
     }
-  /** The sender missed the start of the view; it has delivered `delivered` items. */
+  /** Requests the view's log, because the sender missed the `start` message. The sender has delivered `delivered` items. */
   | { readonly type: 'fetch'; readonly view: number; readonly delivered: number };
 
 /** To the leader of a new view: the sender's log, and the last view in which the sender's status was normal. */
@@ -47,7 +47,10 @@ export interface Vote<P> {
 export interface TotalOrderOptions<P> {
   /** The interval of heartbeats and retransmissions. */
   readonly heartbeat: Nanos;
-  /** A node moves to the next view after 1 to 2 times this without a leader's message. Null disables view changes. */
+  /**
+   * The minimum failure detector timeout. After 1 to 2 times this long without a message from the leader, a node moves
+   * to the next view. Null disables view changes.
+   */
   readonly suspectAfter: Nanos | null;
   /** Supported bugs: `promoted-behind`, `acks-before-apply`, `delivers-on-receipt`. */
   readonly bugs: ReadonlySet<string>;
@@ -72,19 +75,19 @@ export interface TotalOrderState<P> {
   unapplied: Item<P>[];
   /** The length of the log's committed and delivered prefix. */
   delivered: number;
-  /** When the leader was last heard, or the current view was entered, in monotonic time. */
+  /** When this node last heard from the leader or entered the current view, in monotonic time. */
   heardAt: Nanos;
   /** The current randomized timeout, counted from `heardAt`. */
-  patience: Nanos;
+  timeout: Nanos;
   /** On the leader: each follower's log length, and the ids of all items in the log. */
   acknowledged: Map<NodeId, number>;
   ordered: Set<string>;
   /** On the leader of a view that has not started: the votes received. */
   votes: Map<NodeId, Vote<P>>;
-  /** Submitted here and not delivered yet. */
-  readonly own: Map<string, Item<P>>;
+  /** Items that this node has submitted and not yet delivered. They are resubmitted on every tick. */
+  readonly submitted: Map<string, Item<P>>;
   /** The number of items that this node has created. */
-  made: number;
+  itemCount: number;
 }
 
 export function leaderOf<P>({ nodes, view }: TotalOrderState<P>): NodeId {
@@ -100,5 +103,5 @@ export function resetTimeout<P>(state: TotalOrderState<P>): void {
   const { context, options } = state;
   state.heardAt = context.monotonic();
   const shortest = options.suspectAfter ?? 0;
-  state.patience = shortest + context.random.int(shortest + 1);
+  state.timeout = shortest + context.random.int(shortest + 1);
 }

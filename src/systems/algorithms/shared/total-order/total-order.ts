@@ -38,18 +38,18 @@ export class TotalOrder<P> {
       unapplied: [],
       delivered: 0,
       heardAt: 0,
-      patience: 0,
+      timeout: 0,
       acknowledged: new Map(),
       ordered: new Set(),
       votes: new Map(),
-      own: new Map(),
-      made: 0,
+      submitted: new Map(),
+      itemCount: 0,
     };
   }
 
   start(): void {
     resetTimeout(this.state);
-    this.tickLater();
+    this.scheduleTick();
   }
 
   /** Whether this node believes that it is the leader. Another node may have taken over without its knowledge. */
@@ -70,7 +70,7 @@ export class TotalOrder<P> {
   /** Broadcasts a payload, which every node eventually delivers unless this node crashes. Returns the item's id. */
   broadcast(payload: P): string {
     const item = this.newItem(payload);
-    this.state.own.set(item.id, item);
+    this.state.submitted.set(item.id, item);
     this.submit(item);
     return item.id;
   }
@@ -108,16 +108,16 @@ export class TotalOrder<P> {
   onTimer(): void {
     const { state } = this;
     const { context, options } = state;
-    this.tickLater();
-    for (const item of state.own.values()) this.submit(item);
-    const silent = context.monotonic() - state.heardAt;
+    this.scheduleTick();
+    for (const item of state.submitted.values()) this.submit(item);
+    const silentFor = context.monotonic() - state.heardAt;
     if (isLeader(state)) prepareAll(state);
-    else if (options.suspectAfter !== null && silent > state.patience) enterView(state, state.view + 1);
+    else if (options.suspectAfter !== null && silentFor > state.timeout) enterView(state, state.view + 1);
     else if (state.status === 'changing') campaign(state);
   }
 
   private newItem(payload: P): Item<P> {
-    return { id: `${this.state.context.id}.${++this.state.made}`, payload };
+    return { id: `${this.state.context.id}.${++this.state.itemCount}`, payload };
   }
 
   private submit(item: Item<P>): void {
@@ -126,7 +126,7 @@ export class TotalOrder<P> {
     else if (state.status === 'normal') state.context.send(leaderOf(state), { type: 'submit', item });
   }
 
-  private tickLater(): void {
+  private scheduleTick(): void {
     this.state.context.setTimer(TOTAL_ORDER_TIMER, this.state.options.heartbeat);
   }
 }

@@ -38,8 +38,8 @@ export function onVote<P>(state: TotalOrderState<P>, from: NodeId, vote: Vote<P>
 }
 
 /**
- * Adopts the most advanced log among the votes. It contains every committed item, because each of those is in the logs
- * of a majority, and majorities intersect (§4.2, 3, and §4.3).
+ * Adopts the most advanced log among the votes. That log contains every committed item, because a committed item is in
+ * the logs of a majority, and majorities intersect (§4.2, step 3, and §4.3).
  */
 function beginView<P>(state: TotalOrderState<P>): void {
   const votes = [...state.votes.values()];
@@ -50,7 +50,7 @@ function beginView<P>(state: TotalOrderState<P>): void {
   state.log = best.log.slice();
   state.ordered = new Set(state.log.map(({ id }) => id));
   state.acknowledged.clear();
-  beNormal(state);
+  enterNormalStatus(state);
   for (const peer of state.context.peers) sendStart(state, peer, 0);
   deliverUpTo(state, Math.max(...votes.map(({ committed }) => committed)));
 }
@@ -59,7 +59,7 @@ function isAhead<P>(a: Vote<P>, b: Vote<P>): boolean {
   return a.lastNormal > b.lastNormal || (a.lastNormal === b.lastNormal && a.log.length > b.log.length);
 }
 
-function beNormal<P>(state: TotalOrderState<P>): void {
+function enterNormalStatus<P>(state: TotalOrderState<P>): void {
   state.status = 'normal';
   state.lastNormal = state.view;
   state.unapplied = [];
@@ -81,7 +81,7 @@ export function onStart<P>(state: TotalOrderState<P>, from: NodeId, message: Mes
   if (view === state.view && state.status === 'normal') return;
   state.view = view;
   state.log = [...state.log.slice(0, start), ...items];
-  beNormal(state);
+  enterNormalStatus(state);
   deliverUpTo(state, committed);
   state.context.send(from, { type: 'prepared', view, length: state.log.length });
 }
