@@ -12,7 +12,7 @@ import { sqlite } from './sqlite/sqlite.ts';
 import type { System } from './toolkit.ts';
 import { zookeeper } from './zookeeper/zookeeper.ts';
 
-/** Every built-in system of real servers by its name. */
+/** The built-in systems that run real servers, by name. */
 export const linuxSystems: Readonly<Record<string, System>> = {
   etcd,
   postgres,

@@ -1,4 +1,4 @@
-import { ask as askHttp, type Question } from '../shared/http.ts';
+import { ask as askHttp, type RequestOptions } from '../shared/http.ts';
 import { CONNECTION_ERRORS, type KnownError, type NodeSite } from '../toolkit.ts';
 
 export const PORT = 2379;
@@ -18,9 +18,9 @@ export async function ask<T>(
   { address }: NodeSite,
   method: string,
   body: object,
-  how: Question = {},
+  options: RequestOptions = {},
 ): Promise<T> {
-  const { ok, status, text } = await askHttp(`http://${address}:${PORT}/v3/${method}`, { ...how, body });
+  const { ok, status, text } = await askHttp(`http://${address}:${PORT}/v3/${method}`, { ...options, body });
   if (!ok) throw new Error(text.trim() || `HTTP ${status}`);
   return JSON.parse(text) as T;
 }

@@ -15,9 +15,9 @@ export class AntietcdClient extends HttpClient {
     switch (f) {
       case 'read': {
         // The range from `set/` to `set0` covers the prefix, since `0` follows `/` in ASCII.
-        const wanted =
+        const request =
           key === undefined ? { key: base64('set/'), range_end: base64('set0') } : { key: register };
-        const values = valuesOf(await this.ask<RangeAnswer>('kv/range', wanted));
+        const values = valuesOf(await this.ask<RangeAnswer>('kv/range', request));
         return { type: 'ok', value: key === undefined ? values : (values[0] ?? null) };
       }
       case 'write':
@@ -27,11 +27,12 @@ export class AntietcdClient extends HttpClient {
         const [from, to] = value as readonly [unknown, unknown];
         const read = await this.readAtLeader(register);
         if ((valuesOf(read)[0] ?? null) !== from) return { type: 'fail', error: 'mismatch' };
-        // Version 1.3.1 can't compare values, because it doesn't decode them. A key that was never written has revision 0.
+        // Compare revisions, because version 1.3.1 cannot compare values: it does not decode them. A key that was never
+        // written has revision 0.
         const revision = read.kvs?.[0]?.mod_revision ?? 0;
         const { succeeded } = await this.ask<TxnAnswer>('kv/txn', {
           compare: [{ key: register, target: 'MOD', mod_revision: revision }],
-          success: [{ request_put: { key: register, value: encoded(to) } }],
+          success: [{ request_put: { key: register, value: encodeValue(to) } }],
         });
         return succeeded ? { type: 'ok' } : { type: 'fail', error: 'mismatch' };
       }
@@ -56,7 +57,7 @@ export class AntietcdClient extends HttpClient {
   }
 
   private put(key: string, value: unknown): Promise<unknown> {
-    return this.ask('kv/put', { key, value: encoded(value) });
+    return this.ask('kv/put', { key, value: encodeValue(value) });
   }
 
   private ask<T>(method: string, request: object): Promise<T> {
@@ -64,6 +65,6 @@ export class AntietcdClient extends HttpClient {
   }
 }
 
-function encoded(value: unknown): string {
+function encodeValue(value: unknown): string {
   return base64(JSON.stringify(value));
 }

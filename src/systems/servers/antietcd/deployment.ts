@@ -27,7 +27,7 @@ export const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The interval at which the `Date` header is polled until it changes, ms. */
+/** The interval at which the `Date` header is polled until it changes, in ms. */
 const POLL_INTERVAL = 20;
 
 type Settings = ParameterValues<typeof PARAMETERS>;
@@ -35,7 +35,7 @@ type Settings = ParameterValues<typeof PARAMETERS>;
 export function antietcdDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   return {
-    // It runs on the Node that runs Momus.
+    // No binary is required: Antietcd runs on the same Node.js executable as Momus.
     requires: [],
     npm: [{ name: 'antietcd', version: '1.3.1', oldest: '1.1.4' }],
     nodes: { default: 5, min: 1, max: 9 },
@@ -43,7 +43,7 @@ export function antietcdDeployment({ parameters }: DeployOptions): ProcessDeploy
     defaults: { settle: 20 * SECOND },
     startsWithin: 60 * SECOND,
     processes: (node, nodes) => [
-      { name: 'antietcd', command: [process.execPath, program(), ...flags(node, nodes, settings)] },
+      { name: 'antietcd', command: [process.execPath, scriptPath(), ...flags(node, nodes, settings)] },
     ],
     async ready(node) {
       await ask(node, 'kv/range', { key: '' });
@@ -53,13 +53,13 @@ export function antietcdDeployment({ parameters }: DeployOptions): ProcessDeploy
       const { leader, raftState } = await ask<Status>(node, 'maintenance/status', {});
       return leader === node.id && raftState === 'leader';
     },
-    wallClock: { ask: newDate, granularity: SECOND / 2 },
+    wallClock: { ask: freshDate, granularity: SECOND / 2 },
     newClient: (context) => new AntietcdClient(context),
   };
 }
 
 /** Waits for a fresh `Date` header, since Node caches it for up to a second. */
-async function newDate(node: NodeSite): Promise<Nanos> {
+async function freshDate(node: NodeSite): Promise<Nanos> {
   const date = async () => dateOf(await askHttp(`http://${node.address}:${PORT}/v3/maintenance/status`));
   const first = await date();
   for (;;) {
@@ -74,12 +74,12 @@ interface Status {
   readonly raftState?: string;
 }
 
-function program(): string {
+function scriptPath(): string {
   return createRequire(import.meta.url).resolve('antietcd/antietcd-app.js');
 }
 
 function flags(node: NodeSite, nodes: readonly NodeSite[], settings: Settings): string[] {
-  const given = {
+  const options = {
     ip: node.address,
     port: PORT,
     data: join(node.data, 'antietcd.gz'),
@@ -89,5 +89,5 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], settings: Settings): 
     cluster_key: 'momus',
     cluster: nodes.map(({ id, address }) => `${id}=http://${address}:${PORT}`).join(','),
   };
-  return Object.entries(given).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  return Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
 }

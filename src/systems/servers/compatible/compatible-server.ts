@@ -11,7 +11,10 @@ import {
 } from '../toolkit.ts';
 import { PROTOCOLS } from './protocols.ts';
 
-/** A server that speaks the protocol of a built-in one. Other fields of `System` replace the protocol's. */
+/**
+ * A server that speaks the wire protocol of a built-in server. Any field of `System` set here overrides the protocol's
+ * default.
+ */
 export interface CompatibleServer extends Partial<Omit<System, 'deploy'>> {
   readonly name: string;
   /** Nodes listen on the protocol's standard port. */
@@ -25,17 +28,20 @@ export interface CompatibleServer extends Partial<Omit<System, 'deploy'>> {
   deploy(options: DeployOptions): Pick<ProcessDeployment, 'processes'> & Partial<ProcessDeployment>;
 }
 
-/** Makes a system with the client, the error table and the workloads of a built-in server. It runs in virtual time by default. */
-export function compatibleServer({ protocol: name, login, deploy, ...given }: CompatibleServer): System {
+/**
+ * Creates a system with the client, the error table and the workloads of a built-in server. It runs in virtual time by
+ * default.
+ */
+export function compatibleServer({ protocol: name, login, deploy, ...overrides }: CompatibleServer): System {
   if (!Object.hasOwn(PROTOCOLS, name))
     throw new UsageError(
-      `${given.name}: unknown protocol "${name}"; use ${Object.keys(PROTOCOLS).join(', ')}`,
+      `${overrides.name}: unknown protocol "${name}"; use ${Object.keys(PROTOCOLS).join(', ')}`,
     );
   const protocol = PROTOCOLS[name];
   if (login !== undefined && !protocol.hasLogin)
-    throw new UsageError(`${given.name}: login applies only to the protocols postgres and mysql`);
+    throw new UsageError(`${overrides.name}: login applies only to the protocols postgres and mysql`);
   if (typeof deploy !== 'function')
-    throw new UsageError(`${given.name}: deploy must be a function that returns { processes }`);
+    throw new UsageError(`${overrides.name}: deploy must be a function that returns { processes }`);
   return {
     about: `a server that speaks the ${name} protocol`,
     ...{ lecture: 'real servers', how: [], sources: [], bugs: {} },
@@ -43,20 +49,20 @@ export function compatibleServer({ protocol: name, login, deploy, ...given }: Co
     worlds: ['virtual', 'linux', 'running'],
     serves: protocol.serves,
     guarantees: protocol.guarantees,
-    // The protocol's guarantees follow its parameters, and would override the user's.
-    ...(protocol.promises && !given.guarantees && { promises: protocol.promises }),
-    ...given,
-    parameters: { ...protocol.parameters, version: SERVER_PARAMETERS.version, ...given.parameters },
+    // `promises` derives guarantees from the parameters and takes precedence, so omit it if the user has set `guarantees`.
+    ...(protocol.promises && !overrides.guarantees && { promises: protocol.promises }),
+    ...overrides,
+    parameters: { ...protocol.parameters, version: SERVER_PARAMETERS.version, ...overrides.parameters },
     deploy(options) {
-      const own = deploy(options);
-      const primary = (node: NodeSite, nodes: readonly NodeSite[]) => leaderOf(own, node, nodes);
+      const userDeployment = deploy(options);
+      const primary = (node: NodeSite, nodes: readonly NodeSite[]) => leaderOf(userDeployment, node, nodes);
       const { createSchema, ...client } = protocol.deploy(options, { login, primary });
       return {
         ...{ nodes: { default: 1, min: 1, max: 9 }, startsWithin: 60 * SECOND, keepsSetUp: true },
         ...client,
-        ...own,
+        ...userDeployment,
         async bootstrap(cluster) {
-          await (own.bootstrap ?? startAll)(cluster);
+          await (userDeployment.bootstrap ?? startAll)(cluster);
           await createSchema?.(cluster);
         },
       };
@@ -76,12 +82,12 @@ async function leaderOf(
   nodes: readonly NodeSite[],
 ): Promise<NodeSite> {
   if (deployment.leads === undefined) return node;
-  // Asking all at once keeps a paused node from blocking the search.
-  const answers = [node, ...nodes.filter(({ id }) => id !== node.id)].map(async (candidate) => {
+  // Query all nodes in parallel, so that a paused node cannot block the search.
+  const probes = [node, ...nodes.filter(({ id }) => id !== node.id)].map(async (candidate) => {
     if (await deployment.leads!(candidate)) return candidate;
     throw new Error('not the leader');
   });
-  return Promise.any(answers).catch(() => {
+  return Promise.any(probes).catch(() => {
     throw new Error('no node is the leader');
   });
 }

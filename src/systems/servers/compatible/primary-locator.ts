@@ -3,7 +3,7 @@ import type { Locator } from '../shared/redis/client.ts';
 import { connect } from '../shared/redis/connection.ts';
 import type { NodeSite } from '../toolkit.ts';
 
-/** Sends every key to one server, which it looks up again after each error. */
+/** Routes every key to the primary, and looks the primary up again after each error. */
 export class PrimaryLocator implements Locator {
   private readonly primary: (node: NodeSite) => Promise<NodeSite>;
   private redis: Redis | undefined;

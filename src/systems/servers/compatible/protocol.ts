@@ -4,13 +4,13 @@ import type { Cluster, DeployOptions, NodeSite, ProcessDeployment, System } from
 /** The settings with which a protocol's clients reach a user's server. */
 export interface Access {
   readonly login: Login | undefined;
-  /** Finds the node that accepts the writes of a client of `node`. */
+  /** Finds the node to which a client of `node` must send its writes. */
   primary(node: NodeSite, nodes: readonly NodeSite[]): Promise<NodeSite>;
 }
 
 /** The parts of a system that depend only on its wire protocol. */
 export interface Protocol extends Pick<System, 'serves' | 'guarantees' | 'promises' | 'parameters'> {
-  /** Whether `login` applies. */
+  /** Whether the protocol supports the `login` option. */
   readonly hasLogin: boolean;
   deploy(
     options: DeployOptions,

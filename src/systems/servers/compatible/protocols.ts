@@ -19,7 +19,7 @@ import { schemaFor } from '../postgres/server.ts';
 import { openSession as openPostgres } from '../postgres/session.ts';
 import { setIsolation } from '../shared/mysql/session.ts';
 import { RedisClient } from '../shared/redis/client.ts';
-import { askOnce, IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
+import { IOREDIS, REDIS_PORT, withConnection } from '../shared/redis/connection.ts';
 import { PARAMETERS as REDIS_PARAMETERS } from '../shared/redis/parameters.ts';
 import { SqlClient } from '../shared/sql/client.ts';
 import { SQL_SCHEMA } from '../shared/sql/schema.ts';
@@ -28,18 +28,21 @@ import { type NodeSite, SECOND, type System } from '../toolkit.ts';
 import { PrimaryLocator } from './primary-locator.ts';
 import type { Protocol } from './protocol.ts';
 
-/** The workloads and guarantees of a built-in system, with those of its parameters that concern clients. */
-function like({ serves, guarantees, promises, parameters }: System, ...names: readonly string[]) {
+/** Copies the workloads and safety guarantees of a built-in system, and the named parameters, which configure its clients. */
+function inheritFrom(
+  { serves, guarantees, promises, parameters }: System,
+  ...parameterNames: readonly string[]
+) {
   return {
     serves,
     guarantees: { safety: guarantees.safety, liveness: [] },
     ...(promises && { promises }),
-    parameters: Object.fromEntries(names.map((name) => [name, parameters[name]!])),
+    parameters: Object.fromEntries(parameterNames.map((name) => [name, parameters[name]!])),
   };
 }
 
 const POSTGRES: Protocol = {
-  ...like(postgres, 'isolation', 'judged-as'),
+  ...inheritFrom(postgres, 'isolation', 'judged-as'),
   hasLogin: true,
   deploy({ workload, parameters }, { login, primary }) {
     const { isolation } = parameters as PostgresSettings;
@@ -65,7 +68,7 @@ const POSTGRES: Protocol = {
 };
 
 const MYSQL: Protocol = {
-  ...like(mysql, 'isolation', 'judged-as'),
+  ...inheritFrom(mysql, 'isolation', 'judged-as'),
   hasLogin: true,
   deploy({ parameters }, { login, primary }) {
     const setup = [setIsolation((parameters as MysqlSettings).isolation)];
@@ -91,7 +94,7 @@ const REDIS: Protocol = {
   hasLogin: false,
   deploy: ({ parameters }, { primary }) => ({
     npm: [IOREDIS],
-    ready: (node) => askOnce(node, REDIS_PORT, async (redis) => (await redis.ping()) === 'PONG'),
+    ready: (node) => withConnection(node, REDIS_PORT, async (redis) => (await redis.ping()) === 'PONG'),
     newClient: (context) =>
       new RedisClient(context, new PrimaryLocator((node) => primary(node, context.nodes)), {
         wait: Number(parameters.wait),
@@ -101,7 +104,7 @@ const REDIS: Protocol = {
 };
 
 const ETCD: Protocol = {
-  ...like(etcd, 'reads', 'lease'),
+  ...inheritFrom(etcd, 'reads', 'lease'),
   hasLogin: false,
   deploy(options) {
     const { ready, leads, newClient } = etcdDeployment(options);
@@ -110,7 +113,7 @@ const ETCD: Protocol = {
 };
 
 const MONGODB: Protocol = {
-  ...like(mongodb, 'write-concern', 'read-concern', 'txn-read-concern'),
+  ...inheritFrom(mongodb, 'write-concern', 'read-concern', 'txn-read-concern'),
   hasLogin: false,
   deploy({ workload, parameters }) {
     const settings = { ...parameters, topology: 'replica-set' } as MongoSettings;

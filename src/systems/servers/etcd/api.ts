@@ -1,4 +1,4 @@
-import { ask as askHttp, type Question } from '../shared/http.ts';
+import { ask as askHttp, type RequestOptions } from '../shared/http.ts';
 import { paddedJson } from '../shared/padding.ts';
 import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
 import { CONNECTION_ERRORS, type NodeSite } from '../toolkit.ts';
@@ -23,8 +23,13 @@ export function urlOf({ address }: NodeSite): string {
 }
 
 /** Calls the HTTP gateway of the v3 gRPC API. Throws an `Error` with etcd's message. */
-export async function ask<T>(node: NodeSite, method: string, body: object, how: Question = {}): Promise<T> {
-  const { ok, status, text } = await askHttp(`${urlOf(node)}/v3/${method}`, { ...how, body });
+export async function ask<T>(
+  node: NodeSite,
+  method: string,
+  body: object,
+  options: RequestOptions = {},
+): Promise<T> {
+  const { ok, status, text } = await askHttp(`${urlOf(node)}/v3/${method}`, { ...options, body });
   const answer = JSON.parse(text) as T & { readonly error?: string; readonly message?: string };
   if (ok) return answer;
   throw new Error(answer.message ?? answer.error ?? `HTTP ${status}`);
@@ -72,7 +77,7 @@ export function revisionOf(answer: RangeAnswer | undefined): string {
   return answer?.kvs?.[0]?.mod_revision ?? '0';
 }
 
-/** Parts of a transaction. */
+/** Builders for the operations and comparisons of a transaction. */
 export const put = (key: string, value: unknown, lease?: string, padding = 0) => ({
   request_put: { key: base64(key), value: base64(paddedJson(value, padding)), ...(lease && { lease }) },
 });

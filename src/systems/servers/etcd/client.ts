@@ -1,5 +1,5 @@
 import { HttpClient } from '../shared/http-client.ts';
-import { isTokened, LeasedLocks } from '../shared/leased-locks.ts';
+import { hasFencingToken, LeasedLocks } from '../shared/leased-locks.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import type { Completion, Invocation, ServerClientContext } from '../toolkit.ts';
 import {
@@ -19,7 +19,7 @@ import {
 import { etcdLocks } from './locks.ts';
 import type { Settings } from './parameters.ts';
 
-const SET = 'set/';
+const SET_PREFIX = 'set/';
 
 type MicroOperation = readonly [f: 'r' | 'append', key: string, value: unknown];
 
@@ -44,7 +44,7 @@ export class EtcdClient extends HttpClient {
       case 'read':
         return { type: 'ok', value: key === undefined ? await this.readSet() : await this.read(register) };
       case 'write':
-        if (isTokened(value)) return this.locks.write(String(key), value);
+        if (hasFencingToken(value)) return this.locks.write(String(key), value);
         await this.txn([], [this.put(register, value)]);
         return { type: 'ok' };
       case 'cas': {
@@ -54,7 +54,7 @@ export class EtcdClient extends HttpClient {
         return succeeded ? { type: 'ok' } : { type: 'fail', error: 'mismatch' };
       }
       case 'add':
-        await this.txn([], [put(`${SET}${value}`, value)]);
+        await this.txn([], [put(`${SET_PREFIX}${value}`, value)]);
         return { type: 'ok' };
       case 'txn':
         return this.transact(value as readonly MicroOperation[]);
@@ -74,7 +74,7 @@ export class EtcdClient extends HttpClient {
 
   /** Reads all keys with the prefix `set/`. */
   private async readSet(): Promise<unknown[]> {
-    const request = { key: base64(SET), range_end: base64('set0'), serializable: this.serializable };
+    const request = { key: base64(SET_PREFIX), range_end: base64('set0'), serializable: this.serializable };
     const { kvs = [] } = await this.ask<RangeAnswer>('kv/range', request);
     return kvs.map(({ value }) => JSON.parse(unbase64(value!)));
   }
@@ -88,18 +88,18 @@ export class EtcdClient extends HttpClient {
     );
     const answers = new Map(keys.map((key, i) => [key, read.responses?.[i]?.response_range]));
     const lists = new Map(keys.map((key) => [key, (storedValue(answers.get(key)) ?? []) as unknown[]]));
-    const done = operations.map(([f, key, value]): MicroOperation => {
+    const results = operations.map(([f, key, value]): MicroOperation => {
       if (f === 'r') return [f, key, lists.get(key)!];
       lists.set(key, [...lists.get(key)!, value]);
       return [f, key, value];
     });
     const written = [...new Set(operations.filter(([f]) => f === 'append').map(([, key]) => key))];
-    if (written.length === 0) return { type: 'ok', value: done };
+    if (written.length === 0) return { type: 'ok', value: results };
     const { succeeded } = await this.txn(
       keys.map((key) => unchangedSince(`list/${key}`, revisionOf(answers.get(key)))),
       written.map((key) => this.put(`list/${key}`, lists.get(key))),
     );
-    return succeeded ? { type: 'ok', value: done } : { type: 'fail', error: 'conflict' };
+    return succeeded ? { type: 'ok', value: results } : { type: 'fail', error: 'conflict' };
   }
 
   private put(key: string, value: unknown): object {
@@ -115,7 +115,6 @@ export class EtcdClient extends HttpClient {
   }
 }
 
-/** Whether an operation is read-only. */
 function isReadOnly(f: string, value: unknown): boolean {
   return (
     f === 'read' || (f === 'txn' && (value as readonly MicroOperation[]).every(([kind]) => kind === 'r'))

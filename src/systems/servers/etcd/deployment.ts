@@ -12,15 +12,17 @@ import { ETCD, etcdProcess } from './process.ts';
 import { WatchClient } from './watch-client.ts';
 
 export function etcdDeployment({ parameters, workload, legacyClients }: DeployOptions): ProcessDeployment {
-  const polling = legacyClients ? {} : { agent: new HttpPool() };
+  const pollOptions = legacyClients ? {} : { agent: new HttpPool() };
   const settings = parameters as Settings;
-  const own = ownSettings(parameters);
-  const autoCompacts = own.some(([name, value]) => /auto.compaction.retention/i.test(name) && value !== '0');
+  const userSettings = ownSettings(parameters);
+  const autoCompacts = userSettings.some(
+    ([name, value]) => /auto.compaction.retention/i.test(name) && value !== '0',
+  );
   return {
     requires: [ETCD],
     nodes: { default: 5, min: 1, max: 9 },
     startsWithin: 30 * SECOND,
-    processes: (node, members, start) => [etcdProcess(node, members, start, own)],
+    processes: (node, members, start) => [etcdProcess(node, members, start, userSettings)],
     members: etcdMembers,
     maintenance: MAINTENANCE,
     integrity: INTEGRITY,
@@ -31,11 +33,11 @@ export function etcdDeployment({ parameters, workload, legacyClients }: DeployOp
       },
     ],
     async ready(node) {
-      const { text } = await askHttp(`${urlOf(node)}/health`, polling);
+      const { text } = await askHttp(`${urlOf(node)}/health`, pollOptions);
       return (JSON.parse(text) as { health?: string }).health === 'true';
     },
     async leads(node) {
-      const { header, leader } = await ask<Status>(node, 'maintenance/status', {}, polling);
+      const { header, leader } = await ask<Status>(node, 'maintenance/status', {}, pollOptions);
       return header.member_id === leader;
     },
     wallClock: httpDate((node) => `${urlOf(node)}/version`),

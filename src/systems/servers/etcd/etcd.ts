@@ -38,12 +38,12 @@ export const etcd: System = {
     'backend-batch-limit': [2, 100],
     'backend-batch-interval': ['10ms', '1s'],
     'experimental-compaction-batch-limit': [1, 1, 10],
-    // The minimum that the default heartbeat interval allows, so that a run has time for more elections.
+    // The lowest value that the default heartbeat interval allows, so that a run has time for more elections.
     'election-timeout': [500],
     'pre-vote': ['true', 'false'],
     ...PADDING_TUNABLE,
   },
-  // Otherwise a member needs a snapshot only once it is 5,000 entries behind. Version 3.4 ignores the variable.
+  // By default a member needs a snapshot only once it is 5,000 entries behind. Version 3.4 ignores this variable.
   variants: [{ settings: 'ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES=10' }],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,

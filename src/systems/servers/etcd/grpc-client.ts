@@ -1,29 +1,43 @@
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { GrpcConnection } from '../shared/grpc.ts';
-import type { Message } from '../shared/protobuf.ts';
+import type { Fields, Message } from '../shared/protobuf.ts';
 import type { ServerError } from '../shared/server-client.ts';
 import type { ServerClientContext } from '../toolkit.ts';
 import { ERRORS, urlOf } from './api.ts';
 
-/** Field numbers are those of etcd's `rpc.proto` and `kv.proto`. */
 export const RANGE = 'etcdserverpb.KV/Range';
 export const PUT = 'etcdserverpb.KV/Put';
+
+// Protobuf field numbers, from etcd's `rpc.proto` and `kv.proto`.
+const RESPONSE = { header: 1 } as const;
+const HEADER = { revision: 3 } as const;
+export const KEY_VALUE = {
+  key: 1,
+  createRevision: 2,
+  modRevision: 3,
+  version: 4,
+  value: 5,
+  lease: 6,
+} as const;
+export const RANGE_REQUEST = { key: 1, rangeEnd: 2, limit: 3, revision: 4 } as const;
+export const RANGE_RESPONSE = { kvs: 2, count: 4 } as const;
+export const PUT_REQUEST = { key: 1, value: 2, lease: 3 } as const;
 
 const HTTP2_ERRORS: readonly ServerError[] = [
   { match: /^ERR_HTTP2_/, name: 'connection-reset', definite: false },
 ];
 
-/** A client of etcd's gRPC interface, which streams need. */
+/** A base class for clients that use etcd's gRPC API. Streaming calls need it instead of the HTTP gateway. */
 export abstract class EtcdGrpcClient extends ConnectedClient<GrpcConnection> {
-  private last: GrpcConnection | undefined;
+  private lastConnection: GrpcConnection | undefined;
 
   constructor(context: ServerClientContext, errors: readonly ServerError[]) {
     super(context, [...errors, ...HTTP2_ERRORS, ...ERRORS]);
   }
 
   protected async connect(): Promise<GrpcConnection> {
-    this.last = await GrpcConnection.open(urlOf(this.node));
-    return this.last;
+    this.lastConnection = await GrpcConnection.open(urlOf(this.node));
+    return this.lastConnection;
   }
 
   protected disconnect(connection: GrpcConnection): void {
@@ -32,21 +46,21 @@ export abstract class EtcdGrpcClient extends ConnectedClient<GrpcConnection> {
 
   protected override async connected(): Promise<GrpcConnection> {
     // The server may have closed the connection since the last operation.
-    if (this.last?.isOpen === false) this.drop();
+    if (this.lastConnection?.isOpen === false) this.drop();
     return super.connected();
   }
 
   protected override survives(): boolean {
-    return this.last?.isOpen === true;
+    return this.lastConnection?.isOpen === true;
   }
 }
 
 /** The revision in the header of a response. */
 export function revisionIn(response: Message): number {
-  return response.message(1).integer(3);
+  return response.message(RESPONSE.header).integer(HEADER.revision);
 }
 
-/** The fields of a request for all keys that begin with a prefix, which must end in a slash. */
-export function withPrefix(prefix: string): { readonly 1: string; readonly 2: string } {
-  return { 1: prefix, 2: `${prefix.slice(0, -1)}0` };
+/** The request fields that select all keys with a prefix. The prefix must end in a slash. */
+export function withPrefix(prefix: string): Fields {
+  return { [RANGE_REQUEST.key]: prefix, [RANGE_REQUEST.rangeEnd]: `${prefix.slice(0, -1)}0` };
 }

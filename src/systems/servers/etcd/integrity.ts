@@ -21,12 +21,12 @@ export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {
           return `${node.id} has caught up but is at revision ${revision}, and ${first.id} was at ${header.revision} before`;
         const { kvs = [] } = await read(node, header.revision);
         const differs = (_: unknown, i: number) => !isDeepStrictEqual(kvs[i], expected[i]);
-        const pair = expected.find(differs) ?? kvs.find(differs);
-        if (pair !== undefined)
-          return `${first.id} and ${node.id} differ at revision ${header.revision}, from key ${unbase64(pair.key)} on`;
-        const { revision: again } = (await read(first)).header;
-        if (Number(again) < Number(revision))
-          return `${first.id} has caught up but is at revision ${again}, and ${node.id} was at ${revision} before`;
+        const mismatch = expected.find(differs) ?? kvs.find(differs);
+        if (mismatch !== undefined)
+          return `${first.id} and ${node.id} differ at revision ${header.revision}, from key ${unbase64(mismatch.key)} on`;
+        const { revision: laterRevision } = (await read(first)).header;
+        if (Number(laterRevision) < Number(revision))
+          return `${first.id} has caught up but is at revision ${laterRevision}, and ${node.id} was at ${revision} before`;
       }
       return null;
     },

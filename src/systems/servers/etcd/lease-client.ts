@@ -7,16 +7,32 @@ import {
   SECOND,
   type ServerClientContext,
 } from '../toolkit.ts';
-import { EtcdGrpcClient, PUT, RANGE, revisionIn, withPrefix } from './grpc-client.ts';
+import {
+  EtcdGrpcClient,
+  KEY_VALUE,
+  PUT,
+  PUT_REQUEST,
+  RANGE,
+  RANGE_REQUEST,
+  RANGE_RESPONSE,
+  revisionIn,
+  withPrefix,
+} from './grpc-client.ts';
 
 const ERRORS: readonly KnownError[] = [
   { match: 'requested lease not found', name: 'lease-over', definite: true },
   { match: 'session is expired', name: 'lease-over', definite: true },
 ];
 
-const LOCK = 'mutex';
+// Protobuf field numbers, from etcd's `rpc.proto` and `v3lock.proto`. `LEASE_REQUEST` covers keep-alive and revoke.
+const GRANT_REQUEST = { ttl: 1, id: 2 } as const;
+const LEASE_REQUEST = { id: 1 } as const;
+const KEEP_ALIVE_RESPONSE = { ttl: 3 } as const;
+const LOCK_REQUEST = { name: 1, lease: 2 } as const;
 
-/** Serves the `lease` workload. The number of a lease is its id in etcd. */
+const LOCK_NAME = 'mutex';
+
+/** The client for the `lease` workload. An operation's key is used as the lease ID in etcd. */
 export class LeaseClient extends EtcdGrpcClient {
   constructor(context: ServerClientContext) {
     super(context, ERRORS);
@@ -32,20 +48,33 @@ export class LeaseClient extends EtcdGrpcClient {
     switch (f) {
       case 'grant': {
         const { ttl } = value as { readonly ttl: number };
-        await connection.call('etcdserverpb.Lease/LeaseGrant', { 1: Math.ceil(ttl / SECOND), 2: id });
+        await connection.call('etcdserverpb.Lease/LeaseGrant', {
+          [GRANT_REQUEST.ttl]: Math.ceil(ttl / SECOND),
+          [GRANT_REQUEST.id]: id,
+        });
         attempt.tookEffect = true;
-        await connection.call(PUT, { 1: `lease/${id}`, 3: id });
+        await connection.call(PUT, { [PUT_REQUEST.key]: `lease/${id}`, [PUT_REQUEST.lease]: id });
         return { type: 'ok' };
       }
       case 'renew': {
-        const response = await connection.call('etcdserverpb.Lease/LeaseKeepAlive', { 1: id });
-        return response.integer(3) > 0 ? { type: 'ok' } : { type: 'fail', error: 'lease-over' };
+        const response = await connection.call('etcdserverpb.Lease/LeaseKeepAlive', {
+          [LEASE_REQUEST.id]: id,
+        });
+        return response.integer(KEEP_ALIVE_RESPONSE.ttl) > 0
+          ? { type: 'ok' }
+          : { type: 'fail', error: 'lease-over' };
       }
       case 'revoke':
-        await connection.call('etcdserverpb.Lease/LeaseRevoke', { 1: id });
+        await connection.call('etcdserverpb.Lease/LeaseRevoke', { [LEASE_REQUEST.id]: id });
         return { type: 'ok' };
       case 'exists':
-        return { type: 'ok', value: (await connection.call(RANGE, { 1: `lease/${id}` })).integer(4) > 0 };
+        return {
+          type: 'ok',
+          value:
+            (await connection.call(RANGE, { [RANGE_REQUEST.key]: `lease/${id}` })).integer(
+              RANGE_RESPONSE.count,
+            ) > 0,
+        };
       case 'lock':
         return { type: 'ok', value: await this.lock(connection, id) };
       default:
@@ -53,11 +82,23 @@ export class LeaseClient extends EtcdGrpcClient {
     }
   }
 
-  /** Waits for the lock at etcd's lock service. Its owner is the lease of the oldest key under its name. */
+  /**
+   * Acquires the lock from etcd's lock service. Returns the revision of the grant, and the owner at that revision: the
+   * lease of the oldest key under the lock's name.
+   */
   private async lock(connection: GrpcConnection, id: number): Promise<object> {
-    const revision = revisionIn(await connection.call('v3lockpb.Lock/Lock', { 1: LOCK, 2: id }));
-    const keys = (await connection.call(RANGE, { ...withPrefix(`${LOCK}/`), 4: revision })).messages(2);
-    const [oldest] = keys.sort((a, b) => a.integer(2) - b.integer(2));
-    return { revision, owner: oldest?.integer(6) ?? null };
+    const revision = revisionIn(
+      await connection.call('v3lockpb.Lock/Lock', {
+        [LOCK_REQUEST.name]: LOCK_NAME,
+        [LOCK_REQUEST.lease]: id,
+      }),
+    );
+    const keys = (
+      await connection.call(RANGE, { ...withPrefix(`${LOCK_NAME}/`), [RANGE_REQUEST.revision]: revision })
+    ).messages(RANGE_RESPONSE.kvs);
+    const [oldest] = keys.sort(
+      (a, b) => a.integer(KEY_VALUE.createRevision) - b.integer(KEY_VALUE.createRevision),
+    );
+    return { revision, owner: oldest?.integer(KEY_VALUE.lease) ?? null };
   }
 }

@@ -10,16 +10,16 @@ import {
   unchangedSince,
 } from './api.ts';
 
-type Ask = <T>(method: string, request: object) => Promise<T>;
+type Call = <T>(method: string, request: object) => Promise<T>;
 
 /**
- * Locks as keys with a lease, as is usual in etcd: the client that creates the key holds the lock, and the key's
- * creation revision is the fencing token.
+ * Implements each lock as a key with a lease, as is usual in etcd. The client that creates the key holds the lock, and
+ * the key's creation revision is the fencing token.
  */
-export function etcdLocks(term: Nanos, ask: Ask): LockStore<number> {
+export function etcdLocks(leaseDuration: Nanos, ask: Call): LockStore<number> {
   return {
-    async take(name) {
-      const { ID: lease } = await ask<{ ID: string }>('lease/grant', { TTL: Math.ceil(term / 1e9) });
+    async acquire(name) {
+      const { ID: lease } = await ask<{ ID: string }>('lease/grant', { TTL: Math.ceil(leaseDuration / 1e9) });
       const key = `lock/${name}`;
       const { succeeded, header } = await ask<TxnAnswer>('kv/txn', {
         compare: [unchangedSince(key, '0')],
@@ -30,8 +30,8 @@ export function etcdLocks(term: Nanos, ask: Ask): LockStore<number> {
       void ask('lease/revoke', { ID: lease }).catch(() => {});
       return null;
     },
-    async giveUp(name, revision) {
-      // Delete the key only if it is still the one that this client created.
+    async release(name, revision) {
+      // Delete the key only if it still has the revision at which this client created it.
       const key = `lock/${name}`;
       const { succeeded } = await ask<TxnAnswer>('kv/txn', {
         compare: [unchangedSince(key, String(revision))],
@@ -43,11 +43,11 @@ export function etcdLocks(term: Nanos, ask: Ask): LockStore<number> {
       const key = `resource/${name}`;
       const read = await ask<RangeAnswer>('kv/range', { key: base64(key) });
       return {
-        now: storedValue(read) as Resource | null,
-        async replace(by) {
+        current: storedValue(read) as Resource | null,
+        async replace(replacement) {
           const { succeeded } = await ask<TxnAnswer>('kv/txn', {
             compare: [unchangedSince(key, revisionOf(read))],
-            success: [put(key, by)],
+            success: [put(key, replacement)],
           });
           return succeeded === true;
         },

@@ -2,7 +2,7 @@ import { ask as askHttp } from '../shared/http.ts';
 import type { MaintenanceOperation } from '../toolkit.ts';
 import { ask, type Status, urlOf } from './api.ts';
 
-/** The operations of etcd's maintenance guide. */
+/** Maintenance operations from etcd's operations guide. */
 export const MAINTENANCE: Readonly<Record<string, MaintenanceOperation>> = {
   compact: {
     about: 'discards the history before a recent revision',

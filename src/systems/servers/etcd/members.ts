@@ -7,20 +7,23 @@ interface Member {
   readonly peerURLs: readonly string[];
 }
 
-/** etcd rejects a change that could cost it its quorum, even if members just haven't been connected for long enough. */
-const REFUSALS = /unhealthy cluster|not enough started members/;
+/**
+ * Errors with which etcd rejects a change that could cost it its quorum. They also occur while members have only
+ * recently connected.
+ */
+const REJECTIONS = /unhealthy cluster|not enough started members/;
 
-/** Membership changes, as with `etcdctl member`. */
+/** Membership changes, equivalent to `etcdctl member remove` and `etcdctl member add`. */
 export const etcdMembers: MemberChanges = {
   leave: (node, step) =>
-    unlessRefused(async () => {
+    tryChange(async () => {
       const member = await memberAt(node, step);
       if (member !== undefined)
         await ask(step.via, 'cluster/member/remove', { ID: member.ID }, { signal: step.signal });
     }),
   join: (node, step) =>
-    unlessRefused(async () => {
-      // The node gets a new member ID, which its old data would contradict.
+    tryChange(async () => {
+      // Delete the old data, because the node rejoins with a new member ID.
       await step.cluster.run(node.id, ['rm', '-rf', dataOf(node)]);
       await step.cluster.run(node.id, ['sync', node.data]);
       if ((await memberAt(node, step)) !== undefined) return;
@@ -30,19 +33,20 @@ export const etcdMembers: MemberChanges = {
 
 /** The cluster member on a node, if there is one. */
 async function memberAt(node: NodeSite, { via, signal }: MemberStep): Promise<Member | undefined> {
-  // The member list may be stale. After a linearizable read, this member has applied all earlier changes.
+  // The member list may be stale, so first do a linearizable read, which waits until `via` has applied all earlier changes.
   await ask(via, 'kv/range', { key: base64('members') }, { signal });
   const { members } = await ask<{ members: Member[] }>(via, 'cluster/member/list', {}, { signal });
   return members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(node)));
 }
 
-async function unlessRefused(change: () => Promise<void>): Promise<true | string> {
+/** Makes a membership change. Returns true if it succeeded, or etcd's message if etcd rejected it. */
+async function tryChange(change: () => Promise<void>): Promise<true | string> {
   try {
     await change();
     return true;
   } catch (error) {
     const { message } = error as Error;
-    if (REFUSALS.test(message)) return message;
+    if (REJECTIONS.test(message)) return message;
     throw error;
   }
 }

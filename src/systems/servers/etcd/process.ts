@@ -22,12 +22,12 @@ function variableFor(setting: string): string {
   return setting.startsWith('ETCD_') ? setting : `ETCD_${setting.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** A node's etcd process, in a cluster of these members. Stored membership takes precedence over this list. */
+/** The etcd process for a node. `members` is the initial cluster; the membership stored on disk takes precedence over it. */
 export function etcdProcess(
   node: NodeSite,
   members: readonly NodeSite[],
   { bootstrap }: StartOptions,
-  own: readonly (readonly [name: string, value: string])[] = [],
+  userSettings: readonly (readonly [name: string, value: string])[] = [],
 ): ServerProcess {
   const clientUrl = `http://${node.address}:${CLIENT_PORT}`;
   const flags = {
@@ -37,20 +37,20 @@ export function etcdProcess(
     'initial-advertise-peer-urls': peerUrlOf(node),
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
-    'initial-cluster': members.map((one) => `${one.id}=${peerUrlOf(one)}`).join(','),
+    'initial-cluster': members.map((member) => `${member.id}=${peerUrlOf(member)}`).join(','),
     'initial-cluster-state': bootstrap ? 'new' : 'existing',
   };
-  // etcd rejects an unknown flag, but ignores an unknown variable.
-  // It also rejects a variable beside the flag that it stands for, so the later of the two wins.
-  const distinct = [...new Map(own.map((one) => [variableFor(one[0]), one])).values()];
+  // A setting named `ETCD_*` is passed as an environment variable, which etcd ignores if unknown; an unknown flag is an
+  // error. etcd rejects a setting that is given both as a flag and as a variable, so keep only the last occurrence.
+  const distinct = [...new Map(userSettings.map((entry) => [variableFor(entry[0]), entry])).values()];
   const variables = distinct.filter(([name]) => name.startsWith('ETCD_'));
-  const given = distinct.filter((one) => !variables.includes(one));
+  const userFlags = distinct.filter((entry) => !variables.includes(entry));
   return {
     name: 'etcd',
     command: [
       'etcd',
       ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]),
-      ...given.map(([name, value]) => `--${name}=${value}`),
+      ...userFlags.map(([name, value]) => `--${name}=${value}`),
     ],
     ...(variables.length > 0 && { env: Object.fromEntries(variables) }),
   };

@@ -16,13 +16,44 @@ import type {
   WatchMessage,
   WatchRequest,
 } from '../toolkit.ts';
-import { EtcdGrpcClient, PUT, RANGE, revisionIn, withPrefix } from './grpc-client.ts';
+import {
+  EtcdGrpcClient,
+  KEY_VALUE,
+  PUT,
+  PUT_REQUEST,
+  RANGE,
+  RANGE_REQUEST,
+  RANGE_RESPONSE,
+  revisionIn,
+  withPrefix,
+} from './grpc-client.ts';
 
 const PREFIX = 'watch/';
 
-/** Bytes that a slow watcher reads at each poll. */
-const SLOW_READ = 8_192;
+/** The number of bytes that a slow watcher reads at each poll. */
+const SLOW_READ_BYTES = 8_192;
 
+// Protobuf field numbers, from etcd's `rpc.proto` and `kv.proto`. `TXN_OP` covers both RequestOp and ResponseOp.
+const DELETE_REQUEST = { key: 1 } as const;
+const DELETE_RESPONSE = { deleted: 2 } as const;
+const COMPACTION_REQUEST = { revision: 1 } as const;
+const TXN_REQUEST = { compare: 1, success: 2 } as const;
+const TXN_RESPONSE = { succeeded: 2, responses: 3 } as const;
+const COMPARE = { target: 2, key: 3, modRevision: 6 } as const;
+const TXN_OP = { put: 2, deleteRange: 3 } as const;
+const WATCH_REQUEST = { create: 1, progress: 3 } as const;
+const WATCH_CREATE = { key: 1, startRevision: 3, prevKv: 6 } as const;
+const WATCH_RESPONSE = {
+  watchId: 2,
+  created: 3,
+  canceled: 4,
+  compactRevision: 5,
+  cancelReason: 6,
+  events: 11,
+} as const;
+const EVENT = { kv: 2, prevKv: 3 } as const;
+
+/** The value of `COMPARE.target` that compares a key's modification revision. */
 const COMPARE_MOD_REVISION = 2;
 
 const ERRORS: readonly KnownError[] = [
@@ -30,20 +61,20 @@ const ERRORS: readonly KnownError[] = [
   { match: 'is a future revision', name: 'future-revision', definite: true },
 ];
 
-/** The open stream of a client. */
-interface Watching {
+/** A client's open watch stream. */
+interface WatchStream {
   readonly id: number;
   readonly stream: GrpcStream;
   slow: boolean;
-  /** etcd's ids of the watches, in the order of the request. */
+  /** The watch IDs that etcd assigned, in request order. */
   readonly watches: number[];
-  /** Responses that came before all watches were created. */
+  /** Responses that arrived before all watches were created. The next poll reports them. */
   readonly early: Message[];
 }
 
-/** Serves the `watch` workload. */
+/** The client for the `watch` workload. */
 export class WatchClient extends EtcdGrpcClient {
-  private watching: Watching | undefined;
+  private watching: WatchStream | undefined;
   private readonly autoCompacts: boolean;
 
   constructor(context: ServerClientContext, autoCompacts: boolean) {
@@ -65,28 +96,34 @@ export class WatchClient extends EtcdGrpcClient {
           readonly padding?: number;
         };
         const response = await connection.call(PUT, {
-          1: name,
-          2: JSON.stringify(written) + ' '.repeat(padding),
+          [PUT_REQUEST.key]: name,
+          [PUT_REQUEST.value]: JSON.stringify(written) + ' '.repeat(padding),
         });
         return { type: 'ok', value: { revision: revisionIn(response) } };
       }
       case 'delete': {
-        const response = await connection.call('etcdserverpb.KV/DeleteRange', { 1: name });
-        return { type: 'ok', value: { revision: revisionIn(response), deleted: response.integer(2) > 0 } };
+        const response = await connection.call('etcdserverpb.KV/DeleteRange', { [DELETE_REQUEST.key]: name });
+        return {
+          type: 'ok',
+          value: { revision: revisionIn(response), deleted: response.integer(DELETE_RESPONSE.deleted) > 0 },
+        };
       }
       case 'batch':
         return { type: 'ok', value: await batch(connection, value as BatchRequest) };
       case 'scan':
         return { type: 'ok', value: await scan(connection, value as ScanRequest) };
       case 'compact':
-        await connection.call('etcdserverpb.KV/Compact', { 1: value as number });
+        await connection.call('etcdserverpb.KV/Compact', { [COMPACTION_REQUEST.revision]: value as number });
         return { type: 'ok' };
       case 'get': {
-        const response = await connection.call(RANGE, { 1: name, 4: (value as number | null) ?? undefined });
-        const pair = response.message(2);
+        const response = await connection.call(RANGE, {
+          [RANGE_REQUEST.key]: name,
+          [RANGE_REQUEST.revision]: (value as number | null) ?? undefined,
+        });
+        const pair = response.message(RANGE_RESPONSE.kvs);
         const metadata = !this.context.legacyOperations && {
-          modified: pair.integer(3),
-          version: pair.integer(4),
+          modified: pair.integer(KEY_VALUE.modRevision),
+          version: pair.integer(KEY_VALUE.version),
         };
         return { type: 'ok', value: { revision: revisionIn(response), value: valueIn(pair), ...metadata } };
       }
@@ -103,7 +140,7 @@ export class WatchClient extends EtcdGrpcClient {
     this.watching?.stream.cancel();
     this.watching = undefined;
     const stream = connection.stream('etcdserverpb.Watch/Watch');
-    const watching: Watching = {
+    const watching: WatchStream = {
       id: request.stream,
       stream,
       slow: request.slow === true,
@@ -112,26 +149,27 @@ export class WatchClient extends EtcdGrpcClient {
     };
     for (const { from, key } of request.watches)
       stream.send({
-        1: {
-          ...(key === null ? withPrefix(PREFIX) : { 1: PREFIX + key }),
-          3: from ?? undefined,
-          6: request.previous ? 1 : undefined,
+        [WATCH_REQUEST.create]: {
+          ...(key === null ? withPrefix(PREFIX) : { [WATCH_CREATE.key]: PREFIX + key }),
+          [WATCH_CREATE.startRevision]: from ?? undefined,
+          [WATCH_CREATE.prevKv]: request.previous ? 1 : undefined,
         },
       });
     const created: number[] = [];
     while (created.length < request.watches.length) {
       const response = await stream.next();
-      if (response.integer(3) === 0) watching.early.push(response);
-      else if (response.integer(4) === 1) throw new Error(`the watch was rejected: ${response.text(6)}`);
+      if (response.integer(WATCH_RESPONSE.created) === 0) watching.early.push(response);
+      else if (response.integer(WATCH_RESPONSE.canceled) === 1)
+        throw new Error(`the watch was rejected: ${response.text(WATCH_RESPONSE.cancelReason)}`);
       else {
-        watching.watches.push(response.integer(2));
+        watching.watches.push(response.integer(WATCH_RESPONSE.watchId));
         created.push(revisionIn(response));
       }
     }
     if (watching.slow) stream.pause();
     this.watching = watching;
-    const store = { consecutive: true, ...(this.autoCompacts && { autoCompaction: true }) };
-    return { type: 'ok', value: { created, ...(!this.context.legacyOperations && store) } };
+    const storeProperties = { consecutive: true, ...(this.autoCompacts && { autoCompaction: true }) };
+    return { type: 'ok', value: { created, ...(!this.context.legacyOperations && storeProperties) } };
   }
 
   private async poll({ stream: id, wait, progress, drain }: PollRequest): Promise<Completion> {
@@ -142,12 +180,12 @@ export class WatchClient extends EtcdGrpcClient {
       watching.slow = false;
       stream.resume();
     }
-    if (progress) stream.send({ 3: {} });
+    if (progress) stream.send({ [WATCH_REQUEST.progress]: {} });
     await sleep(wait / 1e6);
-    if (watching.slow) stream.read(SLOW_READ);
+    if (watching.slow) stream.read(SLOW_READ_BYTES);
     const eventIn = this.context.legacyOperations ? changeIn : detailedEventIn;
-    const messages = [...early.splice(0), ...stream.take()].flatMap((one) =>
-      messagesIn(one, watches, eventIn),
+    const messages = [...early.splice(0), ...stream.take()].flatMap((response) =>
+      messagesIn(response, watches, eventIn),
     );
     return { type: 'ok', value: { messages, ...(stream.end !== null && { closed: true }) } };
   }
@@ -155,30 +193,51 @@ export class WatchClient extends EtcdGrpcClient {
 
 async function batch(connection: GrpcConnection, { guard, writes }: BatchRequest): Promise<BatchResult> {
   const response = await connection.call('etcdserverpb.KV/Txn', {
-    1: guard && { 2: COMPARE_MOD_REVISION, 3: PREFIX + guard[0], 6: guard[1] },
-    2: writes.map(
+    [TXN_REQUEST.compare]: guard && {
+      [COMPARE.target]: COMPARE_MOD_REVISION,
+      [COMPARE.key]: PREFIX + guard[0],
+      [COMPARE.modRevision]: guard[1],
+    },
+    [TXN_REQUEST.success]: writes.map(
       ([key, value]): Fields =>
-        value === null ? { 3: { 1: PREFIX + key } } : { 2: { 1: PREFIX + key, 2: JSON.stringify(value) } },
+        value === null
+          ? { [TXN_OP.deleteRange]: { [DELETE_REQUEST.key]: PREFIX + key } }
+          : { [TXN_OP.put]: { [PUT_REQUEST.key]: PREFIX + key, [PUT_REQUEST.value]: JSON.stringify(value) } },
     ),
   });
   const deleted = response
-    .messages(3)
-    .flatMap((result, i) => (result.message(3).integer(2) > 0 ? [writes[i]![0]] : []));
-  return { revision: revisionIn(response), succeeded: response.integer(2) === 1, deleted };
-}
-
-async function scan(connection: GrpcConnection, { at, limit }: ScanRequest): Promise<ScanResult> {
-  const response = await connection.call(RANGE, { ...withPrefix(PREFIX), 3: limit, 4: at ?? undefined });
+    .messages(TXN_RESPONSE.responses)
+    .flatMap((result, i) =>
+      result.message(TXN_OP.deleteRange).integer(DELETE_RESPONSE.deleted) > 0 ? [writes[i]![0]] : [],
+    );
   return {
     revision: revisionIn(response),
-    count: response.integer(4),
-    entries: response
-      .messages(2)
-      .map((pair) => [keyIn(pair), valueIn(pair), pair.integer(3), pair.integer(4)]),
+    succeeded: response.integer(TXN_RESPONSE.succeeded) === 1,
+    deleted,
   };
 }
 
-/** The id by which a progress notification addresses every watch of its stream. */
+async function scan(connection: GrpcConnection, { at, limit }: ScanRequest): Promise<ScanResult> {
+  const response = await connection.call(RANGE, {
+    ...withPrefix(PREFIX),
+    [RANGE_REQUEST.limit]: limit,
+    [RANGE_REQUEST.revision]: at ?? undefined,
+  });
+  return {
+    revision: revisionIn(response),
+    count: response.integer(RANGE_RESPONSE.count),
+    entries: response
+      .messages(RANGE_RESPONSE.kvs)
+      .map((pair) => [
+        keyIn(pair),
+        valueIn(pair),
+        pair.integer(KEY_VALUE.modRevision),
+        pair.integer(KEY_VALUE.version),
+      ]),
+  };
+}
+
+/** The watch ID of a progress notification, which applies to every watch of its stream. */
 const ALL_WATCHES = -1;
 
 function messagesIn(
@@ -186,33 +245,34 @@ function messagesIn(
   watches: readonly number[],
   eventIn: (event: Message) => WatchEvent,
 ): WatchMessage[] {
-  const id = response.integer(2);
+  const id = response.integer(WATCH_RESPONSE.watchId);
   if (id === ALL_WATCHES) return [{ progress: revisionIn(response) }];
   const watch = watches.indexOf(id);
-  if (response.integer(5) > 0) return [{ watch, compacted: response.integer(5) }];
-  const events = response.messages(11).map(eventIn);
+  if (response.integer(WATCH_RESPONSE.compactRevision) > 0)
+    return [{ watch, compacted: response.integer(WATCH_RESPONSE.compactRevision) }];
+  const events = response.messages(WATCH_RESPONSE.events).map(eventIn);
   return events.length === 0 ? [] : [{ watch, events }];
 }
 
 function changeIn(event: Message): [revision: number, key: string, value: unknown] {
-  const pair = event.message(2);
-  return [pair.integer(3), keyIn(pair), valueIn(pair)];
+  const pair = event.message(EVENT.kv);
+  return [pair.integer(KEY_VALUE.modRevision), keyIn(pair), valueIn(pair)];
 }
 
 function detailedEventIn(event: Message): WatchEvent {
   const change = changeIn(event);
-  const isCreation = event.message(2).integer(2) === change[0];
-  const [previous] = event.messages(3);
+  const isCreation = event.message(EVENT.kv).integer(KEY_VALUE.createRevision) === change[0];
+  const [previous] = event.messages(EVENT.prevKv);
   return previous === undefined
     ? [...change, isCreation]
-    : [...change, isCreation, [previous.integer(3), valueIn(previous)]];
+    : [...change, isCreation, [previous.integer(KEY_VALUE.modRevision), valueIn(previous)]];
 }
 
 function keyIn(pair: Message): string {
-  return pair.text(1).slice(PREFIX.length);
+  return pair.text(KEY_VALUE.key).slice(PREFIX.length);
 }
 
-/** Null for a deleted or missing key. */
+/** The value of a key-value pair, or null for a deleted or missing key. */
 function valueIn(pair: Message): unknown {
-  return JSON.parse(pair.text(5) || 'null');
+  return JSON.parse(pair.text(KEY_VALUE.value) || 'null');
 }

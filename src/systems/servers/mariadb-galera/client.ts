@@ -33,7 +33,7 @@ export class GaleraClient extends ConnectedClient<Connection> {
   }
 
   protected disconnect(connection: Connection): void {
-    // With a query pending, `destroy()` sends KILL, and throws an uncaught error where Galera rejects that.
+    // Close with `end()`: while a query is pending, `destroy()` sends KILL, and throws an uncaught error if Galera rejects it.
     if (this.context.legacyClients) connection.destroy();
     else connection.end().catch(() => {});
   }
@@ -44,10 +44,10 @@ export class GaleraClient extends ConnectedClient<Connection> {
     attempt: Attempt,
   ): Promise<Completion> {
     await connection.query('START TRANSACTION');
-    const done = await perform(connection, this.options.workload, operation);
+    const completion = await perform(connection, this.options.workload, operation);
     // Until the commit is sent, the transaction cannot have taken effect.
     attempt.changes = operation.f !== 'read';
     await connection.query('COMMIT');
-    return done;
+    return completion;
   }
 }

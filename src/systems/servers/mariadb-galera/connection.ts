@@ -7,10 +7,10 @@ export const CLIENT_PORT = 3306;
 
 export const DATABASE = 'momus';
 
-/** The connection timeout, ms. Generous for a local network. */
+/** The connection timeout in ms. It is generous for a local network. */
 const CONNECT_TIMEOUT = 3_000;
 
-/** An open connection to one server, without retries. */
+/** Connects to one server, without retries. */
 export async function connect({ address }: NodeSite, database?: string): Promise<Connection> {
   const mariadb = await import('mariadb');
   const connection = await mariadb.createConnection({
@@ -22,7 +22,7 @@ export async function connect({ address }: NodeSite, database?: string): Promise
     bigIntAsNumber: true,
     ...(database === undefined ? {} : { database }),
   });
-  // Each query reports its error itself.
+  // Ignore connection-level error events: each query reports its own error.
   connection.on('error', () => {});
   return connection;
 }

@@ -24,20 +24,20 @@ import { TABLES } from './operations.ts';
 import type { Settings } from './parameters.ts';
 import { galeraDriver, openCaughtUp, openSession } from './sql.ts';
 
-const GALERA = '/usr/lib/galera';
+const GALERA_DIR = '/usr/lib/galera';
 
 const WITHOUT_PRIMARY_COMPONENT: PermittedEnd = {
   says: /Failed to open backend connection: -110/,
   because: 'a Galera node exits if it reaches no primary component while it starts',
 };
 
-/** How long servers get to form a primary component after the faults, and the time between two polls, ms. */
-const PATIENCE = 20_000;
-const POLL_EVERY = 500;
+/** How long the servers get to form a primary component after the faults, and the polling interval, in ms. */
+const PRIMARY_TIMEOUT = 20_000;
+const POLL_INTERVAL = 500;
 
 export function galeraDeployment({ workload, parameters, legacyClients }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
-  const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
+  const userFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
   const deployment: ProcessDeployment = {
     requires: [
       {
@@ -46,7 +46,7 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
         package: 'mariadb-server',
         version: ['mariadbd', '--version'],
       },
-      { binary: GALERA, package: 'galera-4' },
+      { binary: GALERA_DIR, package: 'galera-4' },
       { binary: 'rsync', package: 'rsync', version: ['rsync', '--version'] },
     ],
     npm: [MARIADB],
@@ -56,15 +56,15 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
     user: 'nobody',
     startsWithin: 120 * SECOND,
     processes: (node, nodes, start) => [
-      { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start), ...ownFlags] },
+      { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start), ...userFlags] },
     ],
     bootstrap: (cluster) => bootstrap(cluster, workload === 'sql' ? SQL_SCHEMA : TABLES, legacyClients),
     async recover(cluster) {
       if (!legacyClients) await stopIfStuck(cluster);
-      await recover(cluster, ownFlags);
+      await recover(cluster, userFlags);
     },
     ...(!legacyClients && { mayEnd: [WITHOUT_PRIMARY_COMPONENT] }),
-    ready: isPrepared,
+    ready: isReady,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(openSession),
     integrity: {
@@ -82,13 +82,13 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
   return withLongTransactions(deployment, parameters, longTransactionsOf(openSession));
 }
 
-function folderOf({ data }: NodeSite): string {
+function dataDirOf({ data }: NodeSite): string {
   return join(data, 'mariadb');
 }
 
 function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartOptions): string[] {
   const settings = {
-    datadir: folderOf(node),
+    datadir: dataDirOf(node),
     socket: join(node.home, 'mariadb.sock'),
     'pid-file': join(node.home, 'mariadb.pid'),
     'bind-address': node.address,
@@ -101,7 +101,7 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartO
     'performance-schema': 'OFF',
     'skip-name-resolve': 'ON',
     'wsrep-on': 'ON',
-    'wsrep-provider': join(GALERA, 'libgalera_smm.so'),
+    'wsrep-provider': join(GALERA_DIR, 'libgalera_smm.so'),
     'wsrep-provider-options': 'gcache.size=16M',
     'wsrep-cluster-name': 'momus',
     'wsrep-cluster-address': `gcomm://${nodes.map(({ address }) => address).join(',')}`,
@@ -123,8 +123,8 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], isLegacy =
   await Promise.all(
     cluster.nodes.map((node) =>
       node === first || isLegacy
-        ? makeDatabase(cluster, node)
-        : cluster.run(node.id, ['mkdir', folderOf(node)]),
+        ? initializeDataDir(cluster, node)
+        : cluster.run(node.id, ['mkdir', dataDirOf(node)]),
     ),
   );
   await cluster.start(first!.id, { bootstrap: true });
@@ -145,28 +145,29 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], isLegacy =
 }
 
 /**
- * Syncs the files that a joining server received by rsync, which doesn't sync them. A real kernel would write them back
- * within half a minute, but a node's disk never does so by itself, so a much later power loss would destroy them.
+ * Syncs the files that a joining server received by rsync, because rsync does not sync them. A real kernel would write
+ * them back within half a minute. A node's emulated disk never does, so a much later power loss would destroy them.
  */
 async function syncAll(cluster: Cluster, node: NodeSite, onlyFiles: boolean): Promise<void> {
-  const which = onlyFiles ? `${folderOf(node)} -type f` : node.data;
-  // Some files are deleted before `sync` reaches them.
-  await cluster.run(node.id, ['sh', '-c', `find ${which} -exec sync {} + || true`]);
+  const findArgs = onlyFiles ? `${dataDirOf(node)} -type f` : node.data;
+  // Ignore errors: some files are deleted before `sync` reaches them.
+  await cluster.run(node.id, ['sh', '-c', `find ${findArgs} -exec sync {} + || true`]);
 }
 
-async function makeDatabase(cluster: Cluster, node: NodeSite): Promise<void> {
-  const folder = folderOf(node);
-  const install = ['--auth-root-authentication-method=normal', '--skip-test-db'];
-  const where = ['--no-defaults', `--datadir=${folder}`];
-  await cluster.run(node.id, ['mariadb-install-db', ...where, ...install], { makes: folder });
-  // In this mode each line is a statement.
+async function initializeDataDir(cluster: Cluster, node: NodeSite): Promise<void> {
+  const dataDir = dataDirOf(node);
+  const installFlags = ['--auth-root-authentication-method=normal', '--skip-test-db'];
+  const commonFlags = ['--no-defaults', `--datadir=${dataDir}`];
+  await cluster.run(node.id, ['mariadb-install-db', ...commonFlags, ...installFlags], { makes: dataDir });
+  // With `--bootstrap`, each line of input is one statement.
   const input = `FLUSH PRIVILEGES;\nCREATE USER momus@'%' IDENTIFIED BY 'momus';\nGRANT ALL ON *.* TO momus@'%';\n`;
-  await cluster.run(node.id, ['mariadbd', ...where, '--bootstrap'], { input });
+  await cluster.run(node.id, ['mariadbd', ...commonFlags, '--bootstrap'], { input });
 }
 
 /**
- * After crashes of a majority, the servers may wait for a primary component forever. As the manual advises, they are then stopped, and
- * bootstrapped again. After other faults they must recover by themselves.
+ * Stops all servers if a majority has crashed and no primary component forms in time. They might otherwise wait
+ * forever, and the manual advises bootstrapping the cluster again, which `recover` does. After other faults the servers
+ * must recover by themselves.
  */
 async function stopIfStuck(cluster: Cluster): Promise<void> {
   const { nodes } = cluster;
@@ -176,28 +177,28 @@ async function stopIfStuck(cluster: Cluster): Promise<void> {
   let hasPrimary = false;
   // A server may never respond, so the polls are not awaited.
   const poll = async (node: NodeSite): Promise<void> => {
-    if (await isPrepared(node).catch(() => false)) hasPrimary = true;
+    if (await isReady(node).catch(() => false)) hasPrimary = true;
   };
-  for (let waited = 0; waited < PATIENCE && !hasPrimary; waited += POLL_EVERY) {
+  for (let waited = 0; waited < PRIMARY_TIMEOUT && !hasPrimary; waited += POLL_INTERVAL) {
     for (const node of nodes) void poll(node);
-    await sleep(POLL_EVERY);
+    await sleep(POLL_INTERVAL);
   }
   if (!hasPrimary) await Promise.all(nodes.map(({ id }) => cluster.stop(id)));
 }
 
 /** Restarts the servers that are down. If all are down, the most advanced one bootstraps a new cluster. */
-async function recover(cluster: Cluster, ownFlags: readonly string[]): Promise<void> {
+async function recover(cluster: Cluster, userFlags: readonly string[]): Promise<void> {
   const dead = cluster.nodes.filter(({ id }) => !cluster.running(id));
   if (dead.length === cluster.nodes.length) {
-    const known = await Promise.all(
-      dead.map(async (node) => [await lastKnown(cluster, node, ownFlags), node] as const),
+    const positions = await Promise.all(
+      dead.map(async (node) => [await recoveredPosition(cluster, node, userFlags), node] as const),
     );
-    const [, newest] = known.reduce((best, one) => (one[0] > best[0] ? one : best));
+    const [, newest] = positions.reduce((best, entry) => (entry[0] > best[0] ? entry : best));
     await cluster.run(newest.id, [
       'sed',
       '-i',
       's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/',
-      join(folderOf(newest), 'grastate.dat'),
+      join(dataDirOf(newest), 'grastate.dat'),
     ]);
     await cluster.start(newest.id, { bootstrap: true });
     await cluster.ready(newest.id);
@@ -208,18 +209,22 @@ async function recover(cluster: Cluster, ownFlags: readonly string[]): Promise<v
 }
 
 /** The sequence number of the last transaction on a stopped server's disk, or -1 if it can't be determined. */
-async function lastKnown(cluster: Cluster, node: NodeSite, ownFlags: readonly string[]): Promise<number> {
-  const quoted = ownFlags.map((flag) => `'${flag.replaceAll("'", "'\\''")}'`);
+async function recoveredPosition(
+  cluster: Cluster,
+  node: NodeSite,
+  userFlags: readonly string[],
+): Promise<number> {
+  const quoted = userFlags.map((flag) => `'${flag.replaceAll("'", "'\\''")}'`);
   const all = [...flags(node, cluster.nodes, { bootstrap: false }), ...quoted];
-  const printed = await cluster.run(node.id, [
+  const output = await cluster.run(node.id, [
     'sh',
     '-c',
     `mariadbd ${all.join(' ')} --wsrep-recover 2>&1 || true`,
   ]);
-  return Number(/Recovered position: [\w-]+:(-?\d+)/.exec(printed)?.[1] ?? -1);
+  return Number(/Recovered position: [\w-]+:(-?\d+)/.exec(output)?.[1] ?? -1);
 }
 
-/** The time as the server sees it. */
+/** Reads the server's wall clock. */
 async function serverTime(node: NodeSite): Promise<Nanos> {
   const connection = await connect(node);
   try {
@@ -233,7 +238,7 @@ async function serverTime(node: NodeSite): Promise<Nanos> {
 }
 
 /** Whether the server is in the primary component and ready for queries. */
-async function isPrepared(node: NodeSite): Promise<boolean> {
+async function isReady(node: NodeSite): Promise<boolean> {
   const connection = await connect(node);
   try {
     const rows = await connection.query<{ Value: string }[]>("SHOW STATUS LIKE 'wsrep_ready'");

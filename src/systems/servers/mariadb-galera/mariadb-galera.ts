@@ -31,7 +31,7 @@ export const mariadbGalera: System = {
   serves: { append: ['txn'], 'rw-register': ['txn'], sql: ['txn'], set: ['add', 'read'] },
   parameters: PARAMETERS,
   tunables: { ...INNODB_TUNABLES, wsrep_slave_threads: [1, 4] },
-  // Each state transfer copies the whole redo log.
+  // Use a small redo log, because each state transfer copies all of it.
   variants: [{ settings: `innodb_log_file_size=8M;${SHORT_LOCK_WAITS}` }],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,

@@ -10,7 +10,7 @@ export const TABLES = [
   'CREATE TABLE IF NOT EXISTS elements (element BIGINT PRIMARY KEY) ENGINE=InnoDB',
 ];
 
-/** Performs an operation of a workload within the transaction that is open. */
+/** Performs a workload operation inside the connection's open transaction. */
 export async function perform(
   connection: Connection,
   workload: string,
@@ -18,11 +18,11 @@ export async function perform(
 ): Promise<Completion> {
   switch (f) {
     case 'txn': {
-      const lists = workload === 'append';
-      const done: MicroOperation[] = [];
+      const usesLists = workload === 'append';
+      const results: MicroOperation[] = [];
       for (const operation of value as readonly MicroOperation[])
-        done.push(await (lists ? performOnList : performOnRegister)(connection, operation));
-      return { type: 'ok', value: done };
+        results.push(await (usesLists ? performOnList : performOnRegister)(connection, operation));
+      return { type: 'ok', value: results };
     }
     case 'add':
       await connection.query('INSERT INTO elements VALUES (?)', [value]);

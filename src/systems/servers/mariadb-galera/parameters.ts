@@ -1,7 +1,7 @@
 import { LONG_TRANSACTIONS } from '../shared/sql/long-transactions.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
-const JUDGED = ['snapshot-isolation', 'strict-serializable', 'read-committed'] as const;
+const MODELS = ['snapshot-isolation', 'strict-serializable', 'read-committed'] as const;
 
 export const PARAMETERS = {
   isolation: {
@@ -18,7 +18,7 @@ export const PARAMETERS = {
   },
   'judged-as': {
     type: 'choice',
-    of: JUDGED,
+    of: MODELS,
     default: 'snapshot-isolation',
     about: 'the consistency model to check; strict-serializable forbids stale reads too',
   },
@@ -26,4 +26,4 @@ export const PARAMETERS = {
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
-export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof JUDGED)[number] };
+export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof MODELS)[number] };

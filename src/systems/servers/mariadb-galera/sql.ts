@@ -20,7 +20,7 @@ export function openCaughtUp(node: NodeSite): Promise<SqlSession> {
   return openSession(node, [SYNC_WAIT]);
 }
 
-/** Every server takes reads and writes, so each client uses its own node. */
+/** The driver for the `sql` workload. Every server accepts reads and writes, so each client connects to its own node. */
 export function galeraDriver({ isolation, 'sync-wait': syncWait }: Settings): SqlDriver {
   return {
     dialect: MYSQL_DIALECT,

@@ -18,11 +18,11 @@ import {
 
 export const STARTS_WITHIN: Nanos = 120 * SECOND;
 
-/** In ms. */
+/** The pause between retries of a setup step, in ms. */
 const RETRY_DELAY = 250;
 
-/** Shorter than MongoDB's 10 s and 2 s, so that faults of a few seconds cause elections. */
-const ELECTIONS = { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 };
+/** Shorter than MongoDB's defaults of 10 s and 2 s, so that faults of a few seconds cause elections. */
+const ELECTION_SETTINGS = { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 };
 
 const MAJORITY = { writeConcern: { w: 'majority' } };
 
@@ -37,11 +37,11 @@ export async function bootstrap(cluster: Cluster, topology: string, workload: st
   const { nodes } = cluster;
   for (const { id } of nodes) await cluster.start(id, { bootstrap: true });
   const sets = replicaSets(topology);
-  // The first primaries of the replica sets are then likely to be on different nodes.
+  // Initiate each replica set on a different node, so that the first primaries are likely to be spread out.
   for (const [i, set] of sets.entries())
-    await retried(cluster, () => initiate(set, nodes, nodes[i % nodes.length]!));
+    await withRetries(cluster, () => initiate(set, nodes, nodes[i % nodes.length]!));
   for (const member of sets.flatMap((set) => membersOf(set, nodes)))
-    await retried(cluster, async () => {
+    await withRetries(cluster, async () => {
       if (!(await isServing(member)))
         throw new Error(`${member.address}:${member.port} is neither primary nor secondary`);
     });
@@ -53,16 +53,16 @@ export async function bootstrap(cluster: Cluster, topology: string, workload: st
 export async function createCollections(cluster: Cluster, topology: string, workload: string): Promise<void> {
   const { nodes } = cluster;
   const servers = entryPoints(topology, nodes);
-  await retried(cluster, () =>
+  await withRetries(cluster, () =>
     onPrimary(servers, (run) => (topology === 'sharded' ? createSharded(run, nodes) : createUnsharded(run))),
   );
   if (workload === 'bank') {
     const deposit = { ...upsert(FIRST_ACCOUNT, { $set: { value: ALL_MONEY } }), ...MAJORITY };
-    await retried(cluster, () => onPrimary(servers, (run) => run(DATABASE, deposit)));
+    await withRetries(cluster, () => onPrimary(servers, (run) => run(DATABASE, deposit)));
   }
-  // Each mongos learns the current cluster time, so that its first snapshot includes the setup.
+  // Read through each mongos, so that it learns the current cluster time and its first snapshot includes the setup.
   if (topology === 'sharded')
-    for (const router of servers) await retried(cluster, () => onServer(router, (run) => readAll(run)));
+    for (const router of servers) await withRetries(cluster, () => onServer(router, (run) => readAll(run)));
 }
 
 async function initiate(set: ReplicaSet, nodes: readonly NodeSite[], via: NodeSite): Promise<void> {
@@ -72,7 +72,7 @@ async function initiate(set: ReplicaSet, nodes: readonly NodeSite[], via: NodeSi
     _id: set.name,
     configsvr: set.role === 'configsvr' ? true : undefined,
     members: members.map(({ address, port }, _id) => ({ _id, host: `${address}:${port}` })),
-    settings: ELECTIONS,
+    settings: ELECTION_SETTINGS,
   };
   await onServer(memberOn(via, set), (run) => run('admin', { replSetInitiate: configuration })).catch(
     ignoring(CODES.AlreadyInitialized),
@@ -85,7 +85,8 @@ async function createUnsharded(run: Run): Promise<void> {
 }
 
 async function createSharded(run: Run, nodes: readonly NodeSite[]): Promise<void> {
-  // The maintenance nemesis moves chunks. The balancer would mostly move those of MongoDB's own session collection.
+  // Stop the balancer, which would mostly move chunks of MongoDB's session collection. The maintenance nemesis moves
+  // chunks instead.
   await run('admin', { balancerStop: 1 });
   for (const shard of SHARDS) await run('admin', { addShard: seedList(shard, nodes), name: shard.name });
   await run('admin', { enableSharding: DATABASE });
@@ -94,8 +95,8 @@ async function createSharded(run: Run, nodes: readonly NodeSite[]): Promise<void
     await run('admin', { shardCollection: `${DATABASE}.${collection}`, key: { _id: 'hashed' } });
 }
 
-/** Repeats an idempotent step until it succeeds, a server exits, or `STARTS_WITHIN` is over. */
-async function retried(cluster: Cluster, step: () => Promise<unknown>): Promise<void> {
+/** Retries an idempotent step until it succeeds, a server exits, or `STARTS_WITHIN` has elapsed. */
+async function withRetries(cluster: Cluster, step: () => Promise<unknown>): Promise<void> {
   const deadline = performance.now() + STARTS_WITHIN / 1e6;
   for (;;) {
     try {

@@ -1,4 +1,4 @@
-// BSON (bsonspec.org, version 1.1), as far as commands and their replies need it.
+// The subset of BSON (bsonspec.org, version 1.1) that commands and their replies need.
 
 /** A BSON document. Its 64-bit integers are bigints. */
 export type Document = Readonly<Record<string, unknown>>;
@@ -29,7 +29,7 @@ const OPAQUE_SIZES: Readonly<Record<number, number>> = {
   [MIN_KEY]: 0,
 };
 
-/** A logical time of MongoDB: seconds in the high 32 bits, a counter in the low ones. */
+/** A MongoDB logical timestamp: seconds in the high 32 bits, and a counter in the low 32 bits. */
 export class Timestamp {
   readonly value: bigint;
 
@@ -49,7 +49,7 @@ export class Opaque {
   }
 }
 
-/** Converts a UUID from its text form. */
+/** Converts a UUID string to a BSON binary value. */
 export function uuid(text: string): Opaque {
   const bytes = Buffer.from(text.replaceAll('-', ''), 'hex');
   return new Opaque(BINARY, Buffer.concat([int32(bytes.length), Buffer.from([UUID_SUBTYPE]), bytes]));

@@ -13,19 +13,19 @@ import type { Settings } from './parameters.ts';
 import { Session } from './session.ts';
 import { entryPoints } from './topology.ts';
 
-/** Names of network errors. None is definite by itself, because it may have ended a retry. */
+/** Network errors. None is definite, because the error may have ended a retry after an earlier attempt took effect. */
 const ERRORS: readonly KnownError[] = [
   { match: 'no server accepts writes', name: 'no-primary', definite: false },
   { match: 'no reply in time', name: 'no-reply', definite: false },
   { match: 'the connection was closed', name: 'connection-closed', definite: false },
-  ...CONNECTION_ERRORS.map((known) => ({ ...known, definite: false })),
+  ...CONNECTION_ERRORS.map((entry) => ({ ...entry, definite: false })),
 ];
 
-/** Times in ms. */
+/** The pause between retries and the upper limit on a request's timeout, in ms. */
 const RETRY_DELAY = 250;
-const LONGEST_REQUEST = 60_000;
+const MAX_REQUEST_TIMEOUT = 60_000;
 
-/** One session, with the primary or a mongos. It prefers the server on its own node. */
+/** A client with one session, connected to the primary or a mongos. It prefers the server on its own node. */
 export class MongoClient extends ServerClient {
   private readonly session: Session;
   private readonly operations: Operations;
@@ -34,8 +34,8 @@ export class MongoClient extends ServerClient {
     super(context, ERRORS);
     this.session = new Session({
       connect: () => connectToPrimary(entryPoints(settings.topology, context.nodes, this.node)),
-      // Leaves time for a retry before the operation times out.
-      timeout: Math.min(LONGEST_REQUEST, Math.ceil((0.4 * context.timeout) / 1e6)),
+      // Use 40% of the operation timeout per request, which leaves time for a retry.
+      timeout: Math.min(MAX_REQUEST_TIMEOUT, Math.ceil((0.4 * context.timeout) / 1e6)),
       retryDelay: RETRY_DELAY,
     });
     this.operations = new Operations(this.session, settings, workload);

@@ -2,9 +2,9 @@ import type { Document } from './bson.ts';
 import { type Connection, type Endpoint, WireConnection } from './connection.ts';
 import { errorIn } from './errors.ts';
 
-/** Time limits, in ms. */
-const HELLO_WITHIN = 1_000;
-const ADMINISTER_WITHIN = 60_000;
+/** Request timeouts, in ms. */
+const HELLO_TIMEOUT = 1_000;
+const ADMIN_TIMEOUT = 60_000;
 
 /** Runs a command and resolves with its reply. Rejects with a `MongoError` if the reply reports an error. */
 export type Run = (database: string, command: Document) => Promise<Document>;
@@ -22,13 +22,13 @@ interface Cursor {
   readonly nextBatch?: readonly Document[];
 }
 
-/** Requests a server's description, on a connection of its own. */
+/** Requests a server's description over a new connection. */
 export async function hello(server: Endpoint): Promise<Hello> {
   const connection = new WireConnection(server);
   return helloOn(connection).finally(() => connection.close());
 }
 
-/** Connects to the first of these servers that accepts writes. That may be a deposed primary, as with any driver. */
+/** Connects to the first of these servers that accepts writes. As with any driver, that server may be a deposed primary. */
 export async function connectToPrimary(
   servers: readonly Endpoint[],
   signal?: AbortSignal,
@@ -45,19 +45,19 @@ export async function connectToPrimary(
 /** Runs administrative commands on one server. */
 export function onServer<T>(
   server: Endpoint,
-  act: (run: Run) => Promise<T>,
+  action: (run: Run) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  return administer(new WireConnection(server, signal), act);
+  return runAndClose(new WireConnection(server, signal), action);
 }
 
 /** Runs administrative commands on the first of these servers that accepts writes. */
 export async function onPrimary<T>(
   servers: readonly Endpoint[],
-  act: (run: Run) => Promise<T>,
+  action: (run: Run) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  return administer(await connectToPrimary(servers, signal), act);
+  return runAndClose(await connectToPrimary(servers, signal), action);
 }
 
 /** Returns all documents that a query matches. `options` are further fields of the `find` command. */
@@ -67,7 +67,7 @@ export async function find(
   collection: string,
   options: Document = {},
 ): Promise<Document[]> {
-  // One batch if possible: a linearizable read concern does not cover later batches.
+  // Fetch everything in one batch if possible, because a linearizable read concern does not cover later batches.
   const first = await run(database, { find: collection, batchSize: 1_000_000, ...options });
   let cursor = first.cursor as Cursor;
   let documents = [...(cursor.firstBatch ?? [])];
@@ -79,10 +79,10 @@ export async function find(
   return documents;
 }
 
-async function administer<T>(connection: Connection, act: (run: Run) => Promise<T>): Promise<T> {
+async function runAndClose<T>(connection: Connection, action: (run: Run) => Promise<T>): Promise<T> {
   try {
-    return await act(async (database, command) =>
-      checked(await connection.request(database, command, ADMINISTER_WITHIN)),
+    return await action(async (database, command) =>
+      throwIfError(await connection.request(database, command, ADMIN_TIMEOUT)),
     );
   } finally {
     connection.close();
@@ -91,10 +91,10 @@ async function administer<T>(connection: Connection, act: (run: Run) => Promise<
 
 /** Uses `isMaster`, because early releases of 4.2 and 4.4 lack its newer name `hello`. */
 async function helloOn(connection: Connection): Promise<Hello> {
-  return checked(await connection.request('admin', { isMaster: 1 }, HELLO_WITHIN)) as unknown as Hello;
+  return throwIfError(await connection.request('admin', { isMaster: 1 }, HELLO_TIMEOUT)) as unknown as Hello;
 }
 
-function checked(reply: Document): Document {
+function throwIfError(reply: Document): Document {
   const error = errorIn(reply);
   if (error !== null) throw error;
   return reply;

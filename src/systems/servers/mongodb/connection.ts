@@ -4,13 +4,16 @@ import { type Document, decode, encode } from './bson.ts';
 
 const OP_MSG = 2013;
 
-/** Bytes before the document of an OP_MSG: length, request ID, ID of the request replied to, opcode, flags, section kind. */
-const HEADER = 21;
+/**
+ * The size of an OP_MSG before its document: length, request ID, response-to ID, opcode and flags (4 bytes each), and
+ * section kind.
+ */
+const HEADER_SIZE = 21;
 
 /** A connection to one mongod or mongos. */
 export interface Connection {
   readonly isOpen: boolean;
-  /** Resolves with the reply, which may report an error. A reply later than `timeout` ms closes the connection. */
+  /** Resolves with the reply, which may report an error. Closes the connection if no reply arrives within `timeout` ms. */
   request(database: string, command: Document, timeout: number): Promise<Document>;
   /** Closes the connection, and rejects pending requests. */
   close(): void;
@@ -34,29 +37,29 @@ interface Pending {
 export class WireConnection implements Connection {
   private readonly socket: Socket;
   private readonly pending: Pending[] = [];
-  private readonly forgetSignal: () => void;
+  private readonly removeAbortListener: () => void;
   private received: Buffer = Buffer.alloc(0);
-  private lastRequest = 0;
-  private broken: Error | null = null;
+  private lastRequestId = 0;
+  private closeError: Error | null = null;
 
-  /** Starts to connect; a failure rejects the first request. `signal` closes the connection. */
+  /** Starts connecting. A connection failure rejects the first request. Aborting `signal` closes the connection. */
   constructor({ address, port }: Endpoint, signal?: AbortSignal) {
     this.socket = connect({ host: address, port, noDelay: true });
     this.socket.on('data', (chunk: Buffer) => this.receive(chunk));
     this.socket.on('error', (error) => this.end(error));
     this.socket.on('close', () => this.close());
-    this.forgetSignal = onAbort(signal, () => this.close());
+    this.removeAbortListener = onAbort(signal, () => this.close());
   }
 
   get isOpen(): boolean {
-    return this.broken === null;
+    return this.closeError === null;
   }
 
   async request(database: string, command: Document, timeout: number): Promise<Document> {
-    if (this.broken !== null) throw this.broken;
-    const message = Buffer.concat([Buffer.alloc(HEADER), encode({ ...command, $db: database })]);
+    if (this.closeError !== null) throw this.closeError;
+    const message = Buffer.concat([Buffer.alloc(HEADER_SIZE), encode({ ...command, $db: database })]);
     message.writeInt32LE(message.length, 0);
-    message.writeInt32LE(++this.lastRequest, 4);
+    message.writeInt32LE(++this.lastRequestId, 4);
     message.writeInt32LE(OP_MSG, 12);
     const timer = setTimeout(() => this.end(new Error('no reply in time')), timeout);
     try {
@@ -64,7 +67,7 @@ export class WireConnection implements Connection {
         this.pending.push({ resolve, reject });
         this.socket.write(message);
       });
-      return decode(reply, HEADER);
+      return decode(reply, HEADER_SIZE);
     } finally {
       clearTimeout(timer);
     }
@@ -76,9 +79,9 @@ export class WireConnection implements Connection {
 
   private receive(chunk: Buffer): void {
     this.received = Buffer.concat([this.received, chunk]);
-    while (this.isOpen && this.received.length >= HEADER) {
+    while (this.isOpen && this.received.length >= HEADER_SIZE) {
       const length = this.received.readInt32LE(0);
-      if (length <= HEADER || this.received.readInt32LE(12) !== OP_MSG)
+      if (length <= HEADER_SIZE || this.received.readInt32LE(12) !== OP_MSG)
         this.end(new Error('the reply is not an OP_MSG'));
       else if (this.received.length < length) return;
       else {
@@ -89,9 +92,9 @@ export class WireConnection implements Connection {
   }
 
   private end(error: Error): void {
-    if (this.broken !== null) return;
-    this.broken = error;
-    this.forgetSignal();
+    if (this.closeError !== null) return;
+    this.closeError = error;
+    this.removeAbortListener();
     this.socket.destroy();
     for (const { reject } of this.pending.splice(0)) reject(error);
   }

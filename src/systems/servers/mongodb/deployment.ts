@@ -27,7 +27,7 @@ const MONGOD: ServerBinary = {
 export function mongodbDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const { topology } = settings;
-  const own = ownSettings(parameters);
+  const userSettings = ownSettings(parameters);
   return {
     requires: [MONGOD],
     // A replica set has at most seven voting members.
@@ -36,7 +36,7 @@ export function mongodbDeployment({ workload, parameters }: DeployOptions): Proc
     defaults: { rate: 20, concurrency: 5, settle: 20 * SECOND, timeout: 10 * SECOND },
     startsWithin: STARTS_WITHIN,
     keepsSetUp: true,
-    processes: (node, nodes) => processesOf(topology, own, node, nodes),
+    processes: (node, nodes) => processesOf(topology, userSettings, node, nodes),
     bootstrap: (cluster) => bootstrap(cluster, topology, workload),
     ready: (node) => isReady(topology, node),
     leads: (node) => hasPrimary(topology, node),
@@ -57,7 +57,7 @@ async function isReady(topology: string, node: NodeSite): Promise<boolean> {
   return true;
 }
 
-/** Whether a node has the primary of the replica set, or of any shard. */
+/** Whether a node hosts the primary of the replica set, or of any shard. */
 async function hasPrimary(topology: string, node: NodeSite): Promise<boolean> {
   for (const set of dataSets(topology)) if ((await hello(memberOn(node, set))).ismaster) return true;
   return false;

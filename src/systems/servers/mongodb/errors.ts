@@ -9,7 +9,10 @@ export const CODES = {
   DuplicateKey: 11000,
 } as const;
 
-/** Errors of failover, shutdown and the servers' network, after which drivers select a server again and retry. */
+/**
+ * Errors caused by failover, shutdown or the network between servers. After these errors, drivers select a server again
+ * and retry.
+ */
 const RETRYABLE: Readonly<Record<number, string>> = {
   6: 'HostUnreachable',
   7: 'HostNotFound',
@@ -47,7 +50,7 @@ export class MongoError extends Error {
   }
 }
 
-/** The error in a reply, or null. A write concern error comes first, because it makes any other result uncertain. */
+/** The error in a reply, or null. A write concern error takes precedence, because it makes any other result uncertain. */
 export function errorIn(reply: Document): MongoError | null {
   const labels = (reply.errorLabels ?? []) as readonly string[];
   if (reply.writeConcernError !== undefined)
@@ -57,18 +60,18 @@ export function errorIn(reply: Document): MongoError | null {
   return writeError === undefined ? null : new MongoError(writeError, labels, false);
 }
 
-/** Whether the server rejected a command with this code, and met the write concern. */
+/** Whether `error` is a server error with this code. Write concern errors never match. */
 export function hasCode(error: unknown, code: number): boolean {
   return error instanceof MongoError && error.code === code && !error.isWriteConcernError;
 }
 
-/** Whether a write may be retried after this error. Errors that are not in a reply are network errors. */
+/** Whether a write may be retried after this error. Anything but a `MongoError` is a network error, and is retryable. */
 export function isRetryable(error: unknown): boolean {
   if (!(error instanceof MongoError)) return true;
   return RETRYABLE[error.code] !== undefined || error.labels.includes('RetryableWriteError');
 }
 
-/** Whether the server says that the whole transaction may run again. */
+/** Whether the server has labelled the error as transient, so that the whole transaction may be retried. */
 export function isTransient(error: unknown): boolean {
   return error instanceof MongoError && error.labels.includes('TransientTransactionError');
 }

@@ -5,9 +5,9 @@ import { COLLECTIONS, DATABASE } from './collections.ts';
 import { onServer } from './commands.ts';
 import { dataSets, memberOn, type ReplicaSet } from './topology.ts';
 
-/** Rounds of hashing before the replicas count as never at rest, and the pause between rounds in ms. */
-const ROUNDS = 20;
-const BETWEEN_ROUNDS = 500;
+/** How many times the replicas are hashed while waiting for them to settle, and the pause between rounds in ms. */
+const MAX_ROUNDS = 20;
+const ROUND_DELAY = 500;
 
 /** The hash of one member's documents, and its last applied oplog entry before and after all members were hashed. */
 export interface ReplicaHash {
@@ -17,7 +17,7 @@ export interface ReplicaHash {
   readonly after: bigint;
 }
 
-/** MongoDB's own checks of the replica sets that hold the workload's documents. */
+/** MongoDB's built-in integrity checks, for the replica sets that hold the workload's documents. */
 export function integrityOf(topology: string): Readonly<Record<string, IntegrityCheck>> {
   const sets = dataSets(topology);
   return {
@@ -32,17 +32,17 @@ export function integrityOf(topology: string): Readonly<Record<string, Integrity
   };
 }
 
-/** Compares hashes. They are only comparable if all members stayed at the same oplog entry meanwhile. */
+/** Compares hashes. They are comparable only if all members stayed at the same oplog entry while they were hashed. */
 export function compareHashes(replicas: readonly ReplicaHash[]): 'equal' | 'different' | 'incomparable' {
   if (new Set(replicas.flatMap(({ before, after }) => [before, after])).size !== 1) return 'incomparable';
   return new Set(replicas.map(({ hash }) => hash)).size === 1 ? 'equal' : 'different';
 }
 
-/** Joins the violations of several checks. A check that rejects does not hide the violation of another. */
+/** Joins the violations that several checks found. A check's error is rethrown only if no check found a violation. */
 export async function violationsOf(checks: readonly Promise<string | null>[]): Promise<string | null> {
   const results = await Promise.allSettled(checks);
-  const violations = results.flatMap((one) =>
-    one.status === 'fulfilled' && one.value !== null ? [one.value] : [],
+  const violations = results.flatMap((result) =>
+    result.status === 'fulfilled' && result.value !== null ? [result.value] : [],
   );
   if (violations.length > 0) return violations.join('; ');
   for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -60,7 +60,7 @@ async function validate(set: ReplicaSet, node: NodeSite): Promise<string | null>
 
 async function compareReplicas(set: ReplicaSet, nodes: readonly NodeSite[]): Promise<string | null> {
   let hasDiffered = false;
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     const replicas = await hashesOf(set, nodes);
     const result = compareHashes(replicas);
     if (result === 'equal') return null;
@@ -70,7 +70,7 @@ async function compareReplicas(set: ReplicaSet, nodes: readonly NodeSite[]): Pro
       return `the members of ${set.name} hold different documents at the same oplog entry: ${hashes}`;
     }
     hasDiffered ||= result === 'different';
-    await sleep(BETWEEN_ROUNDS);
+    await sleep(ROUND_DELAY);
   }
   throw new Error(`the members of ${set.name} did not settle at the same oplog entry`);
 }
@@ -95,6 +95,6 @@ function lastApplied({ optimes }: Document): bigint {
 
 /** Runs a command on one member, which may be a secondary. */
 function request(set: ReplicaSet, node: NodeSite, database: string, command: Document): Promise<Document> {
-  const anywhere = { ...command, $readPreference: { mode: 'primaryPreferred' } };
-  return onServer(memberOn(node, set), (run) => run(database, anywhere));
+  const withReadPreference = { ...command, $readPreference: { mode: 'primaryPreferred' } };
+  return onServer(memberOn(node, set), (run) => run(database, withReadPreference));
 }

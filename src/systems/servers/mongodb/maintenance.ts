@@ -9,7 +9,7 @@ type MaintenanceOperations = Readonly<Record<string, MaintenanceOperation>>;
 
 const INDEX = { name: 'by-value', key: { value: 1 } };
 
-/** The administrative commands that MongoDB's manual allows on a cluster in use. */
+/** Administrative commands that MongoDB's manual allows on a live cluster. */
 export function maintenanceOf(topology: string): MaintenanceOperations {
   return { ...replicaSetOperations(topology), ...(topology === 'sharded' ? SHARDING_OPERATIONS : {}) };
 }
@@ -75,16 +75,16 @@ const SHARDING_OPERATIONS: MaintenanceOperations = {
   ),
 };
 
-/** An operation on a random collection, sent to a mongos. */
+/** Defines an operation that is sent to a mongos, for a random collection. */
 function onRouter(
   about: string,
-  act: (run: Run, namespace: string, random: RandomStream) => Promise<unknown>,
+  action: (run: Run, namespace: string, random: RandomStream) => Promise<unknown>,
 ): MaintenanceOperation {
   return {
     about,
     async run(node, { nodes, random, signal }) {
       const namespace = `${DATABASE}.${random.pick(COLLECTIONS)}`;
-      await onPrimary(entryPoints('sharded', nodes, node), (run) => act(run, namespace, random), signal);
+      await onPrimary(entryPoints('sharded', nodes, node), (run) => action(run, namespace, random), signal);
     },
   };
 }
@@ -94,7 +94,10 @@ async function rebuildIndex(run: Run, collection: string): Promise<void> {
   await run(DATABASE, { createIndexes: collection, indexes: [INDEX] });
 }
 
-/** The chunks of a collection, in order. They name it by namespace before version 5.0, and by UUID since. */
+/**
+ * The chunks of a collection, in order. A chunk refers to its collection by namespace before version 5.0, and by UUID
+ * from 5.0 on.
+ */
 async function chunksOf(run: Run, namespace: string): Promise<Document[]> {
   const [collection] = await find(run, 'config', 'collections', { filter: { _id: namespace } });
   if (collection === undefined) throw new Error(`${namespace} is not sharded`);

@@ -51,7 +51,7 @@ export const mongodb: System = {
   deploy: mongodbDeployment,
 };
 
-/** Only operations on single documents are linearizable; transactions are not even serializable. */
+/** The model to check. Only single-document operations are linearizable; transactions have snapshot isolation at best. */
 function guaranteeOf(settings: Settings, workload: string): Guarantee {
   if (workload === 'register' || workload === 'set') return 'linearizable';
   const hasSnapshots = workload === 'bank' || settings['txn-read-concern'] === 'snapshot';

@@ -19,17 +19,17 @@ type Concerns = Pick<Settings, 'write-concern' | 'read-concern' | 'txn-read-conc
 
 const OK: Completion = { type: 'ok' };
 
-/** A concurrent write got in the way, and the operation had no effect. */
+/** The operation conflicted with a concurrent write, and had no effect. */
 const CONFLICT: Completion = { type: 'fail', error: 'conflict' };
 
-/** The operations of the workloads, as commands of one session. */
+/** Translates workload operations into commands on one session. */
 export class Operations {
   private readonly session: Session;
   private readonly concerns: Concerns;
   private readonly workload: string;
   private readonly writeConcern: Document;
-  /** Accounts that a majority is known to have. */
-  private readonly accounts = new Set<number>();
+  /** A cache of the accounts whose creation a majority has acknowledged. */
+  private readonly createdAccounts = new Set<number>();
 
   constructor(session: Session, concerns: Concerns, workload: string) {
     this.session = session;
@@ -57,7 +57,7 @@ export class Operations {
     }
   }
 
-  /** Reads a register, or without a key the set. */
+  /** Reads the register `key`, or the whole set if there is no key. */
   private async read(key: unknown): Promise<Completion> {
     const { run } = this.session;
     const options = { readConcern: { level: this.concerns['read-concern'] } };
@@ -79,19 +79,22 @@ export class Operations {
     return (await this.currentValue(key)) === from ? CONFLICT : { type: 'fail', error: 'mismatch' };
   }
 
-  /** A write that changes nothing proves nothing: a deposed primary acknowledges it, even with `w: majority`. */
+  /**
+   * Reads a register linearizably, to confirm that a failed compare-and-set was a real mismatch. An update that matched
+   * nothing does not prove a mismatch, because a deposed primary acknowledges it even with `w: majority`.
+   */
   private currentValue(key: unknown): Promise<unknown> {
     return readKey(this.session.run, key, { readConcern: { level: 'linearizable' } });
   }
 
   private transact(operations: readonly MicroOperation[], attempt: Attempt): Promise<Completion> {
     const body = async (run: Run): Promise<Completion> => {
-      const done: MicroOperation[] = [];
+      const results: MicroOperation[] = [];
       for (const [f, key, value] of operations) {
         if (f === 'append') await run(DATABASE, upsert(key, { $push: { value } }));
-        done.push([f, key, f === 'r' ? ((await readKey(run, key)) ?? []) : value]);
+        results.push([f, key, f === 'r' ? ((await readKey(run, key)) ?? []) : value]);
       }
-      return { type: 'ok', value: done };
+      return { type: 'ok', value: results };
     };
     const isReadOnly = operations.every(([f]) => f === 'r');
     const readConcern = this.concerns['txn-read-concern'];
@@ -104,7 +107,8 @@ export class Operations {
     const body = async (run: Run): Promise<Completion> => {
       const debit = update(from, { $inc: { value: -amount } }, { value: { $gte: amount } });
       if (Number((await run(DATABASE, debit)).n) === 0) return { type: 'fail', error: 'insufficient' };
-      // The account exists. If the server misses it, money vanishes and the checker reports that.
+      // The account exists, so the result is not checked. If the update matches nothing, money is lost and the checker
+      // reports it.
       await run(DATABASE, update(to, { $inc: { value: amount } }));
       return OK;
     };
@@ -113,12 +117,15 @@ export class Operations {
     return this.session.transact({ readConcern, writeConcern, isReadOnly: false, body }, attempt);
   }
 
-  /** Creates an empty account unless it exists. That changes no balance, so its errors are definite for the transfer. */
+  /**
+   * Creates an empty account unless it exists. This changes no balance, so it does not mark the transfer's attempt:
+   * after an error here, the transfer has definitely failed.
+   */
   private async openAccount(account: number): Promise<boolean> {
-    if (this.accounts.has(account)) return true;
+    if (this.createdAccounts.has(account)) return true;
     const command = { ...upsert(account, { $setOnInsert: { value: 0 } }), writeConcern: { w: 'majority' } };
     const exists = await this.session.write(DATABASE, command, { changes: false });
-    if (exists) this.accounts.add(account);
+    if (exists) this.createdAccounts.add(account);
     return exists;
   }
 
@@ -126,7 +133,7 @@ export class Operations {
   private readBalances(attempt: Attempt): Promise<Completion> {
     const body = async (run: Run): Promise<Completion> => {
       const balances: Record<string, number> = {};
-      // An account that is returned twice counts twice, so that the total shows it.
+      // Add up duplicates, so that an account that is returned twice shows up as a wrong total.
       for (const { _id, value } of await readAll(run))
         balances[String(_id)] = (balances[String(_id)] ?? 0) + Number(value);
       return { type: 'ok', value: balances };

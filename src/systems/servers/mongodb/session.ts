@@ -7,13 +7,13 @@ import type { Run } from './commands.ts';
 import type { Connection } from './connection.ts';
 import { CODES, errorIn, hasCode, isRetryable, isTransient, provesAbort } from './errors.ts';
 
-/** Tries of a write or a commit whose outcome is unknown. Together they outlast an election. */
-const TRIES = 30;
+/** Maximum attempts for a write or commit whose outcome is unknown. Together they outlast an election. */
+const MAX_TRIES = 30;
 
-/** Tries of a whole transaction that is aborted by a transient error. */
-const TRANSACTION_TRIES = 3;
+/** Maximum attempts for a transaction that transient errors keep aborting. */
+const MAX_TRANSACTION_TRIES = 3;
 
-/** The write concern of a retried commit. With a weaker one, a commit that is rolled back later could be confirmed. */
+/** The write concern of a retried commit. A weaker write concern could confirm a commit that is later rolled back. */
 const RETRIED_COMMIT = { w: 'majority', wtimeout: 10_000 };
 
 export interface SessionOptions {
@@ -34,9 +34,9 @@ export interface Transaction {
 }
 
 /**
- * A causally consistent session with retryable writes and transactions, after MongoDB's driver specifications.
- * `Attempt.changes` is true exactly while a command that was sent may take effect, so it alone decides whether an error
- * is definite.
+ * A causally consistent session with retryable writes and transactions, following MongoDB's driver specifications. The
+ * session keeps `Attempt.changes` true exactly while a sent command may take effect, so that flag alone decides whether
+ * an error is definite.
  */
 export class Session {
   private readonly options: SessionOptions;
@@ -86,26 +86,27 @@ export class Session {
       try {
         return await this.transactOnce(transaction, attempt);
       } catch (error) {
-        if (attempt.changes || !isTransient(error) || tries === TRANSACTION_TRIES) throw error;
+        if (attempt.changes || !isTransient(error) || tries === MAX_TRANSACTION_TRIES) throw error;
       }
     }
   }
 
-  /** Resolves once the server confirms that the write took effect; otherwise rejects with the `first` error. */
-  private async retryWrite(database: string, command: Document, first: unknown): Promise<void> {
-    let last = first;
-    for (let tries = 1; tries < TRIES && isRetryable(last) && !this.isClosed; tries++) {
+  /** Retries a write. Resolves once the server confirms that it took effect, and otherwise rejects with `firstError`. */
+  private async retryWrite(database: string, command: Document, firstError: unknown): Promise<void> {
+    let lastError = firstError;
+    for (let tries = 1; tries < MAX_TRIES && isRetryable(lastError) && !this.isClosed; tries++) {
       await sleep(this.options.retryDelay);
       try {
         const { n } = await this.run(database, command);
         if (Number(n) > 0) return;
-        // The server does not record a write that matched nothing, so a delayed earlier try may still take effect.
+        // The outcome stays unknown: the server does not record a write that matched nothing, so a delayed earlier try
+        // may still take effect.
         break;
       } catch (error) {
-        last = error;
+        lastError = error;
       }
     }
-    throw first;
+    throw firstError;
   }
 
   private async transactOnce(transaction: Transaction, attempt: Attempt): Promise<Completion> {
@@ -134,7 +135,10 @@ export class Session {
     return completion;
   }
 
-  /** Commits, and retries while the outcome is unknown. Reads too are only guaranteed once their transaction commits. */
+  /**
+   * Commits, and retries while the outcome is unknown. A read-only transaction commits too, because only that
+   * guarantees its reads.
+   */
   private async commit(fields: Document, transaction: Transaction, attempt: Attempt): Promise<void> {
     attempt.changes = !transaction.isReadOnly;
     for (let tries = 1; ; tries++) {
@@ -145,28 +149,29 @@ export class Session {
         return;
       } catch (error) {
         if (provesAbort(error)) attempt.changes = false;
-        if (!attempt.changes || tries === TRIES || this.isClosed) throw error;
+        if (!attempt.changes || tries === MAX_TRIES || this.isClosed) throw error;
       }
       await sleep(this.options.retryDelay);
     }
   }
 
   private async send(connection: Connection, database: string, command: Document): Promise<Document> {
-    const gossiping = { ...command, $clusterTime: this.clusterTime };
-    const reply = await connection.request(database, gossiping, this.options.timeout);
-    this.observe(reply);
+    const withClusterTime = { ...command, $clusterTime: this.clusterTime };
+    const reply = await connection.request(database, withClusterTime, this.options.timeout);
+    this.updateFromReply(reply);
     const error = errorIn(reply);
     if (error === null) return reply;
-    // The server may no longer be the primary.
+    // The server may no longer be the primary, so reconnect for the next command.
     if (isRetryable(error)) connection.close();
     throw error;
   }
 
-  private observe(reply: Document): void {
+  private updateFromReply(reply: Document): void {
     const gossip = reply.$clusterTime as { readonly clusterTime: Timestamp } | undefined;
     const operationTime = reply.operationTime as Timestamp | undefined;
     if (isLater(gossip?.clusterTime, this.clusterTime?.clusterTime)) this.clusterTime = gossip;
-    // A server rejects an `afterClusterTime` beyond the cluster time that it knows.
+    // Only advance the operation time along with a cluster time: a server rejects an `afterClusterTime` beyond its
+    // known cluster time.
     if (gossip !== undefined && isLater(operationTime, this.operationTime))
       this.operationTime = operationTime;
     this.recoveryToken = reply.recoveryToken ?? this.recoveryToken;

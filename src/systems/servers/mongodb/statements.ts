@@ -2,17 +2,17 @@ import type { Document } from './bson.ts';
 import { COLLECTIONS, collectionOf, DATABASE } from './collections.ts';
 import { find, type Run } from './commands.ts';
 
-/** The command that inserts a key. */
+/** Builds the command that inserts a key. */
 export function insert(key: unknown, value: unknown): Document {
   return { insert: collectionOf(key), documents: [{ _id: key, value }] };
 }
 
-/** The command that changes a key, if it exists and its document matches `condition`. */
+/** Builds the command that updates a key, if it exists and its document matches `condition`. */
 export function update(key: unknown, change: Document, condition: Document = {}): Document {
   return { update: collectionOf(key), updates: [{ q: { _id: key, ...condition }, u: change }] };
 }
 
-/** The command that changes a key, and creates it if necessary. */
+/** Builds the command that updates a key, and creates it if necessary. */
 export function upsert(key: unknown, change: Document): Document {
   return { update: collectionOf(key), updates: [{ q: { _id: key }, u: change, upsert: true }] };
 }

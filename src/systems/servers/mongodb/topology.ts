@@ -5,7 +5,7 @@ import type { Endpoint } from './connection.ts';
 export interface ReplicaSet {
   readonly name: string;
   readonly port: number;
-  /** Its role in a sharded cluster, as mongod's flag spells it. */
+  /** The set's role in a sharded cluster, spelled as mongod's flag. */
   readonly role?: 'configsvr' | 'shardsvr';
 }
 
@@ -21,8 +21,8 @@ export const SHARDS: readonly ReplicaSet[] = [
 
 const UNSHARDED: ReplicaSet = { name: 'rs', port: CLIENT_PORT };
 
-/** Two routers are the fewest of which one can have a stale routing table, or recover the other's commit. */
-const ROUTERS = 2;
+/** With two routers, one can have a stale routing table, or recover a commit that the other started. */
+const ROUTER_COUNT = 2;
 
 /** The replica sets that hold the workload's documents. */
 export function dataSets(topology: string): readonly ReplicaSet[] {
@@ -36,7 +36,7 @@ export function replicaSets(topology: string): readonly ReplicaSet[] {
 
 /** Whether a node runs a mongos. */
 export function hasRouter(topology: string, { number }: NodeSite): boolean {
-  return topology === 'sharded' && number <= ROUTERS;
+  return topology === 'sharded' && number <= ROUTER_COUNT;
 }
 
 /** The member of a replica set on a node. */
@@ -44,19 +44,19 @@ export function memberOn({ address }: NodeSite, { port }: ReplicaSet): Endpoint 
   return { address, port };
 }
 
-/** The members of a replica set, beginning with the one on `first`. */
+/** The members of a replica set, beginning with the member on the node `first`. */
 export function membersOf(set: ReplicaSet, nodes: readonly NodeSite[], first?: NodeSite): Endpoint[] {
   return rotated(nodes, first).map((node) => memberOn(node, set));
 }
 
-/** The servers that clients may connect to, in the order in which a client of `first` tries them. */
+/** The servers that clients may connect to, beginning at the node `first`. */
 export function entryPoints(topology: string, nodes: readonly NodeSite[], first?: NodeSite): Endpoint[] {
   return rotated(nodes, first)
     .filter((node) => topology !== 'sharded' || hasRouter(topology, node))
     .map(({ address }) => ({ address, port: CLIENT_PORT }));
 }
 
-/** A replica set as `--configdb` and `addShard` name it. */
+/** A replica set's seed list, in the format of `--configdb` and `addShard`. */
 export function seedList({ name, port }: ReplicaSet, nodes: readonly NodeSite[]): string {
   return `${name}/${nodes.map(({ address }) => `${address}:${port}`).join(',')}`;
 }

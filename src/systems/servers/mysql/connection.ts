@@ -4,7 +4,7 @@ import type { Login } from '../shared/sql/login.ts';
 import type { SqlSession } from '../shared/sql/session.ts';
 import type { NodeSite } from '../toolkit.ts';
 
-/** Time limit of a connection attempt, ms. */
+/** The connection timeout, in ms. */
 const CONNECT_TIMEOUT = 3_000;
 
 /**
@@ -34,7 +34,7 @@ export async function openSession(
     bigIntAsNumber: true,
     ...login,
   });
-  // Each query reports its own error.
+  // Ignore connection-level error events: each query reports its own error.
   connection.on('error', () => {});
   return sessionOn(connection, setup);
 }

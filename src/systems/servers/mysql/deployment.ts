@@ -22,7 +22,7 @@ import {
 import { INIT_FILE, openSession } from './connection.ts';
 import type { Settings } from './parameters.ts';
 
-/** MariaDB also installs a `mysqld`, but only MySQL has `ibd2sdi`. */
+/** MariaDB also installs a `mysqld`. Requiring `ibd2sdi`, which only MySQL has, tells the two apart. */
 const MYSQLD: ServerBinary = {
   binary: 'mysqld',
   beside: ['../bin/ibd2sdi'],
@@ -31,12 +31,12 @@ const MYSQLD: ServerBinary = {
   version: ['mysqld', '--version'],
 };
 
-/** Flags of both the initialization and the server. `loose` marks flags that some versions lack. */
+/** Flags for both the initialization and the server. The `loose` prefix makes versions that lack a flag ignore it. */
 const COMMON_FLAGS = [
-  // Each run copies the redo log. With a smaller log or buffer pool, the initialization takes minutes.
+  // Keep the redo log small, because each run copies it. With an even smaller log or buffer pool, initialization takes minutes.
   '--loose-innodb-redo-log-capacity=32M',
   '--performance-schema=OFF',
-  // Threads take turns in virtual time, so a thread that spins only wastes CPU time.
+  // Disable spinning: threads run one at a time in virtual time, so a spin loop only wastes CPU time.
   '--innodb-sync-spin-loops=0',
   '--innodb-spin-wait-delay=0',
   '--innodb-log-spin-cpu-pct-hwm=0',
@@ -47,10 +47,10 @@ const COMMON_FLAGS = [
   '--loose-sha256-password-auto-generate-rsa-keys=OFF',
 ];
 
-/** One MySQL server. */
+/** Deploys a single MySQL server. */
 export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { isolation } = parameters as Settings;
-  const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
+  const userFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
   const driver = mysqlDriver((node) => openSession(node, [setIsolation(isolation)]));
   const deployment: ProcessDeployment = {
     requires: [MYSQLD],
@@ -59,7 +59,7 @@ export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeploymen
     user: 'nobody',
     startsWithin: 120 * SECOND,
     files: () => ({ 'init.sql': INIT_FILE }),
-    processes: (node) => [{ name: 'mysql', command: ['mysqld', ...flags(node), ...ownFlags] }],
+    processes: (node) => [{ name: 'mysql', command: ['mysqld', ...flags(node), ...userFlags] }],
     bootstrap,
     ready: (node) => withSession(openSession(node), async () => true),
     wallClock: { ask: serverTime, granularity: MILLISECOND },
@@ -70,14 +70,14 @@ export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeploymen
   return withLongTransactions(deployment, parameters, longTransactionsOf(openSession));
 }
 
-function folderOf({ data }: NodeSite): string {
+function dataDirOf({ data }: NodeSite): string {
   return join(data, 'mysql');
 }
 
 function flags(node: NodeSite): string[] {
   return [
     '--no-defaults',
-    `--datadir=${folderOf(node)}`,
+    `--datadir=${dataDirOf(node)}`,
     ...COMMON_FLAGS,
     `--socket=${join(node.home, 'mysql.sock')}`,
     `--pid-file=${join(node.home, 'mysql.pid')}`,
@@ -92,11 +92,11 @@ function flags(node: NodeSite): string[] {
 
 async function bootstrap(cluster: Cluster): Promise<void> {
   const node = cluster.nodes[0]!;
-  const folder = folderOf(node);
+  const dataDir = dataDirOf(node);
   await cluster.run(
     node.id,
-    ['mysqld', '--no-defaults', '--initialize-insecure', `--datadir=${folder}`, ...COMMON_FLAGS],
-    { makes: folder },
+    ['mysqld', '--no-defaults', '--initialize-insecure', `--datadir=${dataDir}`, ...COMMON_FLAGS],
+    { makes: dataDir },
   );
   await cluster.start(node.id);
   await cluster.ready(node.id);

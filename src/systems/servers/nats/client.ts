@@ -7,15 +7,19 @@ import type { Settings } from './parameters.ts';
 import { dequeue, QUEUE } from './queue.ts';
 import { STREAM } from './stream.ts';
 
-/** Errors of JetStream (by their numbers) and its client. Any other leaves the outcome open. */
+/**
+ * Known errors of JetStream (by error code) and its client library. After any other error, the outcome of a write is
+ * indeterminate.
+ */
 export const ERRORS: readonly ServerError[] = [
-  // The leader compares with what it has proposed too, which may yet come to nothing: so this says nothing of the value.
+  // A wrong expected sequence number. This is a conflict, not a mismatch: the leader also compares against messages
+  // that it has only proposed, so the error says nothing about the register's value.
   { match: '10071', name: 'conflict', definite: true },
-  // These are errors of the JetStream API. The server does not define their meaning for a publish.
+  // These errors belong to the JetStream API, and the server does not define their meaning for a publish.
   { match: '10008', name: 'unavailable', ...NOW_INDETERMINATE },
   { match: '10039', name: 'not-enabled', ...NOW_INDETERMINATE },
   { match: '10076', name: 'not-enabled', ...NOW_INDETERMINATE },
-  // Nobody listened for the request.
+  // No subscriber received the request.
   { match: '503', name: 'no-responders', definite: true },
   { match: 'TIMEOUT', name: 'timeout', definite: false },
   { match: 'CONNECTION_REFUSED', name: 'connection-refused', definite: true },
@@ -34,16 +38,19 @@ interface StreamInfo {
   readonly state: { readonly last_seq: number; readonly subjects?: Readonly<Record<string, number>> };
 }
 
-/** Registers and a set in one replicated stream: of each subject the last message, as in a key-value bucket. And a queue in another. */
+/**
+ * A JetStream client. Registers and the set share one replicated stream, which keeps the last message of each subject,
+ * as a key-value bucket does. The queue is a separate stream.
+ */
 export class NatsClient extends ConnectedClient<NatsConnection> {
   private readonly timeout: number;
 
-  private readonly confirms: boolean;
+  private readonly confirmsReads: boolean;
   private readonly padding: number;
 
   constructor(context: ServerClientContext, { reads, padding }: Pick<Settings, 'reads' | 'padding'>) {
     super(context, ERRORS);
-    this.confirms = reads === 'confirmed';
+    this.confirmsReads = reads === 'confirmed';
     this.padding = padding;
     this.timeout = context.timeout / 1e6;
   }
@@ -68,7 +75,7 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     const register = `${STREAM}.register.${key}`;
     switch (f) {
       case 'read':
-        if (this.confirms && key !== undefined) return this.confirmedRead(connection, register);
+        if (this.confirmsReads && key !== undefined) return this.confirmedRead(connection, register);
         return {
           type: 'ok',
           value:
@@ -82,12 +89,12 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
         return { type: 'ok' };
       case 'cas': {
         const [from, to] = value as readonly [unknown, unknown];
-        const found = await this.read(connection, register);
-        // The leader was asked, which may be one no longer: a plain mismatch would claim that the value was another.
-        if (found.value !== from) return { type: 'fail', error: 'unconfirmed-mismatch' };
+        const current = await this.read(connection, register);
+        // The response may come from a deposed leader, so do not report `mismatch`, which would assert that the value differed.
+        if (current.value !== from) return { type: 'fail', error: 'unconfirmed-mismatch' };
         attempt.changes = true;
         await this.publish(connection, register, to, {
-          'Nats-Expected-Last-Subject-Sequence': String(found.sequence),
+          'Nats-Expected-Last-Subject-Sequence': String(current.sequence),
         });
         return { type: 'ok' };
       }
@@ -106,7 +113,7 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     }
   }
 
-  /** The value of a register, and the number of the message that set it; null and 0 where it was never written. */
+  /** Reads a register's value and the sequence number of the message that set it. Returns null and 0 if it was never written. */
   private async read(
     connection: NatsConnection,
     subject: string,
@@ -126,7 +133,7 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     }
   }
 
-  /** Writes back what it has read, on condition that the register is unchanged. This leaves its value as it is. */
+  /** Reads a register, and confirms the read by writing the same value back on condition that the register is unchanged. */
   private async confirmedRead(connection: NatsConnection, subject: string): Promise<Completion> {
     const { value, sequence } = await this.read(connection, subject);
     await this.publish(connection, subject, value, {
@@ -135,9 +142,12 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     return { type: 'ok', value };
   }
 
-  /** Each element has a subject of its own, and the leader of the stream knows all subjects. */
+  /**
+   * Reads the set by listing the stream's subjects, one per element. A confirmed read first publishes a barrier
+   * message, to detect a response from a deposed leader.
+   */
   private async readSet(connection: NatsConnection): Promise<number[]> {
-    const barrier = this.confirms
+    const barrier = this.confirmsReads
       ? ((await this.publish(connection, `${STREAM}.barrier`, null)) as { readonly seq: number })
       : undefined;
     const { state } = await this.ask<StreamInfo>(connection, `$JS.API.STREAM.INFO.${STREAM}`, {

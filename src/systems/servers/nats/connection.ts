@@ -6,10 +6,10 @@ export const NATS: NpmPackage = { name: 'nats', version: '2.29.3', oldest: '2.15
 
 export const CLIENT_PORT = 4222;
 
-/** How long a connection may take to come about (ms): within one network, an age. */
+/** The connection timeout in ms. It is generous for a local network. */
 const CONNECT_TIMEOUT = 3_000;
 
-/** An open connection to one server, which stays with it and is over when it breaks. */
+/** Connects to one server. The connection never reconnects or fails over to another server. */
 export async function connect({ address }: NodeSite): Promise<NatsConnection> {
   const nats = await import('nats');
   return nats.connect({
@@ -21,25 +21,25 @@ export async function connect({ address }: NodeSite): Promise<NatsConnection> {
   });
 }
 
-/** The error by which the server refuses a request. */
+/** An error response from JetStream. */
 export class JetStreamError extends Error {
-  /** JetStream's own number of the error. */
+  /** JetStream's error code. */
   readonly code: string;
 
-  constructor({ err_code: code, description }: ErrorAnswer) {
+  constructor({ err_code: code, description }: ErrorResponse) {
     super(`JetStream: ${description}`);
     this.code = String(code);
   }
 }
 
-interface ErrorAnswer {
+interface ErrorResponse {
   readonly err_code: number;
   readonly description: string;
 }
 
 /**
- * Sends one request and gives the answer, JSON both. JetStream's interface is nothing but such requests; the library's
- * own layer over it would try again by itself.
+ * Sends one JSON request and returns the JSON response. The JetStream API consists only of such requests. The library's
+ * JetStream layer is not used, because it retries automatically.
  */
 export async function ask<T>(
   connection: NatsConnection,
@@ -56,10 +56,13 @@ export async function ask<T>(
   },
 ): Promise<T> {
   const nats = await import('nats');
-  const sent = nats.headers();
-  for (const [name, value] of Object.entries(headers)) sent.set(name, value);
-  const answer = await connection.request(subject, paddedJson(request, padding), { timeout, headers: sent });
-  const result = answer.json<T & { readonly error?: ErrorAnswer }>();
+  const messageHeaders = nats.headers();
+  for (const [name, value] of Object.entries(headers)) messageHeaders.set(name, value);
+  const response = await connection.request(subject, paddedJson(request, padding), {
+    timeout,
+    headers: messageHeaders,
+  });
+  const result = response.json<T & { readonly error?: ErrorResponse }>();
   if (result.error !== undefined) throw new JetStreamError(result.error);
   return result;
 }

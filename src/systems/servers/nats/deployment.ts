@@ -15,18 +15,18 @@ import { integrityOf, maintenanceOf } from './maintenance.ts';
 import type { Settings } from './parameters.ts';
 import { QUEUE } from './queue.ts';
 import { equalReplicas, MONITOR_PORT } from './replicas.ts';
-import { leadsStream, makeStream, STREAM } from './stream.ts';
+import { leadsStream, STREAM, startWithStream } from './stream.ts';
 
 const PEER_PORT = 6222;
 const STARTS_WITHIN = 60 * SECOND;
 
-/** The most that JetStream allows. */
+/** The highest replication factor that JetStream allows. */
 const MAX_REPLICAS = 5;
 
 export function natsDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
   const isSynced = parameters.sync === 'always';
-  const own = ownSettings(parameters);
-  if (isSynced) own.unshift(['jetstream.sync_interval', 'always']);
+  const userSettings = ownSettings(parameters);
+  if (isSynced) userSettings.unshift(['jetstream.sync_interval', 'always']);
   const queue = workload === 'queue';
   const stream = queue ? QUEUE : STREAM;
   return {
@@ -40,31 +40,35 @@ export function natsDeployment({ workload, parameters }: DeployOptions): Process
     ],
     npm: [NATS],
     nodes: { default: 3, min: 3, max: MAX_REPLICAS },
-    // A leader that lost its majority steps down after ten seconds, and then others must still agree on the stream.
+    // A leader without a majority steps down after ten seconds, and the other servers must then elect a new stream leader.
     defaults: { settle: 30 * SECOND },
     startsWithin: STARTS_WITHIN,
-    files: (node, nodes) => ({ 'nats.conf': configuration(node, nodes, own) }),
+    files: (node, nodes) => ({ 'nats.conf': configuration(node, nodes, userSettings) }),
     processes: ({ home }) => [
       { name: 'nats', command: ['nats-server', '--config', join(home, 'nats.conf')] },
     ],
-    bootstrap: (cluster) => makeStream(cluster, { queue, startsWithin: STARTS_WITHIN }),
+    bootstrap: (cluster) => startWithStream(cluster, { queue, startsWithin: STARTS_WITHIN }),
     ready: async ({ address }) => (await ask(`http://${address}:${MONITOR_PORT}/varz`)).ok,
     leads: (node) => leadsStream(node, stream),
     maintenance: maintenanceOf(stream),
-    // The replicas of a work queue remove acknowledged messages independently.
+    // Do not compare the replicas of a work queue, because they remove acknowledged messages independently.
     integrity: { ...integrityOf(stream), ...(!queue && { 'equal-replicas': equalReplicas(stream) }) },
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) => new NatsClient(context, parameters as Settings),
   };
 }
 
-/** The time as the server sees it. */
+/** Reads the server's wall clock. */
 async function serverTime({ address }: NodeSite): Promise<Nanos> {
   const { text } = await ask(`http://${address}:${MONITOR_PORT}/varz`);
   return Date.parse((JSON.parse(text) as { readonly now: string }).now) * 1e6;
 }
 
-function configuration(node: NodeSite, nodes: readonly NodeSite[], own: readonly [string, string][]): string {
+function configuration(
+  node: NodeSite,
+  nodes: readonly NodeSite[],
+  userSettings: readonly [string, string][],
+): string {
   const routes = nodes
     .filter(({ id }) => id !== node.id)
     .map(({ address }) => `nats://${address}:${PEER_PORT}`);
@@ -76,15 +80,15 @@ function configuration(node: NodeSite, nodes: readonly NodeSite[], own: readonly
     jetstream: { store_dir: join(node.data, 'nats'), max_mem: 64 << 20, max_file: 256 << 20 },
     cluster: { name: 'momus', host: node.address, port: PEER_PORT, routes },
   };
-  // `jetstream.sync_interval` is a setting in the block `jetstream`.
-  for (const [path, text] of own) {
+  // A dotted name is a path: `jetstream.sync_interval` is the setting `sync_interval` in the block `jetstream`.
+  for (const [path, text] of userSettings) {
     const names = path.split('.');
     const name = names.pop()!;
     let block = settings;
     for (const outer of names) block = block[outer] = { ...(block[outer] as object) };
     block[name] = /^(\d+|true|false)$/.test(text) ? JSON.parse(text) : text;
   }
-  // Its configuration language takes JSON.
+  // The NATS configuration format accepts JSON values.
   return Object.entries(settings)
     .map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
     .join('');

@@ -1,8 +1,8 @@
 import type { IntegrityCheck, MaintenanceOperation, NodeSite } from '../toolkit.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
 
-/** How long a server may take to respond, ms. */
-const PATIENCE = 2_000;
+/** The request timeout, in ms. */
+const REQUEST_TIMEOUT = 2_000;
 
 const STREAM_NOT_FOUND = '10059';
 
@@ -54,7 +54,7 @@ export function integrityOf(stream: string): Readonly<Record<string, IntegrityCh
 async function request<T>(node: NodeSite, subject: string, body: object = {}): Promise<T> {
   const connection = await connect(node);
   try {
-    return await ask<T>(connection, `$JS.API.${subject}`, body, { timeout: PATIENCE });
+    return await ask<T>(connection, `$JS.API.${subject}`, body, { timeout: REQUEST_TIMEOUT });
   } finally {
     await connection.close();
   }

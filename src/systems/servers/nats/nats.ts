@@ -11,7 +11,7 @@ const LAZY_SYNC: Weakness = {
   after: ['power loss'],
 };
 
-/** The definition of a stream is not synced either. */
+/** A stream's definition is not synced either, so a power loss can lose the whole stream. */
 const LOST_STREAM: Weakness = { ...LAZY_SYNC, anomalies: ['corrupt-state'], message: /stream-exists/ };
 
 export const nats: System = {
@@ -47,7 +47,7 @@ export const nats: System = {
     (new Map(ownSettings(parameters)).get('jetstream.sync_interval') ?? parameters.sync) === 'always'
       ? []
       : [LAZY_SYNC, LOST_STREAM],
-  // Blocks of messages, of a stream and of its Raft log.
+  // Message block files, of both a stream and its Raft log.
   checksummedFiles: '*.blk',
   module: import.meta.url,
   worlds: ['linux', 'virtual', 'running'],

@@ -1,12 +1,12 @@
 import { PADDING } from '../shared/padding.ts';
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../toolkit.ts';
 
-const JUDGED = ['linearizable', 'eventual'] as const;
+const MODELS = ['linearizable', 'eventual'] as const;
 
 export const PARAMETERS = {
   'judged-as': {
     type: 'choice',
-    of: JUDGED,
+    of: MODELS,
     default: 'linearizable',
     about:
       'the consistency model to check for registers and the set: eventual permits stale reads, but no lost writes',
@@ -29,4 +29,4 @@ export const PARAMETERS = {
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
-export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof JUDGED)[number] };
+export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof MODELS)[number] };

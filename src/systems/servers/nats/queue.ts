@@ -2,16 +2,16 @@ import type { NatsConnection } from 'nats';
 import { type Completion, SECOND } from '../toolkit.ts';
 import { ask, JetStreamError } from './connection.ts';
 
-/** The stream that is a queue, and its only subject: what was taken from it and acknowledged is gone. */
+/** The name of the work queue stream and of its only subject. A message is removed once a consumer acknowledges it. */
 export const QUEUE = 'momus-queue';
 
 /** The consumer that all clients share. */
 const CONSUMER = 'momus';
 
-/** After how long a message that was taken but not acknowledged is given to another. */
+/** A delivered message is redelivered if it is not acknowledged within this time. */
 const ACK_WAIT = 2 * SECOND;
 
-/** Status of an answer that brings no message: there is none that could be given now. */
+/** The response status when no message is available for delivery. */
 const NO_MESSAGES = 404;
 
 const CONSUMER_EXISTS = '10148';
@@ -27,8 +27,8 @@ export function queueSettings(replicas: number) {
   };
 }
 
-/** Makes the consumer; the stream must be there. */
-export async function makeConsumer(connection: NatsConnection, timeout: number): Promise<void> {
+/** Creates the consumer. The stream must already exist. */
+export async function createConsumer(connection: NatsConnection, timeout: number): Promise<void> {
   const config = {
     durable_name: CONSUMER,
     ack_policy: 'explicit',
@@ -44,32 +44,32 @@ export async function makeConsumer(connection: NatsConnection, timeout: number):
 }
 
 /**
- * Takes a message and acknowledges it. If the acknowledgement is lost the message comes again. What another client has
- * taken and not yet acknowledged may come back, so the queue is empty only when there is none of that either.
+ * Receives a message and acknowledges it. If the acknowledgement is lost, the message is redelivered. Reports `empty`
+ * only if no message is pending or unacknowledged, because another client's unacknowledged message may be redelivered.
  */
 export async function dequeue(connection: NatsConnection, timeout: number): Promise<Completion> {
   const request = JSON.stringify({ batch: 1, no_wait: true });
-  const next = `$JS.API.CONSUMER.MSG.NEXT.${QUEUE}.${CONSUMER}`;
-  // A message comes with its own subject, by which the library's shared inbox would not know it.
-  const message = await connection.request(next, request, { timeout, noMux: true });
+  const nextSubject = `$JS.API.CONSUMER.MSG.NEXT.${QUEUE}.${CONSUMER}`;
+  // Use `noMux`: a delivered message keeps its original subject, so the library's shared inbox could not match it to the request.
+  const message = await connection.request(nextSubject, request, { timeout, noMux: true });
   if (message.headers === undefined || message.headers.code === 0) {
     const value = message.json<unknown>();
     message.respond('+ACK');
-    // It was delivered, whatever becomes of the acknowledgement.
+    // Ignore errors: the message was delivered, whether or not the acknowledgement arrives.
     await connection.flush().catch(() => {});
     return { type: 'ok', value };
   }
   if (message.headers.code !== NO_MESSAGES)
     throw new Error(`JetStream: ${message.headers.code} ${message.headers.description}`);
-  const info = `$JS.API.CONSUMER.INFO.${QUEUE}.${CONSUMER}`;
-  const left = await ask<Left>(connection, info, {}, { timeout });
-  const empty = left.num_pending === 0 && left.num_ack_pending === 0;
+  const infoSubject = `$JS.API.CONSUMER.INFO.${QUEUE}.${CONSUMER}`;
+  const consumer = await ask<ConsumerInfo>(connection, infoSubject, {}, { timeout });
+  const empty = consumer.num_pending === 0 && consumer.num_ack_pending === 0;
   return { type: 'fail', error: empty ? 'empty' : 'none-ready' };
 }
 
-interface Left {
-  /** Messages that nobody was given yet. */
+interface ConsumerInfo {
+  /** The number of messages that have not been delivered yet. */
   readonly num_pending: number;
-  /** Messages that somebody was given and has not acknowledged. */
+  /** The number of messages that have been delivered but not acknowledged. */
   readonly num_ack_pending: number;
 }

@@ -4,9 +4,9 @@ import { type IntegrityCheck, type NodeSite, thrownBy } from '../toolkit.ts';
 
 export const MONITOR_PORT = 8222;
 
-/** A replica may still be catching up, so the replicas are compared several times. */
-const TRIES = 10;
-const BETWEEN_TRIES = 1_000;
+/** How many times the replicas are compared, since one may still be catching up, and the pause between comparisons in ms. */
+const MAX_TRIES = 10;
+const RETRY_DELAY = 1_000;
 
 interface StreamState {
   readonly messages: number;
@@ -18,31 +18,34 @@ interface Replica extends StreamState {
 }
 
 /** The response of `/jsz?streams=true`, which a server answers from its own store. */
-interface Monitored {
+interface JszResponse {
   readonly account_details?: readonly {
     readonly stream_detail?: readonly { readonly name: string; readonly state: StreamState }[];
   }[];
 }
 
-/** Clients only read from the leader, so they would notice a follower's loss only after its election. `pause`: between comparisons, ms. */
-export function equalReplicas(stream: string, pause = BETWEEN_TRIES): IntegrityCheck {
+/**
+ * Checks that all replicas of a stream agree. Clients read only from the leader, so they would notice a follower's data
+ * loss only after that follower is elected. `pause` is the time between comparisons, in ms.
+ */
+export function equalReplicas(stream: string, pause = RETRY_DELAY): IntegrityCheck {
   return {
     about: 'replicas that have reached the same sequence number have the same number of messages',
     async check(nodes) {
-      let [before, now]: (string | undefined)[] = [];
+      let [previousDifference, difference]: (string | undefined)[] = [];
       let problems: string[] = [];
-      for (let i = 0; i < TRIES; i++) {
+      for (let i = 0; i < MAX_TRIES; i++) {
         const replicas = await Promise.allSettled(nodes.map((node) => stateOf(node, stream)));
-        const states = replicas.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-        problems = replicas.flatMap((one, n) =>
-          one.status === 'rejected' ? [`${nodes[n]!.id}: ${thrownBy(one.reason).error}`] : [],
+        const states = replicas.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+        problems = replicas.flatMap((result, n) =>
+          result.status === 'rejected' ? [`${nodes[n]!.id}: ${thrownBy(result.reason).error}`] : [],
         );
-        [before, now] = [now, differenceIn(states)];
+        [previousDifference, difference] = [difference, differenceIn(states)];
         const isAtOneSequence = states.every((state) => state.last_seq === states[0]!.last_seq);
-        if (now === undefined && isAtOneSequence && states.length === nodes.length) return null;
+        if (difference === undefined && isAtOneSequence && states.length === nodes.length) return null;
         await sleep(pause);
       }
-      if (now !== undefined && now === before) return now;
+      if (difference !== undefined && difference === previousDifference) return difference;
       if (problems.length > 0) throw new Error(`not every replica could be read (${problems.join('; ')})`);
       throw new Error('the replicas did not all settle at one sequence number');
     },
@@ -62,7 +65,9 @@ function differenceIn(states: readonly Replica[]): string | undefined {
 
 async function stateOf({ id, address }: NodeSite, stream: string): Promise<Replica> {
   const { text } = await ask(`http://${address}:${MONITOR_PORT}/jsz?accounts=true&streams=true`);
-  const streams = (JSON.parse(text) as Monitored).account_details?.flatMap((one) => one.stream_detail ?? []);
+  const streams = (JSON.parse(text) as JszResponse).account_details?.flatMap(
+    (account) => account.stream_detail ?? [],
+  );
   const state = streams?.find(({ name }) => name === stream)?.state;
   if (state === undefined) throw new Error('the server has no replica of the stream');
   return { ...state, node: id };

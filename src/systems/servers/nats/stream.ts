@@ -1,29 +1,32 @@
 import type { NatsConnection } from 'nats';
 import type { Cluster, NodeSite } from '../toolkit.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
-import { makeConsumer, queueSettings } from './queue.ts';
+import { createConsumer, queueSettings } from './queue.ts';
 
-/** The stream in which all but a queue lies, and the first word of all its subjects. */
+/** The name of the stream for registers and the set. It is also the first token of all its subjects. */
 export const STREAM = 'momus';
 
-/** How long a server may take to answer (ms). */
-const PATIENCE = 2_000;
+/** The request timeout, in ms. */
+const REQUEST_TIMEOUT = 2_000;
 
-/** Starts the servers, then makes the stream; a leader of all must be elected for that, so it is tried for a while. */
-export async function makeStream(
+/**
+ * Starts the servers and creates the stream. Creation needs an elected metadata leader, so it is retried until
+ * `startsWithin` elapses.
+ */
+export async function startWithStream(
   cluster: Cluster,
   { queue, startsWithin }: { readonly queue: boolean; readonly startsWithin: number },
 ): Promise<void> {
   const { nodes } = cluster;
   await Promise.all(nodes.map(({ id }) => cluster.start(id)));
   await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
-  const end = process.uptime() + startsWithin / 1e9;
+  const deadline = process.uptime() + startsWithin / 1e9;
   for (;;) {
     try {
       return await create(nodes[0]!, queue, nodes.length);
     } catch (error) {
-      // "jetstream is not enabled" and "no suitable peers" pass as the servers get to know each other.
-      if (process.uptime() > end) throw error;
+      // Errors such as "jetstream is not enabled" and "no suitable peers" are transient while the servers discover each other.
+      if (process.uptime() > deadline) throw error;
       await cluster.run(nodes[0]!.id, ['sleep', '0.3']);
     }
   }
@@ -47,7 +50,7 @@ async function create(node: NodeSite, queue: boolean, replicas: number): Promise
   const connection = await connect(node);
   try {
     await createStream(connection, settings);
-    if (queue) await makeConsumer(connection, PATIENCE);
+    if (queue) await createConsumer(connection, REQUEST_TIMEOUT);
   } finally {
     await connection.close();
   }
@@ -55,9 +58,9 @@ async function create(node: NodeSite, queue: boolean, replicas: number): Promise
 
 async function createStream(connection: NatsConnection, settings: { readonly name: string }): Promise<void> {
   try {
-    await ask(connection, `$JS.API.STREAM.CREATE.${settings.name}`, settings, { timeout: PATIENCE });
+    await ask(connection, `$JS.API.STREAM.CREATE.${settings.name}`, settings, { timeout: REQUEST_TIMEOUT });
   } catch (error) {
-    // An earlier attempt whose answer came too late.
+    // 10058 means that the stream exists: an earlier attempt succeeded, but its response arrived too late.
     if (!(error instanceof JetStreamError) || error.code !== '10058') throw error;
   }
 }
@@ -71,7 +74,7 @@ export async function leadsStream(node: NodeSite, stream: string): Promise<boole
       connection,
       `$JS.API.STREAM.INFO.${stream}`,
       {},
-      { timeout: PATIENCE },
+      { timeout: REQUEST_TIMEOUT },
     );
     return cluster?.leader === name;
   } finally {

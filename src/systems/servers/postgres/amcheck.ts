@@ -8,12 +8,15 @@ import { openSession } from './session.ts';
 /** The error codes data_corrupted and index_corrupted. */
 const CORRUPTION = ['XX001', 'XX002'];
 
-/** An interrupted concurrent build leaves an invalid index, which may be incomplete by design. */
+/**
+ * A query for a table's valid indexes. An interrupted concurrent build leaves an invalid index, which may be incomplete
+ * by design.
+ */
 const validIndexesOf = (table: string): string =>
   'SELECT relname FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid ' +
   `WHERE indrelid = '${table}'::regclass AND indisvalid AND indisready ORDER BY relname`;
 
-/** Runs the extension amcheck on the primary: on indexes, and from version 14 on tables too. */
+/** Runs the amcheck extension on the primary. It checks indexes and, from version 14 on, tables too. */
 export function amcheck(primary: PrimaryOf, workload: string): IntegrityCheck {
   return {
     about: 'amcheck finds no corruption in any table or index',
@@ -27,7 +30,10 @@ export function amcheck(primary: PrimaryOf, workload: string): IntegrityCheck {
   };
 }
 
-/** Describes the first corruption in the indexes of these tables, and with `checksRows` in their rows. Clients may work meanwhile. */
+/**
+ * Describes the first corruption found in the tables' indexes and, if `checksRows` is set, in their rows. Safe while
+ * clients run.
+ */
 export async function findCorruption(
   session: SqlSession,
   tables: readonly string[],
@@ -43,7 +49,7 @@ export async function findCorruption(
       const [problem] = await column(session, `SELECT msg FROM verify_heapam('${table}')`);
       if (problem !== undefined) return `table ${table}: ${problem}`;
     }
-    // bt_index_parent_check has reported healthy indexes in many releases, for example after a concurrent build.
+    // Avoid bt_index_parent_check: in many releases it reports healthy indexes as corrupt, for example after a concurrent build.
     for (const table of tables)
       for (const index of await column(session, validIndexesOf(table)))
         await session.query(`SELECT bt_index_check('${index}'::regclass${heapAllIndexed})`);

@@ -9,20 +9,23 @@ import { ERRORS } from './errors.ts';
 import { perform } from './operations.ts';
 import type { Settings } from './parameters.ts';
 
-/** The pause after a failed connection (ms). A server that is starting up forks a process for each attempt. */
+/**
+ * The pause after a failed connection attempt, in ms. It limits the load on a starting server, which forks a process
+ * per attempt.
+ */
 const RECONNECT_DELAY = 250;
 
-/** Where a client that came to this node finds the server that takes writes. */
+/** Returns the address of the server to which a client of `node` must send its writes. */
 export type FindPrimary = (node: NodeSite) => Promise<string>;
 
 export interface ClientOptions {
   readonly isolation: Settings['isolation'];
-  /** The workload whose operations it is asked for. */
+  /** The name of the workload that the client runs. */
   readonly workload: string;
   readonly login?: Login | undefined;
 }
 
-/** One transaction for each operation, on one connection. */
+/** Runs each operation as one transaction, on one connection. */
 export class PostgresClient extends ConnectedClient<Connection> {
   private readonly workload: string;
   private readonly begin: string;
@@ -36,7 +39,7 @@ export class PostgresClient extends ConnectedClient<Connection> {
   ) {
     super(context, ERRORS);
     this.workload = workload;
-    // A standby refuses to write. Without that word it would answer reads, with what is old.
+    // READ WRITE makes a standby reject the transaction. Otherwise the standby would serve stale reads.
     this.begin = `BEGIN ISOLATION LEVEL ${isolation.replace('-', ' ').toUpperCase()} READ WRITE`;
     this.primary = primary;
     this.login = login;
@@ -55,7 +58,10 @@ export class PostgresClient extends ConnectedClient<Connection> {
     connection.end().catch(() => {});
   }
 
-  /** A conflict ends only the transaction. Each new connection makes the server start a process. */
+  /**
+   * Keeps the connection after a serialization failure or deadlock, because each new connection makes the server fork a
+   * process.
+   */
   protected override survives(error: unknown): boolean {
     const { code } = error as { code?: string };
     return !this.context.legacyClients && (code === '40001' || code === '40P01');
@@ -67,17 +73,17 @@ export class PostgresClient extends ConnectedClient<Connection> {
     attempt: Attempt,
   ): Promise<Completion> {
     await connection.query(this.begin);
-    const done = await perform(connection, this.workload, operation).catch(async (error) => {
+    const completion = await perform(connection, this.workload, operation).catch(async (error) => {
       if (this.survives(error)) await connection.query('ROLLBACK');
       throw error;
     });
-    if (done.type === 'fail') {
+    if (completion.type === 'fail') {
       await connection.query('ROLLBACK');
-      return done;
+      return completion;
     }
-    // Before its commit is asked for, nothing of a transaction lasts.
+    // Until the commit is sent, the transaction cannot have taken effect.
     attempt.changes = operation.f !== 'read';
     await connection.query('COMMIT');
-    return done;
+    return completion;
   }
 }

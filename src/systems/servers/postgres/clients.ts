@@ -8,8 +8,9 @@ import type { ClusterOptions, PrimaryOf } from './options.ts';
 import { openSession } from './session.ts';
 
 /**
- * The tables are small, so the planner would ignore their indexes. The cost of a disabled scan would trigger JIT
- * compilation, a setting that older versions lack.
+ * Disables sequential scans, because the tables are so small that the planner would ignore their indexes. Also disables
+ * JIT, which the high cost of a disabled scan would trigger. Older versions have no `jit` setting, hence the query on
+ * `pg_settings`.
  */
 const PREFER_INDEXES =
   "SELECT set_config(name, 'off', false) FROM pg_settings WHERE name IN ('enable_seqscan', 'jit')";
@@ -46,7 +47,7 @@ function sqlDriver({ nodes }: ServerClientContext, options: ClusterOptions, prim
     connectToReplica: options.readsStandbys ? ({ address }) => open(address) : undefined,
     begin(access) {
       if (access === 'replica') return [`BEGIN ISOLATION LEVEL ${standbyLevel} READ ONLY`];
-      // READ WRITE fails on a server that a failover has turned into a standby.
+      // With failover, reads use READ WRITE too, so that they fail on a server that has become a standby.
       const mode = access === 'read' && !options.failsOver ? 'READ ONLY' : 'READ WRITE';
       return [`BEGIN ISOLATION LEVEL ${level} ${mode}`];
     },

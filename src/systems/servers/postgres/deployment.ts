@@ -2,17 +2,20 @@ import { withLongTransactions } from '../shared/sql/long-transactions.ts';
 import { type DeployOptions, ownSettings, type ProcessDeployment, UsageError } from '../toolkit.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
-import { patroniDeployment, primaryBy } from './patroni.ts';
+import { patroniDeployment, patroniPrimary } from './patroni.ts';
 import { tablesUsedBy } from './server.ts';
 import { openSession } from './session.ts';
 import { firstNode, singleDeployment } from './single.ts';
 import { streamingDeployment } from './streaming.ts';
 
-/** The prefix of settings that are storage parameters of the workload's tables. */
-const OF_TABLES = 'table.';
+/** A setting with this prefix, such as `table.fillfactor`, is a storage parameter of the workload's tables. */
+const TABLE_PREFIX = 'table.';
 
-/** At each start, PostgreSQL opens and closes this many descriptors to test the limit. The default of 1,000 takes 3,000 ptrace stops. */
-const FEW_FILES = { max_files_per_process: '128' };
+/**
+ * Lowers the file limit. At each start, PostgreSQL tests the limit by opening and closing that many descriptors, which
+ * takes 3,000 ptrace stops at the default of 1,000.
+ */
+const LOW_FILE_LIMIT = { max_files_per_process: '128' };
 
 export function postgresDeployment({
   workload,
@@ -23,17 +26,17 @@ export function postgresDeployment({
   const { isolation, replication, 'standby-reads': readsStandbys } = parameters as Settings;
   if (readsStandbys && (replication !== 'streaming' || workload !== 'sql'))
     throw new UsageError('postgres: standby-reads needs --param replication=streaming and --workload sql');
-  const own = ownSettings(parameters);
+  const userSettings = ownSettings(parameters);
   const options: ClusterOptions = {
     isolation,
     workload,
     settings: {
-      ...(!defaultFileLimit && FEW_FILES),
-      ...Object.fromEntries(own.filter(([name]) => !name.startsWith(OF_TABLES))),
+      ...(!defaultFileLimit && LOW_FILE_LIMIT),
+      ...Object.fromEntries(userSettings.filter(([name]) => !name.startsWith(TABLE_PREFIX))),
     },
     storage: Object.fromEntries(
-      own.flatMap(([name, value]) =>
-        name.startsWith(OF_TABLES) ? [[name.slice(OF_TABLES.length), value]] : [],
+      userSettings.flatMap(([name, value]) =>
+        name.startsWith(TABLE_PREFIX) ? [[name.slice(TABLE_PREFIX.length), value]] : [],
       ),
     ),
     readsStandbys,
@@ -44,7 +47,7 @@ export function postgresDeployment({
     : replication === 'streaming'
       ? streamingDeployment(options)
       : singleDeployment(options, legacyClients);
-  const primary = options.failsOver ? primaryBy : firstNode;
+  const primary = options.failsOver ? patroniPrimary : firstNode;
   return withLongTransactions(deployment, parameters, {
     connect: async (node, nodes) => openSession(await primary(node, nodes)),
     connectTo: ({ address }) => openSession(address),

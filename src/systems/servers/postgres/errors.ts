@@ -2,8 +2,8 @@ import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts'
 import { CONNECTION_ERRORS } from '../toolkit.ts';
 
 /**
- * Errors of PostgreSQL (by their codes) and its client. Every error before COMMIT is a definite failure, so `definite` applies only to the
- * COMMIT itself.
+ * Known errors of PostgreSQL (by SQLSTATE) and its client library. Every error before COMMIT is a definite failure, so
+ * `definite` applies only to the COMMIT itself.
  */
 export const ERRORS: readonly ServerError[] = [
   { match: '40001', name: 'serialization-failure', definite: true },
@@ -12,7 +12,7 @@ export const ERRORS: readonly ServerError[] = [
   { match: /in a hot standby|during recovery/, name: 'standby', ...NOW_INDETERMINATE },
   { match: '57P03', name: 'starting-up', definite: true },
   { match: '53300', name: 'too-many-connections', definite: true },
-  // Also the code of a PANIC while the WAL is written, when the commit record may already be on disk.
+  // A PANIC during a WAL write has this code too, and the commit record may then already be on disk.
   { match: '53100', name: 'disk-full', ...NOW_INDETERMINATE },
   // The server went down, perhaps after the commit.
   { match: '57P01', name: 'shutdown', definite: false },

@@ -5,11 +5,11 @@ import type { PrimaryOf } from './options.ts';
 import { tablesUsedBy } from './server.ts';
 import { openSession } from './session.ts';
 
-/** The ways to perform an operation, each a list of statements. */
-type Ways = readonly (readonly string[])[];
-type Statements = (table: string, session: SqlSession) => Ways | Promise<Ways>;
+/** Alternative ways to perform an operation. Each alternative is a list of statements. */
+type Alternatives = readonly (readonly string[])[];
+type Statements = (table: string, session: SqlSession) => Alternatives | Promise<Alternatives>;
 
-/** The routine operations of the manual's chapter on maintenance. All but `checkpoint` run on the primary. */
+/** Routine maintenance operations from the PostgreSQL manual. All except `checkpoint` run on the primary. */
 export function maintenanceOf(
   primary: PrimaryOf,
   workload: string,
@@ -24,8 +24,10 @@ export function maintenanceOf(
       const work = async (session: SqlSession): Promise<void> => {
         const table = random.pick(tablesUsedBy(workload));
         await runAll(session, random.pick(await statements(table, session)));
-        const found = checksIndexes ? await findCorruption(session, [table], { checksRows: false }) : null;
-        if (found !== null) reportCorruption(found);
+        const corruption = checksIndexes
+          ? await findCorruption(session, [table], { checksRows: false })
+          : null;
+        if (corruption !== null) reportCorruption(corruption);
       };
       await withSession(openSession(await primary(node, nodes)), work, signal);
     },
@@ -48,7 +50,7 @@ export function maintenanceOf(
     'build-index': onTable(
       'builds indexes without blocking writes, and verifies them with amcheck',
       async (table, session) => [
-        // Since version 12.
+        // This statement needs version 12 or later.
         [`REINDEX TABLE CONCURRENTLY ${table}`],
         await copyIndex(table, session),
       ],
@@ -57,7 +59,10 @@ export function maintenanceOf(
   };
 }
 
-/** Copies the table's secondary index, or else its primary key. The copy replaces an earlier copy. */
+/**
+ * Returns statements that build a copy of the table's secondary index, or else of its primary key. They replace any
+ * earlier copy.
+ */
 async function copyIndex(table: string, session: SqlSession): Promise<string[]> {
   const [definition] = await column(
     session,

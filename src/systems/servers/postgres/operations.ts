@@ -9,7 +9,7 @@ interface Transfer {
   readonly amount: number;
 }
 
-/** Performs an operation of a workload within the transaction that is open. `fail`: it is to be rolled back. */
+/** Performs a workload operation inside the connection's open transaction. After a `fail`, the caller must roll back. */
 export async function perform(
   connection: Connection,
   workload: string,
@@ -38,20 +38,20 @@ async function transact(
   workload: string,
   operations: readonly MicroOperation[],
 ): Promise<MicroOperation[]> {
-  const lists = workload === 'append';
-  const done: MicroOperation[] = [];
+  const usesLists = workload === 'append';
+  const results: MicroOperation[] = [];
   for (const [f, key, value] of operations) {
     if (f === 'r') {
-      const table = lists ? 'lists' : 'registers';
+      const table = usesLists ? 'lists' : 'registers';
       const { rows } = await connection.query(`SELECT value FROM ${table} WHERE key = $1`, [key]);
-      done.push([f, key, rows[0]?.value ?? (lists ? [] : null)]);
+      results.push([f, key, rows[0]?.value ?? (usesLists ? [] : null)]);
       continue;
     }
-    if (lists) await append(connection, key, value);
+    if (usesLists) await append(connection, key, value);
     else await write(connection, key, value);
-    done.push([f, key, value]);
+    results.push([f, key, value]);
   }
-  return done;
+  return results;
 }
 
 function append(connection: Connection, key: string, element: unknown): Promise<unknown> {
@@ -71,11 +71,11 @@ function write(connection: Connection, key: string, value: unknown): Promise<unk
 
 /** Reads both balances, then writes both, as an application would. */
 async function transfer(connection: Connection, { from, to, amount }: Transfer): Promise<Completion> {
-  const held = new Map(Object.entries(await balances(connection)));
-  const source = held.get(String(from)) ?? 0;
+  const current = new Map(Object.entries(await balances(connection)));
+  const source = current.get(String(from)) ?? 0;
   if (source < amount) return { type: 'fail', error: 'insufficient' };
   await setBalance(connection, from, source - amount);
-  await setBalance(connection, to, (held.get(String(to)) ?? 0) + amount);
+  await setBalance(connection, to, (current.get(String(to)) ?? 0) + amount);
   return { type: 'ok' };
 }
 

@@ -3,9 +3,9 @@ import type { ClientOptions } from './client.ts';
 
 /** Options that all topologies share. */
 export interface ClusterOptions extends ClientOptions {
-  /** Settings of postgresql.conf, including the user's. */
+  /** Settings for postgresql.conf, including the user's settings. */
   readonly settings: Readonly<Record<string, string>>;
-  /** The user's storage parameters of every table, such as `fillfactor`. */
+  /** Storage parameters that the user has set for every table, such as `fillfactor`. */
   readonly storage: Readonly<Record<string, string>>;
   /** Whether read-only transactions of the workload `sql` run on the client's own node. */
   readonly readsStandbys: boolean;

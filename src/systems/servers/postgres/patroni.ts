@@ -16,17 +16,17 @@ import { newClient } from './clients.ts';
 import { PG } from './connection.ts';
 import { maintenanceOf } from './maintenance.ts';
 import type { ClusterOptions } from './options.ts';
-import { answers, schemaFor, serverTime } from './server.ts';
+import { acceptsQueries, schemaFor, serverTime } from './server.ts';
 
 const REST_PORT = 8008;
 
-/** The lease of the primary, s: Patroni takes no less. */
+/** The TTL of the primary's lease, in seconds. This is the minimum that Patroni accepts. */
 const TTL = 20;
 
-/** How long the first election may take, s. */
-const PATIENCE = 90;
+/** How long the first election may take, in seconds. */
+const ELECTION_TIMEOUT = 90;
 
-/** On each node PostgreSQL under Patroni, and etcd, in which Patroni holds the primary's lease. */
+/** Each node runs PostgreSQL under Patroni, and an etcd member. Patroni stores the primary's lease in etcd. */
 export function patroniDeployment(options: ClusterOptions, synchronous: boolean): ProcessDeployment {
   return {
     requires: [
@@ -37,10 +37,10 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
     ],
     npm: [PG],
     nodes: { default: 3, min: 3, max: 7 },
-    // The lease of a lost primary runs out, then a standby is promoted, then the old primary is rewound.
+    // A failover is slow: the old primary's lease expires, a standby is promoted, and the old primary is rewound.
     defaults: { timeLimit: 60 * SECOND, settle: 45 * SECOND },
     user: 'nobody',
-    startsWithin: PATIENCE * SECOND,
+    startsWithin: ELECTION_TIMEOUT * SECOND,
     files: (node, nodes) => ({
       'patroni.yml': stringify(configuration(node, nodes, synchronous, options.settings)),
     }),
@@ -55,17 +55,17 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
         because: 'Patroni ends where it reaches no etcd while it starts',
       },
     ],
-    ready: answers,
+    ready: acceptsQueries,
     leads: async ({ address }) => (await ask(`http://${address}:${REST_PORT}/primary`)).ok,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
-    maintenance: maintenanceOf(primaryBy, options.workload),
-    integrity: { amcheck: amcheck(primaryBy, options.workload) },
-    newClient: (context) => newClient(context, options, primaryBy),
+    maintenance: maintenanceOf(patroniPrimary, options.workload),
+    integrity: { amcheck: amcheck(patroniPrimary, options.workload) },
+    newClient: (context) => newClient(context, options, patroniPrimary),
   };
 }
 
-/** The address of the primary, as Patroni on this node knows it. */
-export async function primaryBy({ address }: NodeSite): Promise<string> {
+/** The address of the primary, according to Patroni on this node. */
+export async function patroniPrimary({ address }: NodeSite): Promise<string> {
   const { text } = await ask(`http://${address}:${REST_PORT}/cluster`, {
     signal: AbortSignal.timeout(2_000),
   });
@@ -75,7 +75,10 @@ export async function primaryBy({ address }: NodeSite): Promise<string> {
   return leader.host;
 }
 
-/** Patroni takes some settings only from the cluster's configuration, so the user's are in both places. */
+/**
+ * Builds patroni.yml. `settings` appear in both the cluster-wide and the local section, because Patroni reads some
+ * settings only from the cluster-wide section.
+ */
 function configuration(
   node: NodeSite,
   nodes: readonly NodeSite[],
@@ -121,7 +124,7 @@ function configuration(
   };
 }
 
-/** Starts everything at once; whoever becomes the primary gets the tables. */
+/** Starts all nodes, then tries to create the tables on each node in turn until the primary accepts them. */
 async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
   const { nodes } = cluster;
   await Promise.all(nodes.map(({ id }) => cluster.start(id, { bootstrap: true })));
@@ -129,7 +132,7 @@ async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
   const create = nodes.map(({ address }) => `psql -h ${address} -U postgres -c "${schema}"`).join(' || ');
   await cluster.run(nodes[0]!.id, [
     'timeout',
-    String(PATIENCE),
+    String(ELECTION_TIMEOUT),
     'sh',
     '-c',
     `until ${create}; do sleep 0.5; done`,

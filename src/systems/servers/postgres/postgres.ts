@@ -3,8 +3,11 @@ import { postgresDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 import { TUNABLES } from './tunables.ts';
 
-/** The guarantees of each isolation level of PostgreSQL, whatever it is called there. */
-const PROMISES = {
+/**
+ * The consistency model that each PostgreSQL isolation level provides. The names differ: REPEATABLE READ is snapshot
+ * isolation.
+ */
+const GUARANTEES = {
   serializable: ['serializable'],
   'repeatable-read': ['snapshot-isolation'],
   'read-committed': ['read-committed'],
@@ -33,7 +36,7 @@ export const postgres: System = {
   },
   promises(parameters) {
     const { 'judged-as': level, 'standby-reads': readsStandbys } = parameters as Settings;
-    return PROMISES[readsStandbys && level === 'serializable' ? 'repeatable-read' : level];
+    return GUARANTEES[readsStandbys && level === 'serializable' ? 'repeatable-read' : level];
   },
   bugs: {},
   serves: {
@@ -45,12 +48,13 @@ export const postgres: System = {
   },
   parameters: PARAMETERS,
   tunables: TUNABLES,
-  // A run with standbys costs several times the CPU time, so a campaign has them only with --param replication.
+  // These variants have no standbys, which cost several times the CPU time. A campaign can add them with --param replication.
   variants: ['serializable', 'repeatable-read'].map((level) => ({
     isolation: level,
     'judged-as': level,
-    // With the defaults, most clients would wait for a second in each burst. And once maintenance has counted the few rows of a
-    // table, every read would scan it and take a predicate lock on all of it, which hides missing locks on single rows.
+    // With the default `deadlock_timeout`, most clients would wait for a second in each burst of conflicts. With the
+    // default `seq_page_cost`, every read would scan a small table once it has been analyzed, and take a predicate lock
+    // on the whole table. That would hide missing locks on single rows.
     settings: 'deadlock_timeout=10ms;seq_page_cost=100',
   })),
   worlds: ['linux', 'virtual', 'running'],

@@ -43,8 +43,8 @@ export function tablesOf(session: SqlSession): Promise<string[]> {
   return column(session, "SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY tablename");
 }
 
-/** Whether the server takes queries. */
-export async function answers({ address }: NodeSite): Promise<boolean> {
+/** Whether the server accepts queries. */
+export async function acceptsQueries({ address }: NodeSite): Promise<boolean> {
   const connection = await connect(address);
   try {
     await connection.query('SELECT 1');
@@ -54,7 +54,7 @@ export async function answers({ address }: NodeSite): Promise<boolean> {
   }
 }
 
-/** The time as the server sees it. */
+/** Reads the server's wall clock. */
 export async function serverTime({ address }: NodeSite): Promise<Nanos> {
   const connection = await connect(address);
   try {

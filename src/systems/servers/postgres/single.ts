@@ -15,11 +15,11 @@ import { newClient } from './clients.ts';
 import { PG } from './connection.ts';
 import { maintenanceOf } from './maintenance.ts';
 import type { ClusterOptions, PrimaryOf } from './options.ts';
-import { answers, schemaFor, serverTime } from './server.ts';
+import { acceptsQueries, schemaFor, serverTime } from './server.ts';
 
 export const firstNode: PrimaryOf = async (_node, nodes) => nodes[0]!.address;
 
-/** One PostgreSQL server. */
+/** Deploys a single PostgreSQL server. */
 export function singleDeployment(options: ClusterOptions, legacyClients = false): ProcessDeployment {
   return {
     requires: [POSTGRES],
@@ -33,8 +33,8 @@ export function singleDeployment(options: ClusterOptions, legacyClients = false)
       await startNewServer(cluster, cluster.nodes[0]!);
       await createTables(cluster, cluster.nodes[0]!, options);
     },
-    ready: answers,
-    leads: legacyClients ? answers : async () => true,
+    ready: acceptsQueries,
+    leads: legacyClients ? acceptsQueries : async () => true,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(firstNode, options.workload),
     integrity: { amcheck: amcheck(firstNode, options.workload) },
@@ -42,12 +42,12 @@ export function singleDeployment(options: ClusterOptions, legacyClients = false)
   };
 }
 
-export function folderOf({ data }: NodeSite): string {
+export function dataDirOf({ data }: NodeSite): string {
   return join(data, 'postgres');
 }
 
 function flags(node: NodeSite, { settings }: ClusterOptions): string[] {
-  return postgresFlags(folderOf(node), node.home, {
+  return postgresFlags(dataDirOf(node), node.home, {
     listen_addresses: node.address,
     hba_file: join(node.home, 'pg_hba.conf'),
     max_connections: '200',
@@ -55,11 +55,11 @@ function flags(node: NodeSite, { settings }: ClusterOptions): string[] {
   });
 }
 
-/** Creates an empty data directory and starts the server on it. */
+/** Initializes a data directory and starts the server on it. */
 export async function startNewServer(cluster: Cluster, node: NodeSite): Promise<void> {
-  const folder = folderOf(node);
-  const make = ['initdb', ...initdbFlags(folder)] as const;
-  await cluster.run(node.id, make, { makes: folder });
+  const dataDir = dataDirOf(node);
+  const initdb = ['initdb', ...initdbFlags(dataDir)] as const;
+  await cluster.run(node.id, initdb, { makes: dataDir });
   await cluster.start(node.id);
   await cluster.ready(node.id);
 }

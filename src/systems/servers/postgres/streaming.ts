@@ -5,13 +5,13 @@ import { type Cluster, type NodeSite, OPEN_TO_ALL, POSTGRES, type ProcessDeploym
 import type { ClusterOptions } from './options.ts';
 import { tablesOf } from './server.ts';
 import { openSession } from './session.ts';
-import { createTables, folderOf, singleDeployment, startNewServer } from './single.ts';
+import { createTables, dataDirOf, singleDeployment, startNewServer } from './single.ts';
 
-/** How often a standby is polled until it has caught up, and the time between polls in ms. */
-const POLLS = 50;
-const POLL_EVERY = 200;
+/** The maximum number of polls while waiting for a standby to catch up, and the polling interval in ms. */
+const MAX_POLLS = 50;
+const POLL_INTERVAL = 200;
 
-/** A primary on the first node, and a hot standby on every other node. There is no failover. */
+/** Deploys a primary on the first node, and a hot standby on every other node. There is no failover. */
 export function streamingDeployment(options: ClusterOptions): ProcessDeployment {
   const settings = { hot_standby_feedback: 'on', wal_retrieve_retry_interval: '1s', ...options.settings };
   const single = singleDeployment({ ...options, settings });
@@ -38,7 +38,7 @@ async function bootstrap(cluster: Cluster, options: ClusterOptions): Promise<voi
       'pg_basebackup',
       `--host=${primary.address}`,
       '--username=postgres',
-      `--pgdata=${folderOf(standby)}`,
+      `--pgdata=${dataDirOf(standby)}`,
       `--slot=${slot}`,
       '--checkpoint=fast',
       '--wal-method=stream',
@@ -47,7 +47,7 @@ async function bootstrap(cluster: Cluster, options: ClusterOptions): Promise<voi
     await cluster.start(standby.id);
     await cluster.ready(standby.id);
   }
-  // With synchronous replication, this commit needs a running standby.
+  // Create the tables last: with synchronous replication, the commit needs a running standby.
   await createTables(cluster, primary, options);
   for (const standby of standbys) (await openCaughtUp(standby, cluster.nodes)).close();
 }
@@ -56,10 +56,10 @@ async function bootstrap(cluster: Cluster, options: ClusterOptions): Promise<voi
 async function openCaughtUp(node: NodeSite, nodes: readonly NodeSite[]): Promise<SqlSession> {
   const primary = nodes[0]!;
   if (node.id === primary.id) return openSession(node.address);
-  for (let poll = 0; poll < POLLS; poll++) {
-    // The flush position may be inside a record, which replay never reaches. So each poll reads it again.
+  for (let poll = 0; poll < MAX_POLLS; poll++) {
+    // Read the flush position again for each poll: it may be in the middle of a record, and replay never stops there.
     const flushed = await valueAt(primary.address, 'pg_current_wal_flush_lsn()');
-    await sleep(POLL_EVERY);
+    await sleep(POLL_INTERVAL);
     const hasReplayed = await valueAt(node.address, `pg_last_wal_replay_lsn() >= '${flushed}'::pg_lsn`);
     if (hasReplayed === 'true') return openSession(node.address);
   }

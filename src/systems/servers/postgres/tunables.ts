@@ -1,7 +1,7 @@
 import { LONG_TRANSACTIONS_TUNABLE } from '../shared/sql/long-transactions.ts';
 import type { System } from '../toolkit.ts';
 
-/** Settings of versions 10 to 18 that make eviction, checkpoints, vacuum and lock promotion happen in a short run. */
+/** Settings that make eviction, checkpoints, vacuum and lock promotion happen within a short run. Valid in versions 10 to 18. */
 export const TUNABLES: NonNullable<System['tunables']> = {
   shared_buffers: ['1MB', '4MB', '32MB'],
   wal_buffers: ['64kB', '4MB'],
@@ -14,7 +14,7 @@ export const TUNABLES: NonNullable<System['tunables']> = {
   autovacuum_vacuum_threshold: [5, 50],
   vacuum_freeze_min_age: [0, 50_000_000],
   max_pred_locks_per_page: [2, 64],
-  // A small table then spans many pages, which are pruned as often as the full pages of a large one.
+  // With a low fill factor, a small table spans many pages, which are pruned as often as the full pages of a large table.
   'table.fillfactor': [10, 10, 50],
   ...LONG_TRANSACTIONS_TUNABLE,
 };

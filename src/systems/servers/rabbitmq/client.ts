@@ -4,12 +4,12 @@ import { type Attempt, NOW_INDETERMINATE, type ServerError } from '../shared/ser
 import { CONNECTION_ERRORS, type Completion, type Invocation, type ServerClientContext } from '../toolkit.ts';
 import { connect, QUEUE } from './connection.ts';
 
-/** Errors of RabbitMQ's client. Any other leaves the outcome of an enqueue open. */
+/** Known errors of RabbitMQ's client library. After any other error, the outcome of an enqueue is indeterminate. */
 const ERRORS: readonly ServerError[] = [
   { match: 'connect ETIMEDOUT', name: 'connect-timeout', definite: true },
   { match: 'unroutable', name: 'unroutable', definite: true },
   { match: 'message nacked', name: 'nacked', definite: false },
-  // The server that has the queue is down, or about to hand it over. It says nothing about a publish in progress.
+  // The server that hosts the queue is down, or is handing it over. A publish in progress may still have taken effect.
   { match: /\bNOT_FOUND\b/, name: 'not-found', ...NOW_INDETERMINATE },
   { match: /^channel (closed|ended)/i, name: 'connection-closed', definite: false },
   { match: 'Connection clos', name: 'connection-closed', definite: false },
@@ -22,7 +22,7 @@ interface Session {
   readonly channel: ConfirmChannel;
 }
 
-/** One queue. An enqueue waits for the publisher's confirm; a dequeue takes a message and acknowledges it. */
+/** A client for one queue. An enqueue waits for the publisher confirm. A dequeue gets a message and acknowledges it. */
 export class RabbitClient extends ConnectedClient<Session> {
   constructor(context: ServerClientContext) {
     super(context, ERRORS);
@@ -55,7 +55,7 @@ export class RabbitClient extends ConnectedClient<Session> {
         await publish(channel, value);
         return { type: 'ok' };
       case 'dequeue': {
-        // A message that was taken but not acknowledged goes back into the queue.
+        // The broker requeues a message that was delivered but not acknowledged.
         const message = await channel.get(QUEUE);
         if (message === false) return { type: 'fail', error: 'empty' };
         channel.ack(message);
@@ -67,15 +67,18 @@ export class RabbitClient extends ConnectedClient<Session> {
   }
 }
 
-/** Resolves once the message is confirmed: a quorum queue's by a majority of the replicas, a classic one's by each copy. */
+/**
+ * Publishes a message and waits for its confirm, which needs a majority of a quorum queue's replicas, or all copies of
+ * a classic queue.
+ */
 function publish(channel: ConfirmChannel, value: unknown): Promise<void> {
   return new Promise((resolve, reject) => {
     const content = Buffer.from(JSON.stringify(value));
-    // What finds no queue is confirmed all the same, but comes back before that.
-    const comesBack = () => reject(new Error('unroutable'));
-    channel.once('return', comesBack);
+    // The broker confirms an unroutable message too, but returns it first.
+    const onReturn = () => reject(new Error('unroutable'));
+    channel.once('return', onReturn);
     channel.sendToQueue(QUEUE, content, { persistent: true, mandatory: true }, (error) => {
-      channel.off('return', comesBack);
+      channel.off('return', onReturn);
       if (error) reject(error);
       else resolve();
     });

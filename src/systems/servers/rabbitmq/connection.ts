@@ -14,7 +14,7 @@ export const QUEUE_KINDS = ['quorum', 'classic', 'mirrored'] as const;
 
 export type QueueKind = (typeof QUEUE_KINDS)[number];
 
-/** How long a connection may take to come about (ms): within one network, an age. */
+/** The connection timeout in ms. It is generous for a local network. */
 const CONNECT_TIMEOUT = 5_000;
 
 /** The name of a server's Erlang node. */
@@ -22,27 +22,27 @@ export function nameOf({ address }: NodeSite): string {
   return `rabbit@${address}`;
 }
 
-/** An open connection to one server, which is over when it breaks. */
+/** Connects to one server. The connection never reconnects. */
 export async function connect({ address }: NodeSite): Promise<ChannelModel> {
   const { connect: open } = await import('amqplib');
   const connection = await open(`amqp://guest:guest@${address}:${CLIENT_PORT}?heartbeat=10`, {
     timeout: CONNECT_TIMEOUT,
   });
-  // Each request reports its error itself.
+  // Ignore connection-level error events: each request reports its own error.
   connection.on('error', () => {});
   return connection;
 }
 
-/** Makes the queue, if it is a quorum queue with a replica on each of so many servers, else on the server at hand. */
+/** Declares the queue. A quorum queue gets `replicas` replicas, and a classic queue lives on `node`. */
 export async function declareQueue(node: NodeSite, kind: QueueKind, replicas: number): Promise<void> {
   const connection = await connect(node);
   try {
     const channel = await connection.createChannel();
-    const type =
+    const queueArguments =
       kind === 'quorum'
         ? { 'x-queue-type': 'quorum', 'x-quorum-initial-group-size': replicas }
         : { 'x-queue-type': 'classic' };
-    await channel.assertQueue(QUEUE, { durable: true, arguments: type });
+    await channel.assertQueue(QUEUE, { durable: true, arguments: queueArguments });
   } finally {
     await connection.close();
   }

@@ -39,32 +39,32 @@ export const PARAMETERS = {
 
 type Settings = ParameterValues<typeof PARAMETERS> & { readonly queue: QueueKind };
 
-/** A copy on each server, and everything else as it is by default. */
-const MIRRORED = JSON.stringify({ 'ha-mode': 'all' });
+/** The policy that mirrors a classic queue to every server. All other mirroring options keep their defaults. */
+const MIRROR_POLICY = JSON.stringify({ 'ha-mode': 'all' });
 
-/** After how long without a sign a server counts as gone, s. */
+/** Erlang's `net_ticktime`: a node that is silent for about this many seconds is considered down. */
 const TICK_TIME = 8;
 
 export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { queue } = parameters as Settings;
-  const own = ownSettings(parameters);
+  const userSettings = ownSettings(parameters);
   return {
     requires: [{ binary: 'rabbitmq-server', beside: ['rabbitmqctl'], package: 'rabbitmq-server' }],
     npm: [AMQPLIB],
     nodes: { default: 3, min: 3, max: 5 },
-    // A server that was cut off stops its work, and begins again when it sees a majority.
+    // A server in a minority partition pauses, and needs time to restart once it can reach a majority again.
     defaults: { settle: 45 * SECOND },
     user: 'nobody',
     startsWithin: 180 * SECOND,
     files: (node, nodes) => ({
       '.erlang.cookie': COOKIE,
-      'rabbitmq.conf': configuration(node, nodes, own),
+      'rabbitmq.conf': configuration(node, nodes, userSettings),
       enabled_plugins: '[].\n',
     }),
     processes: (node) => [
       {
         name: 'rabbitmq',
-        // Erlang refuses a cookie that others could read.
+        // Erlang rejects a cookie file that other users can read.
         command: ['sh', '-c', `chmod 400 ${join(node.home, '.erlang.cookie')} && exec rabbitmq-server`],
         env: environment(node),
       },
@@ -94,39 +94,47 @@ function environment(node: NodeSite): Record<string, string> {
     RABBITMQ_LOG_BASE: join(home, 'log'),
     RABBITMQ_LOGS: '-',
     RABBITMQ_PID_FILE: join(home, 'pid'),
-    // One scheduler does, and many servers fit on one machine.
+    // Use one Erlang scheduler without busy waiting, so that many servers fit on one machine.
     RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: `-kernel net_ticktime ${TICK_TIME} +S 1:1 +sbwt none`,
   };
 }
 
-function configuration(node: NodeSite, nodes: readonly NodeSite[], own: readonly [string, string][]): string {
+function configuration(
+  node: NodeSite,
+  nodes: readonly NodeSite[],
+  userSettings: readonly [string, string][],
+): string {
   const settings = [
     `listeners.tcp.1 = ${node.address}:${CLIENT_PORT}`,
     'loopback_users = none',
     'cluster_partition_handling = pause_minority',
     'cluster_formation.peer_discovery_backend = classic_config',
-    ...nodes.map((one, i) => `cluster_formation.classic_config.nodes.${i + 1} = ${nameOf(one)}`),
+    ...nodes.map((member, i) => `cluster_formation.classic_config.nodes.${i + 1} = ${nameOf(member)}`),
   ];
-  const kept = settings.filter((line) => !own.some(([name]) => line.startsWith(`${name} =`)));
-  return `${[...kept, ...own.map(([name, value]) => `${name} = ${value}`)].join('\n')}\n`;
+  const kept = settings.filter((line) => !userSettings.some(([name]) => line.startsWith(`${name} =`)));
+  return `${[...kept, ...userSettings.map(([name, value]) => `${name} = ${value}`)].join('\n')}\n`;
 }
 
-/** The machine's clock as the server sees it. Erlang's own time follows a step of it by one percent at most. */
+/**
+ * Reads the server's OS clock. Erlang's own system time is unsuitable, because it follows a clock step at a rate of 1%
+ * at most.
+ */
 async function serverTime(node: NodeSite, cluster: Pick<Cluster, 'run'>): Promise<Nanos> {
-  return Number(await control(node, cluster, 'eval', 'os:system_time(microsecond).')) * 1e3;
+  return Number(await rabbitmqctl(node, cluster, 'eval', 'os:system_time(microsecond).')) * 1e3;
 }
 
-function control(node: NodeSite, cluster: Pick<Cluster, 'run'>, ...command: string[]): Promise<string> {
+function rabbitmqctl(node: NodeSite, cluster: Pick<Cluster, 'run'>, ...command: string[]): Promise<string> {
   return cluster.run(node.id, ['rabbitmqctl', ...command], { env: environment(node) });
 }
 
-/** The first makes the cluster and the others join it; then the first makes the queue. */
+/** Starts the first node, which creates the cluster, then lets the other nodes join, and declares the queue on the first node. */
 async function bootstrap(cluster: Cluster, queue: QueueKind): Promise<void> {
   const [first, ...others] = cluster.nodes;
   await cluster.start(first!.id);
   await cluster.ready(first!.id);
   await Promise.all(others.map(({ id }) => cluster.start(id)));
   await Promise.all(others.map(({ id }) => cluster.ready(id)));
-  if (queue === 'mirrored') await control(first!, cluster, 'set_policy', 'mirrored', `^${QUEUE}$`, MIRRORED);
+  if (queue === 'mirrored')
+    await rabbitmqctl(first!, cluster, 'set_policy', 'mirrored', `^${QUEUE}$`, MIRROR_POLICY);
   await declareQueue(first!, queue, cluster.nodes.length);
 }

@@ -2,26 +2,27 @@ import type { MaintenanceOperation } from '../toolkit.ts';
 import { COOKIE, nameOf, QUEUE, type QueueKind } from './connection.ts';
 
 /**
- * Evaluates `$3` on the node `$1` with the cookie `$2`. `rabbitmqctl` would start an Erlang VM for each operation, while `erl_call` is a
- * small C program. It lies beside the real `erl`, and need not be on the PATH.
+ * A shell script that evaluates the Erlang expression `$3` on the node `$1`, with the cookie `$2`. It uses `erl_call`,
+ * a small C program, because `rabbitmqctl` would start an Erlang VM for each operation. `erl_call` need not be on the
+ * PATH, so the script looks for it next to the real `erl`.
  */
 const EVALUATE =
   'printf "%s\\n" "$3" | "$(dirname "$(readlink -f "$(command -v erl)")")/erl_call" -name "$1" -c "$2" -r -e';
 
 const FIND_QUEUE = `{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"${QUEUE}">>))`;
 
-/** The server runs the whole expression, so a node is revived even if the caller has gone. */
-const DRAIN = evaluation(
+/** Drains and revives a node in one expression, so that the node is revived even if the caller disconnects. */
+const DRAIN = erlangOperation(
   'puts a node into maintenance mode, which moves its leaders and closes its connections, and revives it',
   'try rabbit_maintenance:drain(), timer:sleep(500) after rabbit_maintenance:revive() end',
 );
 
-const TRANSFER_LEADER = evaluation(
+const TRANSFER_LEADER = erlangOperation(
   'makes a node the leader of the queue, as a rebalance does',
   `${FIND_QUEUE}, case rabbit_quorum_queue:transfer_leadership(Q, node()) of {migrated, _} -> ok; Other -> Other end`,
 );
 
-const SYNC_QUEUE = evaluation(
+const SYNC_QUEUE = erlangOperation(
   'copies the messages of the queue to the mirrors that lack them',
   `${FIND_QUEUE}, rabbit_amqqueue:sync_mirrors(Q)`,
 );
@@ -35,8 +36,8 @@ export function maintenanceOf(queue: QueueKind): Readonly<Record<string, Mainten
   };
 }
 
-/** An operation that succeeds if its Erlang expression gives `ok`. */
-function evaluation(about: string, expression: string): MaintenanceOperation {
+/** Defines an operation that evaluates an Erlang expression on a node, and succeeds if the result is `ok`. */
+function erlangOperation(about: string, expression: string): MaintenanceOperation {
   return {
     about,
     async run(node, { cluster }) {

@@ -2,7 +2,7 @@ import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
 import { MAINTENANCE, MANUAL_FAILOVER } from '../shared/redis/maintenance.ts';
 import type { Settings } from '../shared/redis/parameters.ts';
-import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
+import { isPrimary, REDIS_SERVER, respondsToPing, serverTime } from '../shared/redis/server.ts';
 import {
   type Cluster,
   type DeployOptions,
@@ -14,27 +14,27 @@ import {
 } from '../toolkit.ts';
 import { ClusterLocator } from './locator.ts';
 
-/** Three primaries, the fewest that Redis takes, with a replica each. */
-const FEWEST_NODES = 6;
+/** Three primaries, the minimum for Redis Cluster, with one replica each. */
+const MIN_NODES = 6;
 
-/** A primary that does not answer for this long is suspected, ms. */
-const SUSPECTED_AFTER = 2_000;
+/** A primary that does not respond for this many ms is suspected of having failed. */
+const NODE_TIMEOUT = 2_000;
 
-/** Keys of the set: enough that every primary has some. */
+/** The number of keys over which the set is spread. It is high enough that every primary gets some. */
 const SET_PARTS = 12;
 
 export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { wait, padding } = parameters as Settings;
-  const own = ownSettings(parameters).flatMap(([name, value]) => [`--${name}`, value]);
+  const userFlags = ownSettings(parameters).flatMap(([name, value]) => [`--${name}`, value]);
   return {
     requires: [REDIS_SERVER],
     npm: [IOREDIS],
-    nodes: { default: FEWEST_NODES, min: FEWEST_NODES, max: 12 },
+    nodes: { default: MIN_NODES, min: MIN_NODES, max: 12 },
     defaults: { settle: 20 * SECOND },
     startsWithin: 30 * SECOND,
-    processes: (node) => [{ name: 'redis', command: ['redis-server', ...flags(node), ...own] }],
+    processes: (node) => [{ name: 'redis', command: ['redis-server', ...flags(node), ...userFlags] }],
     bootstrap,
-    ready: answers,
+    ready: respondsToPing,
     maintenance: { ...MAINTENANCE, 'fail-over': MANUAL_FAILOVER },
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
@@ -44,7 +44,7 @@ export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDe
 }
 
 function flags({ address, data }: NodeSite): string[] {
-  const given = {
+  const options = {
     bind: address,
     'protected-mode': 'no',
     port: REDIS_PORT,
@@ -54,12 +54,12 @@ function flags({ address, data }: NodeSite): string[] {
     'repl-diskless-sync-delay': 0,
     'cluster-enabled': 'yes',
     'cluster-config-file': 'nodes.conf',
-    'cluster-node-timeout': SUSPECTED_AFTER,
+    'cluster-node-timeout': NODE_TIMEOUT,
   };
-  return Object.entries(given).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  return Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
 }
 
-/** Joins the empty servers: gives each primary its slots, and each its replica. */
+/** Starts the servers and creates the cluster, which assigns slots and one replica to each primary. */
 async function bootstrap(cluster: Cluster): Promise<void> {
   const { nodes } = cluster;
   await Promise.all(nodes.map(({ id }) => cluster.start(id)));

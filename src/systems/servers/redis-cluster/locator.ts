@@ -3,7 +3,7 @@ import type { Locator } from '../shared/redis/client.ts';
 import { connect } from '../shared/redis/connection.ts';
 import type { NodeSite } from '../toolkit.ts';
 
-/** One row of `CLUSTER SLOTS`: the slots from the first to the second, their primary, its replicas. */
+/** One row of `CLUSTER SLOTS`: a range of slots, its primary, and then its replicas. */
 type SlotRow = readonly [
   from: number,
   to: number,
@@ -11,7 +11,7 @@ type SlotRow = readonly [
   ...unknown[],
 ];
 
-/** Asks the node at hand which server has which slots, and asks anew after each error. */
+/** Routes keys by the slot map of the client's own node. The map is cached, and fetched again after each error. */
 export class ClusterLocator implements Locator {
   private readonly nodes: readonly NodeSite[];
   private readonly connections = new Map<string, Redis>();
@@ -28,8 +28,8 @@ export class ClusterLocator implements Locator {
     const row = this.rows.find(([from, to]) => from <= slot && slot <= to);
     if (row === undefined) throw new Error('no primary is known');
     const address = row[2][0];
-    // A node that does not know itself yet gives no address.
-    return this.connection(this.nodes.some((each) => each.address === address) ? address : node.address);
+    // A node that does not know its own address yet reports an empty one, so fall back to the client's node.
+    return this.connection(this.nodes.some((site) => site.address === address) ? address : node.address);
   }
 
   forget(redis: Redis): void {
@@ -46,9 +46,9 @@ export class ClusterLocator implements Locator {
   }
 
   private async connection(address: string): Promise<Redis> {
-    const open = this.connections.get(address);
-    if (open !== undefined && open.status === 'ready') return open;
-    open?.disconnect();
+    const cached = this.connections.get(address);
+    if (cached !== undefined && cached.status === 'ready') return cached;
+    cached?.disconnect();
     const fresh = await connect(address);
     this.connections.set(address, fresh);
     return fresh;

@@ -2,45 +2,47 @@ import { REDIS_PORT } from '../shared/redis/connection.ts';
 import type { Cluster, NodeSite } from '../toolkit.ts';
 import { GROUP, SENTINEL_PORT } from './locator.ts';
 
-/** A primary that does not answer for this long is suspected, ms. */
-const SUSPECTED_AFTER = 2_000;
+/** A primary that does not respond for this many ms is suspected of having failed. */
+const DOWN_AFTER = 2_000;
 
-/** How long the servers may take to know each other, s. */
-const PATIENCE = 20;
+/** How long each setup step waits for the servers to discover each other, in seconds. */
+const DISCOVERY_TIMEOUT = 20;
 
 /**
- * Sets the sentinels to watch once the replicas follow: a sentinel looks for replicas at once and then every ten seconds
- * only, and one that knows of none can promote none.
+ * Starts the servers, and tells the sentinels to monitor the primary once all replicas are connected. The order
+ * matters: a sentinel discovers replicas immediately and then only every ten seconds, and cannot promote a replica that
+ * it has not discovered.
  */
-export async function watchTogether(cluster: Cluster): Promise<void> {
+export async function startWithSentinels(cluster: Cluster): Promise<void> {
   const { nodes } = cluster;
   await Promise.all(nodes.map(({ id }) => cluster.start(id)));
   await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
   const primary = nodes[0]!;
-  const others = String(nodes.length - 1);
-  await until(
+  const peerCount = String(nodes.length - 1);
+  await waitUntil(
     cluster,
     primary,
-    `${ask(primary, REDIS_PORT)} INFO replication | grep -q "connected_slaves:${others}"`,
+    `${redisCli(primary, REDIS_PORT)} INFO replication | grep -q "connected_slaves:${peerCount}"`,
   );
-  for (const node of nodes) await cluster.run(node.id, ['sh', '-c', watch(node, primary, nodes.length)]);
+  for (const node of nodes)
+    await cluster.run(node.id, ['sh', '-c', monitorCommand(node, primary, nodes.length)]);
   for (const node of nodes) {
-    for (const known of ['num-slaves', 'num-other-sentinels']) {
-      await until(
+    for (const field of ['num-slaves', 'num-other-sentinels']) {
+      await waitUntil(
         cluster,
         node,
-        `${ask(node, SENTINEL_PORT)} SENTINEL MASTER ${GROUP} | grep -A 1 ${known} | grep -q "^${others}$"`,
+        `${redisCli(node, SENTINEL_PORT)} SENTINEL MASTER ${GROUP} | grep -A 1 ${field} | grep -q "^${peerCount}$"`,
       );
     }
   }
 }
 
-function watch(node: NodeSite, primary: NodeSite, nodes: number): string {
+function monitorCommand(node: NodeSite, primary: NodeSite, nodes: number): string {
   const majority = Math.floor(nodes / 2) + 1;
-  const sentinel = `${ask(node, SENTINEL_PORT)} SENTINEL`;
+  const sentinel = `${redisCli(node, SENTINEL_PORT)} SENTINEL`;
   const settings = {
-    'down-after-milliseconds': SUSPECTED_AFTER,
-    'failover-timeout': 5 * SUSPECTED_AFTER,
+    'down-after-milliseconds': DOWN_AFTER,
+    'failover-timeout': 5 * DOWN_AFTER,
     'parallel-syncs': nodes,
   };
   return [
@@ -49,10 +51,16 @@ function watch(node: NodeSite, primary: NodeSite, nodes: number): string {
   ].join(' && ');
 }
 
-function ask({ address }: NodeSite, port: number): string {
+function redisCli({ address }: NodeSite, port: number): string {
   return `redis-cli -h ${address} -p ${port}`;
 }
 
-async function until(cluster: Cluster, { id }: NodeSite, condition: string): Promise<void> {
-  await cluster.run(id, ['timeout', String(PATIENCE), 'sh', '-c', `until ${condition}; do sleep 0.1; done`]);
+async function waitUntil(cluster: Cluster, { id }: NodeSite, condition: string): Promise<void> {
+  await cluster.run(id, [
+    'timeout',
+    String(DISCOVERY_TIMEOUT),
+    'sh',
+    '-c',
+    `until ${condition}; do sleep 0.1; done`,
+  ]);
 }

@@ -3,7 +3,7 @@ import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
 import { MAINTENANCE } from '../shared/redis/maintenance.ts';
 import { PARAMETERS } from '../shared/redis/parameters.ts';
-import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
+import { isPrimary, REDIS_SERVER, respondsToPing, serverTime } from '../shared/redis/server.ts';
 import { userAdministration } from '../shared/redis/users.ts';
 import {
   type Cluster,
@@ -17,7 +17,7 @@ import {
   SECOND,
   UsageError,
 } from '../toolkit.ts';
-import { watchTogether } from './bootstrap.ts';
+import { startWithSentinels } from './bootstrap.ts';
 import { PrimaryLocator, SENTINEL_PORT } from './locator.ts';
 
 export const SENTINEL_PARAMETERS = {
@@ -33,19 +33,19 @@ export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessD
   const { wait, standalone, padding } = parameters as ParameterValues<typeof SENTINEL_PARAMETERS>;
   if (standalone && wait > 0)
     throw new UsageError('redis-sentinel: a standalone server has no replica to wait for');
-  const bootstrap = standalone ? startAlone : watchTogether;
-  const own = ownSettings(parameters).map(([name, value]) => `${name} ${value}\n`);
+  const bootstrap = standalone ? startStandalone : startWithSentinels;
+  const userLines = ownSettings(parameters).map(([name, value]) => `${name} ${value}\n`);
   const users = userAdministration(ownSettings(parameters));
   return {
     requires: [REDIS_SERVER],
     npm: [IOREDIS],
     nodes: standalone ? { default: 1, min: 1, max: 1 } : { default: 3, min: 3, max: 9 },
-    // A fail-over takes some seconds, the way back of the old primary some more.
+    // A failover takes a few seconds, and the old primary needs a few more to rejoin.
     ...(!standalone && { defaults: { settle: 20 * SECOND } }),
     startsWithin: 20 * SECOND,
-    // Both programs rewrite their own file when the roles change.
+    // Use configuration files instead of flags, because Redis and Sentinel rewrite them when the roles change.
     files: (node, nodes) => ({
-      'redis.conf': redisConfiguration(node, nodes[0]!, standalone) + own.join(''),
+      'redis.conf': redisConfiguration(node, nodes[0]!, standalone) + userLines.join(''),
       'sentinel.conf': sentinelConfiguration(node),
     }),
     processes: ({ home }) => [
@@ -63,7 +63,7 @@ export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessD
       users === undefined
         ? bootstrap
         : (cluster) => users.createFiles(cluster).then(() => bootstrap(cluster)),
-    ready: answers,
+    ready: respondsToPing,
     maintenance: { ...MAINTENANCE, ...users?.maintenance },
     ...(users && { integrity: users.integrity }),
     leads: isPrimary,
@@ -78,7 +78,7 @@ export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessD
   };
 }
 
-async function startAlone(cluster: Cluster): Promise<void> {
+async function startStandalone(cluster: Cluster): Promise<void> {
   const { id } = cluster.nodes[0]!;
   await cluster.start(id);
   await cluster.ready(id);

@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 import type { Locator } from '../shared/redis/client.ts';
-import { askOnce, connect } from '../shared/redis/connection.ts';
-import { saysPrimary } from '../shared/redis/server.ts';
+import { connect, withConnection } from '../shared/redis/connection.ts';
+import { hasPrimaryRole } from '../shared/redis/server.ts';
 import type { NodeSite } from '../toolkit.ts';
 
 /** The name by which the sentinels know the primary and its replicas. */
@@ -9,12 +9,12 @@ export const GROUP = 'momus';
 
 export const SENTINEL_PORT = 26379;
 
-/** Asks the sentinel on the node at hand who the primary is, and stays with that one until an error. */
+/** Asks the sentinel on the client's own node for the primary, and keeps that connection until an error occurs. */
 export class PrimaryLocator implements Locator {
   private readonly isStandalone: boolean;
   private primary: Redis | null = null;
 
-  /** `isStandalone`: there is no sentinel, and the node itself is the primary. */
+  /** If `isStandalone`, there is no sentinel, and the client's own node is the primary. */
   constructor(isStandalone: boolean) {
     this.isStandalone = isStandalone;
   }
@@ -36,13 +36,14 @@ export class PrimaryLocator implements Locator {
 }
 
 /**
- * A sentinel may still name a primary that has become a replica, which answers reads with what is old. So the server is
- * asked too, as Redis demands of clients; one that is made a replica later loses its clients by that.
+ * Connects to the primary and verifies its role, as Redis requires of Sentinel clients. A sentinel may still name a
+ * former primary that is now a replica, which would serve stale reads. If the server is demoted later, it disconnects
+ * its clients.
  */
 async function connectToPrimary(node: NodeSite): Promise<Redis> {
-  const redis = await connect(await primaryBy(node));
+  const redis = await connect(await primaryAddress(node));
   try {
-    if (await saysPrimary(redis)) return redis;
+    if (await hasPrimaryRole(redis)) return redis;
     throw new Error('no primary is known');
   } catch (error) {
     redis.disconnect();
@@ -50,11 +51,11 @@ async function connectToPrimary(node: NodeSite): Promise<Redis> {
   }
 }
 
-/** The address of the primary, as the sentinel on this node sees it. */
-async function primaryBy(node: NodeSite): Promise<string> {
-  const answer = await askOnce(node, SENTINEL_PORT, (sentinel) =>
+/** The address of the primary, according to the sentinel on this node. */
+async function primaryAddress(node: NodeSite): Promise<string> {
+  const reply = await withConnection(node, SENTINEL_PORT, (sentinel) =>
     sentinel.call('SENTINEL', 'get-master-addr-by-name', GROUP),
   );
-  if (!Array.isArray(answer)) throw new Error('no primary is known');
-  return String(answer[0]);
+  if (!Array.isArray(reply)) throw new Error('no primary is known');
+  return String(reply[0]);
 }

@@ -1,7 +1,7 @@
 import type { Completion, Invocation } from '../toolkit.ts';
 import { type Attempt, ServerClient } from './server-client.ts';
 
-/** A client with one connection, made when it is first needed and again after an error that ended it. */
+/** A client with one connection. It connects on first use, and reconnects after an error that closed the connection. */
 export abstract class ConnectedClient<Connection> extends ServerClient {
   private connection: Connection | null = null;
   private closed = false;
@@ -21,7 +21,7 @@ export abstract class ConnectedClient<Connection> extends ServerClient {
     attempt: Attempt,
   ): Promise<Completion>;
 
-  /** Whether the connection is as good as before; otherwise the next operation has another. */
+  /** Whether the connection is still usable after this error. If not, the next operation reconnects. */
   protected survives(_error: unknown): boolean {
     return false;
   }

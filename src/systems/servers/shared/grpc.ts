@@ -10,7 +10,7 @@ export class GrpcConnection {
   }
 
   static async open(url: string): Promise<GrpcConnection> {
-    // Most tests need no HTTP/2, and loading it takes time.
+    // Import lazily: most tests need no HTTP/2, and loading it takes time.
     const { connect } = await import('node:http2');
     return new Promise((resolve, reject) => {
       const session = connect(url, () => resolve(new GrpcConnection(session)));
@@ -22,15 +22,18 @@ export class GrpcConnection {
     return !this.session.closed && !this.session.destroyed;
   }
 
-  /** Sends one request, and returns the first response. Rejects with the server's message. `within`: a deadline, ms. */
-  call(method: string, request: Fields, within?: number): Promise<Message> {
-    const stream = this.stream(method, within);
+  /**
+   * Sends one request, and returns the first response. Rejects with the server's message. `timeout` is the gRPC
+   * deadline, in ms.
+   */
+  call(method: string, request: Fields, timeout?: number): Promise<Message> {
+    const stream = this.stream(method, timeout);
     stream.send(request, true);
     return stream.next();
   }
 
-  /** Opens a stream in both directions. */
-  stream(method: string, within?: number): GrpcStream {
+  /** Opens a bidirectional stream. */
+  stream(method: string, timeout?: number): GrpcStream {
     const headers = {
       ':method': 'POST',
       ':path': `/${method}`,
@@ -38,7 +41,7 @@ export class GrpcConnection {
       te: 'trailers',
     };
     return new GrpcStream(
-      this.session.request({ ...headers, ...(within !== undefined && { 'grpc-timeout': `${within}m` }) }),
+      this.session.request({ ...headers, ...(timeout !== undefined && { 'grpc-timeout': `${timeout}m` }) }),
     );
   }
 
@@ -47,25 +50,25 @@ export class GrpcConnection {
   }
 }
 
-/** Bytes before each message: a compression flag and the length. */
-const PREFIX = 5;
+/** The size of the header before each message: a compression flag and the length. */
+const HEADER_SIZE = 5;
 
-/** The messages of one call. */
+/** The message stream of one gRPC call. */
 export class GrpcStream {
   /** Why the stream has ended; null while it is open. */
   end: Error | null = null;
   private readonly stream: ClientHttp2Stream;
   private readonly received: Message[] = [];
-  private rest = Buffer.alloc(0);
+  private unparsed = Buffer.alloc(0);
   private wake: () => void = () => {};
 
   constructor(stream: ClientHttp2Stream) {
     this.stream = stream;
     let cause: Error | undefined;
-    const noteStatus = ({ 'grpc-message': message }: IncomingHttpHeaders): void => {
+    const onHeaders = ({ 'grpc-message': message }: IncomingHttpHeaders): void => {
       if (message) cause ??= new Error(String(message));
     };
-    stream.on('response', noteStatus).on('trailers', noteStatus);
+    stream.on('response', onHeaders).on('trailers', onHeaders);
     stream.on('data', (chunk: Buffer) => this.receive(chunk));
     stream.on('error', (error) => {
       cause ??= error;
@@ -79,7 +82,7 @@ export class GrpcStream {
   send(message: Fields, isLast = false): void {
     if (!this.stream.writable) return;
     const bytes = encode(message);
-    const framed = Buffer.concat([Buffer.alloc(PREFIX), bytes]);
+    const framed = Buffer.concat([Buffer.alloc(HEADER_SIZE), bytes]);
     framed.writeUInt32BE(bytes.length, 1);
     if (isLast) this.stream.end(framed);
     else this.stream.write(framed);
@@ -96,7 +99,7 @@ export class GrpcStream {
     return this.received.shift()!;
   }
 
-  /** The messages that have arrived since the last call. */
+  /** Removes and returns the messages that have arrived so far. */
   take(): Message[] {
     return this.received.splice(0);
   }
@@ -110,7 +113,7 @@ export class GrpcStream {
     this.stream.resume();
   }
 
-  /** Reads at most this many bytes of a paused stream. */
+  /** Reads at most `bytes` bytes from a paused stream. */
   read(bytes: number): void {
     this.stream.read(Math.min(bytes, this.stream.readableLength) || undefined);
   }
@@ -120,13 +123,13 @@ export class GrpcStream {
   }
 
   private receive(chunk: Buffer): void {
-    let bytes = Buffer.concat([this.rest, chunk]);
-    while (bytes.length >= PREFIX && bytes.length >= PREFIX + bytes.readUInt32BE(1)) {
-      const end = PREFIX + bytes.readUInt32BE(1);
-      this.received.push(new Message(bytes.subarray(PREFIX, end)));
+    let bytes = Buffer.concat([this.unparsed, chunk]);
+    while (bytes.length >= HEADER_SIZE && bytes.length >= HEADER_SIZE + bytes.readUInt32BE(1)) {
+      const end = HEADER_SIZE + bytes.readUInt32BE(1);
+      this.received.push(new Message(bytes.subarray(HEADER_SIZE, end)));
       bytes = bytes.subarray(end);
     }
-    this.rest = bytes;
+    this.unparsed = bytes;
     this.wake();
   }
 }

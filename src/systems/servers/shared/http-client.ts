@@ -2,7 +2,7 @@ import { Agent } from 'node:http';
 import { HttpPool, MAX_IDLE } from './http-pool.ts';
 import { ServerClient } from './server-client.ts';
 
-/** A client over HTTP, whose requests are independent of each other. */
+/** A base class for clients that send independent HTTP requests. */
 export abstract class HttpClient extends ServerClient {
   /** The client's connection pool. */
   protected readonly agent = this.context.legacyClients

@@ -1,7 +1,10 @@
 import { connect, type Socket } from 'node:net';
 import { type HttpResponse, ResponseParser } from './http-response.ts';
 
-/** Servers close a connection that has been idle for five seconds or more, and a request must not race with that (ms). */
+/**
+ * How long an idle connection may be reused, in ms. Servers close idle connections after 5 s or more, and a request
+ * must not race with that.
+ */
 export const MAX_IDLE = 4_000;
 
 interface Pending {
@@ -18,8 +21,8 @@ interface Connection {
 }
 
 /**
- * Persistent HTTP/1.1 connections for small JSON requests. It never retries. `node:http` would cost more CPU time than the server does,
- * because each run in virtual time loads and compiles Node's library again.
+ * A pool of persistent HTTP/1.1 connections for small JSON requests. It never retries. It replaces `node:http`, which
+ * would use more CPU time than the server, because each run in virtual time loads and compiles Node's library again.
  */
 export class HttpPool {
   private readonly connections = new Set<Connection>();
@@ -74,7 +77,7 @@ export class HttpPool {
     try {
       const response = connection.pending?.parser.push(bytes);
       if (response) this.complete(connection, response);
-      // Bytes without a request must not become the response to the next one.
+      // Close the connection on unsolicited bytes, so that they cannot be mistaken for the response to the next request.
       if (response === undefined || response?.headers.connection === 'close') this.close(connection);
     } catch (error) {
       this.close(connection, error);

@@ -1,7 +1,7 @@
 /** An HTTP response that has arrived in full. */
 export interface HttpResponse {
   readonly status: number;
-  /** By lower-case name. */
+  /** Headers by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
   readonly text: string;
 }
@@ -26,7 +26,10 @@ export class ResponseParser {
     return this.input.length >= Number(length) ? this.response(this.input.slice(0, Number(length))) : null;
   }
 
-  /** The server has closed the connection. Returns the response if that is what ends it. */
+  /**
+   * Called when the server closes the connection. Returns the response if its body is delimited by the close, and
+   * otherwise null.
+   */
   end(): HttpResponse | null {
     const isUnframed = this.status !== 0 && !this.isChunked && this.headers['content-length'] === undefined;
     return isUnframed ? this.response(this.input) : null;

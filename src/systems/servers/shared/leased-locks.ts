@@ -6,75 +6,81 @@ export interface Resource {
   readonly value: unknown;
 }
 
-/** Where locks and what they guard are stored. `Entry` is what a store must know of a lock to give it up again. */
+/** Stores locks and the resources that they guard. `Entry` is the handle that the store needs to release a lock. */
 export interface LockStore<Entry> {
-  /** Makes the entry of a lock, which goes by itself when the term is over; null where there is one already. */
-  take(name: string): Promise<{ readonly token: number; readonly entry: Entry } | null>;
-  /** Removes the entry; false where it is there no more. */
-  giveUp(name: string, entry: Entry): Promise<boolean>;
-  /** Reads the resource, null at first, and gives a function that replaces just this; false where it has changed since. */
+  /** Acquires a lock, which expires automatically when its lease ends. Returns null if the lock is already held. */
+  acquire(name: string): Promise<{ readonly token: number; readonly entry: Entry } | null>;
+  /** Releases a lock. Returns false if its entry no longer exists. */
+  release(name: string, entry: Entry): Promise<boolean>;
+  /**
+   * Reads the resource. `current` is null if it was never written. `replace` is a compare-and-set against this read: it
+   * returns false if the resource has changed since.
+   */
   resource(name: string): Promise<{
-    readonly now: Resource | null;
-    replace(by: Resource): Promise<boolean>;
+    readonly current: Resource | null;
+    replace(replacement: Resource): Promise<boolean>;
   }>;
 }
 
-interface Held<Entry> {
+interface HeldLock<Entry> {
   readonly token: number;
   readonly entry: Entry;
-  /** When the holder must believe that it is over, ms of its own clock. */
-  readonly until: number;
+  /** When the holder must assume that its lease has expired, in ms of `performance.now()`. */
+  readonly expiresAt: number;
 }
 
 /**
- * The client's side of locks with leases and fencing tokens. The holder counts its time from before it asked, the servers
- * from later, so it never believes too long.
+ * The client side of locks with leases and fencing tokens. The holder measures its lease from before it sent the
+ * request, and the servers measure it from later, so the holder never overestimates the lease.
  */
 export class LeasedLocks<Entry> {
   private readonly store: LockStore<Entry>;
-  private readonly term: Nanos;
-  private readonly held = new Map<string, Held<Entry>>();
+  private readonly leaseDuration: Nanos;
+  private readonly held = new Map<string, HeldLock<Entry>>();
 
-  constructor(store: LockStore<Entry>, term: Nanos) {
+  constructor(store: LockStore<Entry>, leaseDuration: Nanos) {
     this.store = store;
-    this.term = term;
+    this.leaseDuration = leaseDuration;
   }
 
   async acquire(name: string): Promise<Completion> {
-    const asked = performance.now();
-    const taken = await this.store.take(name);
-    if (taken === null) return { type: 'fail', error: 'held' };
-    this.held.set(name, { ...taken, until: asked + this.term / 1e6 });
-    return { type: 'ok', value: { token: taken.token, lease: this.term } };
+    const requestedAt = performance.now();
+    const grant = await this.store.acquire(name);
+    if (grant === null) return { type: 'fail', error: 'held' };
+    this.held.set(name, { ...grant, expiresAt: requestedAt + this.leaseDuration / 1e6 });
+    return { type: 'ok', value: { token: grant.token, lease: this.leaseDuration } };
   }
 
   async release(name: string, token: number): Promise<Completion> {
     const held = this.held.get(name);
     this.held.delete(name);
     if (held?.token !== token) return { type: 'fail', error: 'not-held' };
-    return (await this.store.giveUp(name, held.entry)) ? { type: 'ok' } : { type: 'fail', error: 'not-held' };
+    return (await this.store.release(name, held.entry))
+      ? { type: 'ok' }
+      : { type: 'fail', error: 'not-held' };
   }
 
-  /** Writes to what the lock guards, which refuses a token that is older than one that it has seen. */
-  async write(name: string, { token, value }: TokenedValue): Promise<Completion> {
+  /** Writes to the guarded resource. The write is fenced off if the resource has already seen a newer token. */
+  async write(name: string, { token, value }: FencedWrite): Promise<Completion> {
     const held = this.held.get(name);
-    if (held?.token !== token || performance.now() > held.until) return { type: 'fail', error: 'lease-over' };
+    if (held?.token !== token || performance.now() > held.expiresAt)
+      return { type: 'fail', error: 'lease-over' };
     for (;;) {
-      const { now, replace } = await this.store.resource(name);
-      if (now !== null && now.token > token) return { type: 'fail', error: 'fenced' };
-      // Else somebody wrote in between, and nothing was done: look again.
-      if (await replace({ token, value })) return { type: 'ok', value: { after: now?.token ?? null } };
+      const { current, replace } = await this.store.resource(name);
+      if (current !== null && current.token > token) return { type: 'fail', error: 'fenced' };
+      // If `replace` fails, another client wrote in between and this write had no effect, so retry.
+      if (await replace({ token, value })) return { type: 'ok', value: { after: current?.token ?? null } };
     }
   }
 }
 
-/** The next content of a lock's resource. */
-export interface TokenedValue {
+/** A value to write to a lock's resource, with the writer's fencing token. */
+export interface FencedWrite {
   readonly token: number;
   readonly value?: unknown;
 }
 
-/** Whether a write is to a lock's resource, not to a register. */
-export function isTokened(value: unknown): value is TokenedValue {
+/** Whether a write's value carries a fencing token, and so targets a lock's resource instead of a register. */
+export function hasFencingToken(value: unknown): value is FencedWrite {
   return typeof value === 'object' && value !== null && 'token' in value;
 }

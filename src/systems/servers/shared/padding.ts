@@ -18,8 +18,9 @@ export const PADDING_TUNABLE = { 'param.padding': [2_000, 200_000] } as const;
 const WHITESPACE = ' \t\n\r';
 
 /**
- * The JSON text of a value, after up to `padding` bytes of whitespace, which `JSON.parse` ignores. Equal values have equal texts, so a
- * server can still compare them.
+ * Serializes a value as JSON, preceded by up to `padding` bytes of whitespace, which `JSON.parse` ignores. The
+ * whitespace is derived from a hash of the value, so equal values give equal strings and a server can still compare
+ * them.
  */
 export function paddedJson(value: unknown, padding = 0): string {
   const json = JSON.stringify(value);

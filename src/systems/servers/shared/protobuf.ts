@@ -1,4 +1,7 @@
-/** A message to encode, by field number: an integer, a text, a nested message, or repeated messages. Undefined fields are left out. */
+/**
+ * A message to encode, by field number. A field is an integer, a string, a nested message or a list of messages.
+ * Undefined fields are omitted.
+ */
 export interface Fields {
   readonly [field: number]: number | string | Fields | readonly Fields[] | undefined;
 }
@@ -7,7 +10,7 @@ export interface Fields {
 export function encode(fields: Fields): Buffer {
   const parts = Object.entries(fields).flatMap(([field, value]) => {
     if (value === undefined) return [];
-    if (Array.isArray(value)) return value.map((one: Fields) => encode({ [field]: one }));
+    if (Array.isArray(value)) return value.map((element: Fields) => encode({ [field]: element }));
     if (typeof value === 'number') return [varint(Number(field) * 8), varint(value)];
     const bytes = typeof value === 'string' ? Buffer.from(value) : encode(value);
     return [varint(Number(field) * 8 + 2), varint(bytes.length), bytes];
@@ -22,21 +25,21 @@ function varint(value: number): Buffer {
   return Buffer.from([...bytes, rest]);
 }
 
-/** A decoded message. Absent fields have their default, as in proto3. */
+/** A decoded message. Absent fields have their default value, as in proto3. */
 export class Message {
   private readonly fields: (readonly [field: number, value: bigint | Buffer])[] = [];
 
   constructor(bytes: Buffer) {
-    let at = 0;
+    let offset = 0;
     const readVarint = (): bigint => {
       let value = 0n;
       for (let shift = 0n; ; shift += 7n) {
-        const byte = bytes.readUInt8(at++);
+        const byte = bytes.readUInt8(offset++);
         value |= BigInt(byte & 127) << shift;
         if (byte < 128) return value;
       }
     };
-    while (at < bytes.length) {
+    while (offset < bytes.length) {
       const tag = Number(readVarint());
       const [field, type] = [tag >>> 3, tag & 7];
       if (type === 0) {
@@ -44,8 +47,8 @@ export class Message {
         continue;
       }
       const length = type === 2 ? Number(readVarint()) : type === 1 ? 8 : 4;
-      this.fields.push([field, bytes.subarray(at, at + length)]);
-      at += length;
+      this.fields.push([field, bytes.subarray(offset, offset + length)]);
+      offset += length;
     }
   }
 

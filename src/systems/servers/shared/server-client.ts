@@ -9,9 +9,9 @@ import {
   type ServerClientContext,
 } from '../toolkit.ts';
 
-/** An operation that is under way. */
+/** Tracks an operation in progress, so that an error can be classified as definite or indeterminate. */
 export interface Attempt {
-  /** Whether something was asked for that may change anything. */
+  /** Whether a request that may change state has been sent. */
   changes: boolean;
   /** Whether a request of the operation has taken effect. No error of a later request is then a definite failure. */
   tookEffect?: boolean;
@@ -19,16 +19,16 @@ export interface Attempt {
 
 /** An entry in the error table of a built-in client. */
 export interface ServerError extends KnownError {
-  /** The fields that were different under the semantics `legacyOperations`. */
+  /** Overrides that apply under the `legacyOperations` semantics, so that older stored runs replay unchanged. */
   readonly legacy?: Partial<KnownError>;
 }
 
-/** For an error that release 0.3 reported as a definite failure. */
+/** Marks an error as indeterminate that release 0.3 reported as a definite failure. */
 export const NOW_INDETERMINATE = { definite: false, legacy: { definite: true } } as const;
 
 /**
- * A client that turns to the server of one node, and asks nothing twice. An operation that threw had no effect if nothing
- * was asked for that changes anything; else a table of errors tells.
+ * A base class for clients that talk to one node's server and never retry. If an operation throws before it has sent
+ * any request that may change state, it has definitely failed. Otherwise the error table decides.
  */
 export abstract class ServerClient implements Client {
   protected readonly context: ServerClientContext;
@@ -37,7 +37,7 @@ export abstract class ServerClient implements Client {
 
   constructor(context: ServerClientContext, errors: readonly ServerError[]) {
     this.context = context;
-    this.errors = context.legacyOperations ? errors.map((known) => ({ ...known, ...known.legacy })) : errors;
+    this.errors = context.legacyOperations ? errors.map((entry) => ({ ...entry, ...entry.legacy })) : errors;
   }
 
   async open(node: NodeId): Promise<void> {

@@ -6,8 +6,8 @@ import { openSession } from './connection.ts';
 /** Messages of SQLITE_CORRUPT and SQLITE_NOTADB. */
 const CORRUPTION = /malformed|not a database/;
 
-/** Problems that a violation lists. */
-const SHOWN = 3;
+/** The maximum number of problems that the integrity check reports. */
+const MAX_PROBLEMS = 3;
 
 function statement(about: string, sql: string): MaintenanceOperation {
   return {
@@ -40,7 +40,7 @@ export const INTEGRITY_CHECK: IntegrityCheck = {
   async check(nodes) {
     try {
       return await withSession(openSession(nodes[0]!), async (session) => {
-        const problems = await column(session, `PRAGMA integrity_check(${SHOWN})`);
+        const problems = await column(session, `PRAGMA integrity_check(${MAX_PROBLEMS})`);
         if (problems.length !== 1 || problems[0] !== 'ok') return problems.join('; ').replaceAll('\n', ' ');
         return lostTable(ALL_TABLES, await column(session, 'SELECT name FROM sqlite_master'));
       });

@@ -7,7 +7,7 @@ export const PORT = 7400;
 
 const CLOSED = 'the connection to the worker is closed';
 
-/** Errors of SQLite and of the connection to its process. After any other error, a commit may have happened. */
+/** Known errors of SQLite and of the connection to its worker process. After any other error, a commit may have happened. */
 export const ERRORS: readonly KnownError[] = [
   { match: 'database is locked', name: 'busy', definite: true },
   { match: CLOSED, name: 'connection-closed', definite: false },
@@ -21,7 +21,7 @@ interface Pending {
   reject(error: Error): void;
 }
 
-/** Starts a process on the node that opens the database file, and returns a session with it. */
+/** Opens a session. The worker on the node forks a process for it, which opens the database file. */
 export async function openSession({ address }: NodeSite): Promise<SqlSession> {
   const socket = connect({ host: address, port: PORT, noDelay: true });
   const pending: Pending[] = [];

@@ -17,13 +17,13 @@ import { ERRORS, openSession, PORT } from './connection.ts';
 import type { Settings } from './parameters.ts';
 import { WORKER } from './worker.ts';
 
-/** The distribution's Python links SQLite dynamically, which another Python on the PATH may not. */
+/** Use the distribution's Python, because it links SQLite dynamically. Another Python on the PATH may link it statically. */
 const PYTHON = '/usr/bin/python3';
 
-/** One host, on which each client has its own process with a connection to the same database file. */
+/** Deploys one host, on which each client has its own process with a connection to the same database file. */
 export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { journal, begin, checkpoints } = parameters as Settings;
-  // Only EXTRA makes a commit durable in every journal mode. The page size must be set before the mode.
+  // Only EXTRA makes a commit durable in every journal mode. The journal mode comes last, because `page_size` must precede it.
   const pragmas = new Map<string, string>([['synchronous', 'EXTRA'], ...ownSettings(parameters)]);
   if (!pragmas.has('journal_mode')) pragmas.set('journal_mode', journal);
   const setup = [...pragmas].map(([name, value]) => `PRAGMA ${name} = ${value}`);
@@ -38,11 +38,11 @@ export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployme
   const deployment: ProcessDeployment = {
     requires: [
       { binary: PYTHON, package: 'python3' },
-      // The shell only identifies the installation. The library that comes with it does the work.
+      // The `sqlite3` shell is never used for queries. It only locates the installation whose library the worker loads.
       { binary: 'sqlite3', package: 'sqlite3', version: ['sqlite3', '--version'] },
     ],
     nodes: { default: 1, min: 1, max: 1 },
-    // There is one writer at a time.
+    // Use few clients, because SQLite allows one writer at a time.
     defaults: { concurrency: 4, settle: 3 * SECOND },
     startsWithin: 30 * SECOND,
     files: () => ({ 'worker.py': WORKER }),
@@ -50,7 +50,7 @@ export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployme
       { name: 'sqlite', command: [PYTHON, '-I', '-S', '-B', join(node.home, 'worker.py'), ...args(node)] },
     ],
     bootstrap,
-    // A corrupt database is for the integrity check to report, so readiness does not open the file.
+    // The readiness probe does not open the file, so that a corrupt database is reported by the integrity check instead.
     ready: (node) => withSession(openSession(node), async () => true),
     maintenance: maintenanceOf(journal),
     integrity: { 'integrity-check': INTEGRITY_CHECK },

@@ -1,5 +1,5 @@
 import { ConnectedClient } from '../shared/connected-client.ts';
-import { isTokened, LeasedLocks } from '../shared/leased-locks.ts';
+import { hasFencingToken, LeasedLocks } from '../shared/leased-locks.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import {
   CONNECTION_ERRORS,
@@ -14,9 +14,9 @@ import type { Settings } from './parameters.ts';
 import { dequeue, enqueue } from './queue.ts';
 import { compareAndSet, readRegister, writeRegister } from './registers.ts';
 
-/** Errors that ZooKeeper answers. Any other leaves the outcome of a write open. */
+/** Known errors of ZooKeeper and its connection. After any other error, the outcome of a write is indeterminate. */
 const ERRORS: readonly KnownError[] = [
-  // Before there is a session, nothing was asked for.
+  // No request is sent before the session is established.
   { match: 'no session', name: 'no-session', definite: true },
   { match: 'the connection was closed', name: 'connection-closed', definite: false },
   { match: 'BadVersion', name: 'conflict', definite: true },
@@ -29,18 +29,18 @@ const ERRORS: readonly KnownError[] = [
 ];
 
 /** Elements of the set are children of the root with this prefix. */
-const ELEMENT = 'element-';
+const ELEMENT_PREFIX = 'element-';
 
-/** Registers, a set, a queue and locks in ZooKeeper: nodes below the root. */
+/** A client for registers, a set, a queue and locks, all stored as znodes directly below the root. */
 export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
-  private readonly syncs: boolean;
+  private readonly syncsBeforeRead: boolean;
   private readonly padding: number;
   private readonly locks: LeasedLocks<ZooKeeperConnection>;
   private readonly lockSessions = new Set<ZooKeeperConnection>();
 
   constructor(context: ServerClientContext, { sync, lease, padding }: Settings) {
     super(context, ERRORS);
-    this.syncs = sync;
+    this.syncsBeforeRead = sync;
     this.padding = padding;
     const store = zookeeperLocks({
       openSession: async () => {
@@ -66,7 +66,7 @@ export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
     connection.close();
   }
 
-  /** An answer, even one that says no, comes over a connection that works. */
+  /** An error response from the server leaves the connection usable. */
   protected override survives(error: unknown): boolean {
     return error instanceof ZooKeeperError;
   }
@@ -79,7 +79,7 @@ export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
     const register = `/register-${key}`;
     switch (f) {
       case 'read': {
-        if (this.syncs) await connection.sync(key === undefined ? '/' : register);
+        if (this.syncsBeforeRead) await connection.sync(key === undefined ? '/' : register);
         return {
           type: 'ok',
           value:
@@ -88,7 +88,7 @@ export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
       }
       case 'write':
         attempt.changes = true;
-        if (isTokened(value)) return this.locks.write(String(key), value);
+        if (hasFencingToken(value)) return this.locks.write(String(key), value);
         await writeRegister(connection, register, value, this.padding);
         return { type: 'ok' };
       case 'cas':
@@ -101,7 +101,7 @@ export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
         );
       case 'add':
         attempt.changes = true;
-        await connection.create(`/${ELEMENT}${value}`, '');
+        await connection.create(`/${ELEMENT_PREFIX}${value}`, '');
         return { type: 'ok' };
       case 'enqueue':
         attempt.changes = true;
@@ -123,5 +123,7 @@ export class ZooKeeperClient extends ConnectedClient<ZooKeeperConnection> {
 
 async function readSet(connection: ZooKeeperConnection): Promise<number[]> {
   const names = await connection.children('/');
-  return names.filter((name) => name.startsWith(ELEMENT)).map((name) => Number(name.slice(ELEMENT.length)));
+  return names
+    .filter((name) => name.startsWith(ELEMENT_PREFIX))
+    .map((name) => Number(name.slice(ELEMENT_PREFIX.length)));
 }

@@ -8,43 +8,43 @@ export const ADMIN_PORT = 8080;
 export const QUORUM_PORT = 2888;
 
 /** Entries of zoo.cfg that the user has given. */
-export type OwnSettings = Readonly<Record<string, string>>;
+export type UserSettings = Readonly<Record<string, string>>;
 
 export function dataOf({ data }: NodeSite): string {
   return join(data, 'zookeeper');
 }
 
-export function fileOf({ home }: NodeSite): string {
+export function configFileOf({ home }: NodeSite): string {
   return join(home, 'zoo.cfg');
 }
 
-/** How every server knows this one: by its ports for followers, for elections and for clients. */
+/** A server's line in the ensemble configuration, with its quorum, election and client ports. */
 export function memberLine({ number, address }: NodeSite): string {
   return `server.${number}=${address}:${QUORUM_PORT}:3888:participant;${address}:${CLIENT_PORT}`;
 }
 
-/** For an ensemble whose members are fixed. */
-export function fixedConfiguration(
+/** The zoo.cfg for an ensemble with fixed membership. */
+export function staticConfiguration(
   node: NodeSite,
   nodes: readonly NodeSite[],
-  own: OwnSettings = {},
+  userSettings: UserSettings = {},
 ): string {
   return textOf({
     ...settingsOf(node),
-    ...own,
+    ...userSettings,
     ...Object.fromEntries(
       nodes.map(({ number, address }) => [`server.${number}`, `${address}:${QUORUM_PORT}:3888`]),
     ),
   });
 }
 
-/** For one whose members change: the server itself keeps these lines up to date. */
-export function changingConfiguration(
+/** The zoo.cfg for an ensemble with dynamic reconfiguration. The server keeps the member lines up to date itself. */
+export function dynamicConfiguration(
   node: NodeSite,
   members: readonly string[],
-  own: OwnSettings = {},
+  userSettings: UserSettings = {},
 ): string {
-  const settings = { ...settingsOf(node), ...own, reconfigEnabled: true, standaloneEnabled: false };
+  const settings = { ...settingsOf(node), ...userSettings, reconfigEnabled: true, standaloneEnabled: false };
   return `${textOf(settings)}${members.join('\n')}\n`;
 }
 

@@ -4,7 +4,7 @@ import { FrameSplitter, MessageReader, MessageWriter } from './wire.ts';
 
 export const CLIENT_PORT = 2181;
 
-/** Longer than any run (ms), so that no session needs pings. */
+/** The session timeout, in ms. It is longer than any run, so that no session needs pings. */
 export const SESSION_TIMEOUT = 3_600_000;
 
 /** Operation codes (ZooDefs.OpCode). */
@@ -14,11 +14,11 @@ const GET_DATA = 4;
 const SET_DATA = 5;
 const GET_CHILDREN = 8;
 const SYNC = 9;
-const CREATE_AND_TELL = 15;
+const CREATE_WITH_STAT = 15;
 const RECONFIGURE = 16;
 const CLOSE_SESSION = -11;
 
-/** Names of the error codes (KeeperException.Code) that matter here. */
+/** Names of the relevant error codes (KeeperException.Code). */
 const ERROR_NAMES: Readonly<Record<number, string>> = {
   [-4]: 'ConnectionLoss',
   [-7]: 'OperationTimeout',
@@ -32,17 +32,17 @@ const ERROR_NAMES: Readonly<Record<number, string>> = {
   [-119]: 'NotReadOnly',
 };
 
-/** Every version of a node. */
+/** The expected version that matches any version of a znode. */
 export const ANY_VERSION = -1;
 
 const ALL_PERMISSIONS = 31;
 
-/** Kinds of nodes (CreateMode): one that stays, one that goes with its session, one with a number after its name. */
+/** Kinds of znodes (CreateMode). An ephemeral znode is deleted with its session, and a sequential znode gets a numeric suffix. */
 const PERSISTENT = 0;
 const EPHEMERAL = 1;
 const SEQUENTIAL = 2;
 
-/** An error that ZooKeeper answered; `code` is its name. */
+/** An error response from ZooKeeper. `code` is the error's name, such as `NoNode`. */
 export class ZooKeeperError extends Error {
   readonly code: string;
 
@@ -58,34 +58,34 @@ export interface StoredNode {
   readonly version: number;
 }
 
-interface Waiting {
+interface PendingRequest {
   resolve(message: Buffer): void;
   reject(error: Error): void;
 }
 
 /**
- * A session on one connection to one server: when that breaks, both are over. ZooKeeper answers in the order in which it
- * is asked. Speaks the protocol itself because the packages of npm either lack `sync` or need a compiler.
+ * A ZooKeeper session on one connection to one server. It never reconnects. Responses arrive in request order. This
+ * class implements the wire protocol itself, because the npm packages either lack `sync` or need a compiler.
  */
 export class ZooKeeperConnection {
   private readonly socket: Socket;
-  private readonly waiting: Waiting[] = [];
-  private lastRequest = 0;
-  private broken: Error | null = null;
+  private readonly pending: PendingRequest[] = [];
+  private lastRequestId = 0;
+  private closeError: Error | null = null;
 
   private constructor(address: string) {
     const splitter = new FrameSplitter();
     this.socket = connect({ host: address, port: CLIENT_PORT, noDelay: true });
     this.socket.on('data', (chunk) => {
-      for (const message of splitter.split(chunk)) this.waiting.shift()?.resolve(message);
+      for (const message of splitter.split(chunk)) this.pending.shift()?.resolve(message);
     });
     this.socket.on('error', (error) => this.end(error));
     this.socket.on('close', () => this.end(new Error('the connection was closed')));
   }
 
   /**
-   * Opens a session that ends when nothing was heard of it for `timeout` ms. It takes the server a write to the log, so a
-   * server without a majority does not grant it. `signal` ends the connection.
+   * Opens a session that expires after `timeout` ms without contact. Creating a session is a replicated write, so a
+   * server without a quorum does not grant it. Aborting `signal` closes the connection.
    */
   static async open(
     address: string,
@@ -94,37 +94,39 @@ export class ZooKeeperConnection {
   ): Promise<ZooKeeperConnection> {
     const connection = new ZooKeeperConnection(address);
     onAbort(signal, () => connection.close());
-    const hello = new MessageWriter().int(0).long(0n).int(timeout).long(0n);
+    const connectRequest = new MessageWriter().int(0).long(0n).int(timeout).long(0n);
     try {
-      await connection.send(hello.buffer(Buffer.alloc(16)).flag(false).frame());
+      await connection.send(connectRequest.buffer(Buffer.alloc(16)).flag(false).frame());
     } catch (cause) {
       throw new Error('no session', { cause });
     }
     return connection;
   }
 
-  /** Makes a node that everybody may change. */
+  /** Creates a persistent znode with an open ACL. */
   async create(path: string, data: string): Promise<void> {
-    await this.request(CREATE, (message) => newNode(message, path, data, PERSISTENT));
+    await this.request(CREATE, (message) => createRequest(message, path, data, PERSISTENT));
   }
 
-  /** Makes a node whose name gets a number at its end, greater than that of any node made so before. */
+  /** Creates a sequential znode. Its name is `prefix` followed by a number that is higher than all earlier numbers. */
   async createSequential(prefix: string, data: string): Promise<void> {
-    await this.request(CREATE, (message) => newNode(message, prefix, data, SEQUENTIAL));
+    await this.request(CREATE, (message) => createRequest(message, prefix, data, SEQUENTIAL));
   }
 
-  /** Makes a node that goes with this session; gives the number of the transaction that made it. */
+  /** Creates an ephemeral znode, and returns the ID of the transaction that created it (its zxid). */
   async createEphemeral(path: string): Promise<number> {
-    const answer = await this.request(CREATE_AND_TELL, (message) => newNode(message, path, '', EPHEMERAL));
-    answer.text();
-    return Number(answer.long());
+    const reply = await this.request(CREATE_WITH_STAT, (message) =>
+      createRequest(message, path, '', EPHEMERAL),
+    );
+    reply.text();
+    return Number(reply.long());
   }
 
   async delete(path: string): Promise<void> {
     await this.request(DELETE, (message) => message.text(path).int(ANY_VERSION));
   }
 
-  /** As `getData`; null where there is no such node. */
+  /** Like `getData`, but returns null if the znode does not exist. */
   async read(path: string): Promise<StoredNode | null> {
     try {
       return await this.getData(path);
@@ -134,12 +136,12 @@ export class ZooKeeperConnection {
     }
   }
 
-  /** The data of a node, and its version. */
+  /** Reads the data and version of a znode. */
   async getData(path: string): Promise<StoredNode> {
-    const answer = await this.request(GET_DATA, (message) => message.text(path).flag(false));
-    const data = answer.text();
-    // Of the node's state: two transaction ids, two times, then the version.
-    return { data, version: answer.skip(32).int() };
+    const reply = await this.request(GET_DATA, (message) => message.text(path).flag(false));
+    const data = reply.text();
+    // In the Stat structure, the version follows two zxids and two timestamps.
+    return { data, version: reply.skip(32).int() };
   }
 
   async setData(path: string, data: string, version = ANY_VERSION): Promise<void> {
@@ -150,22 +152,22 @@ export class ZooKeeperConnection {
     return (await this.request(GET_CHILDREN, (message) => message.text(path).flag(false))).texts();
   }
 
-  /** Waits until the server has caught up with what the leader has committed by now, or with one that leads no longer. */
+  /** Waits until the server has applied everything that its leader has committed. That leader may have been deposed. */
   async sync(path: string): Promise<void> {
     await this.request(SYNC, (message) => message.text(path));
   }
 
   /**
-   * Waits until the server has applied all that was committed when it was asked. Unlike a `sync` it goes through the log,
-   * as a write of nothing to the root, so that only a leader with a majority can answer.
+   * Waits until the server has applied everything that was committed before this call. Unlike `sync`, it goes through
+   * the log, as an empty write to the root, so it succeeds only if the leader has a quorum.
    */
   async catchUp(): Promise<void> {
     await this.setData('/', '');
   }
 
   /**
-   * Takes a server out of the ensemble, by its number, or puts one in, as `server.1=...`, if the configuration still has this
-   * version.
+   * Removes a server from the ensemble (`leaving` is its number) or adds one (`joining` is its `server.1=...` line).
+   * The change applies only if the configuration still has this version.
    */
   async reconfigure(change: { leaving: string } | { joining: string }, version: bigint): Promise<void> {
     await this.request(RECONFIGURE, (message) => {
@@ -175,13 +177,16 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Ends the session, which takes its ephemeral nodes along. A session whose connection broke ends in its time. */
+  /**
+   * Closes the session, which deletes its ephemeral znodes. If the connection is broken, the session expires by timeout
+   * instead.
+   */
   async endSession(): Promise<void> {
     await this.request(CLOSE_SESSION, (message) => message).catch(() => {});
     this.close();
   }
 
-  /** Ends the connection; whatever waits on it is rejected. */
+  /** Closes the connection, and rejects pending requests. */
   close(): void {
     this.end(new Error('the connection was closed'));
   }
@@ -190,30 +195,30 @@ export class ZooKeeperConnection {
     operation: number,
     write: (message: MessageWriter) => MessageWriter,
   ): Promise<MessageReader> {
-    const header = new MessageWriter().int(++this.lastRequest).int(operation);
-    const answer = new MessageReader(await this.send(write(header).frame()));
-    // The number of the request, and the last transaction that the server knows.
-    const error = answer.skip(4 + 8).int();
+    const header = new MessageWriter().int(++this.lastRequestId).int(operation);
+    const reply = new MessageReader(await this.send(write(header).frame()));
+    // Skip the reply header's request ID (xid) and the server's latest zxid.
+    const error = reply.skip(4 + 8).int();
     if (error !== 0) throw new ZooKeeperError(error);
-    return answer;
+    return reply;
   }
 
   private send(frame: Buffer): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      if (this.broken !== null) return reject(this.broken);
-      this.waiting.push({ resolve, reject });
+      if (this.closeError !== null) return reject(this.closeError);
+      this.pending.push({ resolve, reject });
       this.socket.write(frame);
     });
   }
 
   private end(error: Error): void {
-    this.broken ??= error;
+    this.closeError ??= error;
     this.socket.destroy();
-    for (const { reject } of this.waiting.splice(0)) reject(this.broken);
+    for (const { reject } of this.pending.splice(0)) reject(this.closeError);
   }
 }
 
-function newNode(message: MessageWriter, path: string, data: string, kind: number): MessageWriter {
-  const everybody = message.text(path).text(data).int(1).int(ALL_PERMISSIONS).text('world').text('anyone');
-  return everybody.int(kind);
+function createRequest(message: MessageWriter, path: string, data: string, kind: number): MessageWriter {
+  const withOpenAcl = message.text(path).text(data).int(1).int(ALL_PERMISSIONS).text('world').text('anyone');
+  return withOpenAcl.int(kind);
 }

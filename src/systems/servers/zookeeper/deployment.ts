@@ -9,11 +9,11 @@ import {
 import { ZooKeeperClient } from './client.ts';
 import {
   ADMIN_PORT,
-  changingConfiguration,
+  configFileOf,
   dataOf,
-  fileOf,
-  fixedConfiguration,
+  dynamicConfiguration,
   memberLine,
+  staticConfiguration,
 } from './configuration.ts';
 import { INTEGRITY } from './integrity.ts';
 import { MAINTENANCE } from './maintenance.ts';
@@ -22,8 +22,9 @@ import type { Settings } from './parameters.ts';
 import { statusOf } from './status.ts';
 
 /**
- * Sets `$jars`. Debian puts ZooKeeper and all that it needs among other things; of the loggers there the first counts, and others are mute. Elsewhere all
- * lies beside the folder of its programs, which is then the first on the PATH.
+ * A shell snippet that sets `$jars` to the class path. Debian installs ZooKeeper and its dependencies in the shared
+ * /usr/share/java. The first SLF4J binding on the class path wins, so the simple logger comes first; other bindings
+ * there log nothing. In any other installation, the jars are next to the `bin` directory, which is first on the PATH.
  */
 const FIND_JARS = `case $PATH in
 *:/usr/share/zookeeper/bin) jars='/usr/share/java/slf4j-simple.jar:/usr/share/java/*' ;;
@@ -31,8 +32,8 @@ const FIND_JARS = `case $PATH in
 esac`;
 
 /**
- * Sets `$jars` for a selected version. An unpacked Debian package takes its libraries from the machine. Its other jars
- * must stay out, since their manifests refer to the machine's ZooKeeper.
+ * Like `FIND_JARS`, for a version that the user has selected. An unpacked Debian package uses the machine's libraries.
+ * Only two of its own jars are listed, because the manifests of the rest refer to the machine's ZooKeeper.
  */
 const FIND_INSTALLED_JARS = `first=\${PATH%%:*}
 case $first in
@@ -40,7 +41,7 @@ case $first in
 *) jars="$first/../conf:$first/../lib/*" ;;
 esac`;
 
-const LOG = {
+const LOGGER_OPTIONS = {
   showDateTime: 'true',
   dateTimeFormat: 'yyyy-MM-dd HH:mm:ss.SSS',
   showShortLogName: 'true',
@@ -48,7 +49,7 @@ const LOG = {
 
 export function zookeeperDeployment({ parameters, changesMembers }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
-  const own = Object.fromEntries(ownSettings(parameters).filter(([name]) => !isForJvm(name)));
+  const userSettings = Object.fromEntries(ownSettings(parameters).filter(([name]) => !isJvmOption(name)));
   const isDynamic = changesMembers === true || settings.reconfig;
   return {
     requires: [
@@ -56,13 +57,13 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
       { binary: 'java', package: 'default-jre-headless', version: ['java', '-version'] },
     ],
     nodes: { default: 3, min: 3, max: 9 },
-    // A server that was cut off notices it after five ticks, and then joins again.
+    // A partitioned server notices the partition after five ticks, and then needs time to rejoin.
     defaults: { settle: 15 * SECOND },
     startsWithin: 60 * SECOND,
     files: (node, nodes) => ({
       'zoo.cfg': isDynamic
-        ? changingConfiguration(node, nodes.map(memberLine), own)
-        : fixedConfiguration(node, nodes, own),
+        ? dynamicConfiguration(node, nodes.map(memberLine), userSettings)
+        : staticConfiguration(node, nodes, userSettings),
     }),
     processes: (node, _, { upgradedTo = settings.version }) => [
       {
@@ -70,11 +71,11 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
         command: [
           'sh',
           '-c',
-          `${upgradedTo ? FIND_INSTALLED_JARS : FIND_JARS}\n${writeNumber(node)} && exec ${server(node, settings, isDynamic)}`,
+          `${upgradedTo ? FIND_INSTALLED_JARS : FIND_JARS}\n${writeMyId(node)} && exec ${javaCommand(node, settings, isDynamic)}`,
         ],
       },
     ],
-    members: zookeeperMembersWith(own),
+    members: zookeeperMembersWith(userSettings),
     ...(settings.reconfig && { maintenance: MAINTENANCE }),
     integrity: INTEGRITY,
     ready: async (node) => (await modeOf(node)) !== null,
@@ -84,26 +85,28 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
   };
 }
 
-/** A setting such as `-Dname` or `-XX:Name` is an option of the JVM, and the others go into zoo.cfg. */
-function isForJvm(setting: string): boolean {
+/** Whether a setting is a JVM option, such as `-Dname` or `-XX:Name`. All other settings go into zoo.cfg. */
+function isJvmOption(setting: string): boolean {
   return setting.startsWith('-');
 }
 
-function writeNumber(node: NodeSite): string {
+function writeMyId(node: NodeSite): string {
   return `mkdir -p ${dataOf(node)} && echo ${node.number} > ${dataOf(node)}/myid`;
 }
 
-function server(node: NodeSite, settings: Settings, isDynamic: boolean): string {
-  const options = Object.entries(LOG).map(([name, value]) => `'-Dorg.slf4j.simpleLogger.${name}=${value}'`);
+function javaCommand(node: NodeSite, settings: Settings, isDynamic: boolean): string {
+  const options = Object.entries(LOGGER_OPTIONS).map(
+    ([name, value]) => `'-Dorg.slf4j.simpleLogger.${name}=${value}'`,
+  );
   if (!settings['force-sync']) options.push('-Dzookeeper.forceSync=no');
   for (const [name, value] of ownSettings(settings))
-    if (isForJvm(name)) options.push(`'${name}=${value.replaceAll("'", "'\\''")}'`);
-  // Else only a user with a password may change members.
+    if (isJvmOption(name)) options.push(`'${name}=${value.replaceAll("'", "'\\''")}'`);
+  // Skip ACLs, because reconfiguration otherwise requires an authenticated user.
   if (isDynamic) options.push('-Dzookeeper.skipACL=yes');
-  return `java -Xmx192m -XX:+UseSerialGC -XX:-UsePerfData ${options.join(' ')} -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain ${fileOf(node)}`;
+  return `java -Xmx192m -XX:+UseSerialGC -XX:-UsePerfData ${options.join(' ')} -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain ${configFileOf(node)}`;
 }
 
-/** The role of the server in its ensemble; null while it serves nobody. */
+/** The server's role in its ensemble, or null while it is not serving requests. */
 async function modeOf(node: NodeSite): Promise<string | null> {
   return /^Mode: (\w+)/m.exec(await statusOf(node))?.[1] ?? null;
 }

@@ -2,24 +2,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { IntegrityCheck, NodeSite } from '../toolkit.ts';
 import { statusOf } from './status.ts';
 
-/** Sessions that expire still change the tree, so the servers are compared several times. */
-const TRIES = 10;
-const BETWEEN_TRIES = 500;
+/** How many times the servers are compared, since expiring sessions may still change the tree, and the pause in between in ms. */
+const MAX_TRIES = 10;
+const RETRY_DELAY = 500;
 
 export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {
   'equal-replicas': {
     about: 'servers that have applied the same transactions have the same number of znodes',
     async check(nodes) {
-      let before = '';
-      for (let i = 0; i < TRIES; i++) {
+      let previousDifference = '';
+      for (let i = 0; i < MAX_TRIES; i++) {
         const states = await Promise.all(nodes.map(stateOf));
         if (states.every(({ count }) => count === states[0]!.count)) return null;
         const counts = states.map(({ id, count }) => `${id} has ${count}`).join(', ');
-        const now = `the servers have different numbers of znodes at zxid ${states[0]!.zxid}: ${counts}`;
+        const difference = `the servers have different numbers of znodes at zxid ${states[0]!.zxid}: ${counts}`;
         const isAtOneZxid = states.every(({ zxid }) => zxid === states[0]!.zxid);
-        if (isAtOneZxid && now === before) return now;
-        before = isAtOneZxid ? now : '';
-        await sleep(BETWEEN_TRIES);
+        if (isAtOneZxid && difference === previousDifference) return difference;
+        previousDifference = isAtOneZxid ? difference : '';
+        await sleep(RETRY_DELAY);
       }
       throw new Error('the servers never reached the same zxid');
     },

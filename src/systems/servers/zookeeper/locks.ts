@@ -1,6 +1,6 @@
 import type { LockStore, Resource } from '../shared/leased-locks.ts';
 import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
-import { CHANGED } from './registers.ts';
+import { CONFLICT_ERRORS } from './registers.ts';
 
 interface Sessions {
   /** Opens a new session for a lock grant. */
@@ -10,13 +10,13 @@ interface Sessions {
 }
 
 /**
- * Locks as ephemeral nodes, which disappear with the session that created them. Each grant has its own session, which
- * sends no heartbeats, so it expires no sooner than one session timeout after the request. The ID of the transaction
- * that created the node is the fencing token.
+ * Implements each lock as an ephemeral znode, which disappears with the session that created it. Each grant has its own
+ * session, which sends no heartbeats, so it expires no sooner than one session timeout after the request. The fencing
+ * token is the ID of the transaction that created the znode (its zxid).
  */
 export function zookeeperLocks({ openSession, connection }: Sessions): LockStore<ZooKeeperConnection> {
   return {
-    async take(name) {
+    async acquire(name) {
       const session = await openSession();
       try {
         return { token: await session.createEphemeral(`/lock-${name}`), entry: session };
@@ -26,13 +26,13 @@ export function zookeeperLocks({ openSession, connection }: Sessions): LockStore
         throw error;
       }
     },
-    async giveUp(name, session) {
+    async release(name, session) {
       try {
-        // An expired session has lost both the node and its connection.
+        // The delete fails if the session has expired, because the znode and the connection are then gone.
         await session.delete(`/lock-${name}`);
         return true;
       } catch (error) {
-        if (error instanceof ZooKeeperError && GONE.has(error.code)) return false;
+        if (error instanceof ZooKeeperError && LOCK_LOST.has(error.code)) return false;
         throw error;
       } finally {
         await session.endSession();
@@ -40,17 +40,17 @@ export function zookeeperLocks({ openSession, connection }: Sessions): LockStore
     },
     async resource(name) {
       const path = `/resource-${name}`;
-      const own = await connection();
-      const read = await own.read(path);
+      const clientSession = await connection();
+      const read = await clientSession.read(path);
       return {
-        now: read === null ? null : (JSON.parse(read.data) as Resource),
-        async replace(by) {
+        current: read === null ? null : (JSON.parse(read.data) as Resource),
+        async replace(replacement) {
           try {
-            if (read === null) await own.create(path, JSON.stringify(by));
-            else await own.setData(path, JSON.stringify(by), read.version);
+            if (read === null) await clientSession.create(path, JSON.stringify(replacement));
+            else await clientSession.setData(path, JSON.stringify(replacement), read.version);
             return true;
           } catch (error) {
-            if (error instanceof ZooKeeperError && CHANGED.has(error.code)) return false;
+            if (error instanceof ZooKeeperError && CONFLICT_ERRORS.has(error.code)) return false;
             throw error;
           }
         },
@@ -59,4 +59,4 @@ export function zookeeperLocks({ openSession, connection }: Sessions): LockStore
   };
 }
 
-const GONE: ReadonlySet<string> = new Set(['NoNode', 'SessionExpired']);
+const LOCK_LOST: ReadonlySet<string> = new Set(['NoNode', 'SessionExpired']);

@@ -1,36 +1,44 @@
 import type { MemberChanges, MemberStep, NodeSite } from '../toolkit.ts';
-import { changingConfiguration, dataOf, fileOf, memberLine, type OwnSettings } from './configuration.ts';
+import {
+  configFileOf,
+  dataOf,
+  dynamicConfiguration,
+  memberLine,
+  type UserSettings,
+} from './configuration.ts';
 import { ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 
-/** Where ZooKeeper keeps who its members are, a line for each, and the version of that. */
-const CONFIGURATION = '/zookeeper/config';
+/** The znode that holds the ensemble's configuration: one line per member, and a version. */
+const CONFIG_PATH = '/zookeeper/config';
 
-/** Said before anything has changed. */
-const REFUSALS: readonly string[] = ['NewConfigNoQuorum', 'ReconfigInProgress'];
+/** Errors with which ZooKeeper rejects a reconfiguration before it has any effect. */
+const REJECTIONS: readonly string[] = ['NewConfigNoQuorum', 'ReconfigInProgress'];
 
-/** Changes as with the `reconfig` of ZooKeeper's command line. */
-export const zookeeperMembersWith = (own: OwnSettings): MemberChanges => ({
+/** Membership changes, equivalent to the `reconfig` command of ZooKeeper's CLI. */
+export const zookeeperMembersWith = (userSettings: UserSettings): MemberChanges => ({
   leave: (node, step) =>
-    changed(step, async (connection) => {
+    tryChange(step, async (connection) => {
       const { members, version } = await configurationAt(connection);
-      if (members.some((line) => isOf(node, line)))
+      if (members.some((line) => isLineOf(node, line)))
         await connection.reconfigure({ leaving: String(node.number) }, version);
     }),
   join: (node, step) =>
-    changed(step, async (connection) => {
+    tryChange(step, async (connection) => {
       const { members, version } = await configurationAt(connection);
-      const others = members.filter((line) => !isOf(node, line));
-      await beginAnew(node, changingConfiguration(node, [...others, memberLine(node)], own), step);
+      const others = members.filter((line) => !isLineOf(node, line));
+      await resetNode(node, dynamicConfiguration(node, [...others, memberLine(node)], userSettings), step);
       if (others.length === members.length)
         await connection.reconfigure({ joining: memberLine(node) }, version);
     }),
 });
 
-export function isOf({ number }: NodeSite, line: string): boolean {
+/** Whether a member line describes this node. */
+export function isLineOf({ number }: NodeSite, line: string): boolean {
   return line.startsWith(`server.${number}=`);
 }
 
-async function changed(
+/** Makes a membership change. Returns true if it succeeded, or ZooKeeper's message if ZooKeeper rejected it. */
+async function tryChange(
   { via, signal }: MemberStep,
   change: (connection: ZooKeeperConnection) => Promise<void>,
 ): Promise<true | string> {
@@ -39,19 +47,22 @@ async function changed(
     await change(connection);
     return true;
   } catch (error) {
-    if (error instanceof ZooKeeperError && REFUSALS.includes(error.code)) return error.message;
+    if (error instanceof ZooKeeperError && REJECTIONS.includes(error.code)) return error.message;
     throw error;
   } finally {
     connection.close();
   }
 }
 
-/** The lines of the members, and the version that a change must name, so that one that comes late does nothing. */
+/**
+ * Reads the member lines and the configuration version. A change must name that version, so that a delayed change has
+ * no effect.
+ */
 export async function configurationAt(
   connection: ZooKeeperConnection,
 ): Promise<{ readonly members: string[]; readonly version: bigint }> {
   await connection.catchUp();
-  const lines = (await connection.getData(CONFIGURATION)).data.split('\n');
+  const lines = (await connection.getData(CONFIG_PATH)).data.split('\n');
   const version = lines.find((line) => line.startsWith('version='))?.slice('version='.length);
   return {
     members: lines.filter((line) => line.startsWith('server.')),
@@ -59,9 +70,9 @@ export async function configurationAt(
   };
 }
 
-/** Leaves the node nothing but its configuration. */
-async function beginAnew(node: NodeSite, configuration: string, { cluster }: MemberStep): Promise<void> {
+/** Deletes the node's data, and replaces its configuration. */
+async function resetNode(node: NodeSite, configuration: string, { cluster }: MemberStep): Promise<void> {
   const script = 'rm -rf "$1" "$2"* && printf %s "$3" > "$2" && sync "$2" "$4"';
-  const places = [dataOf(node), fileOf(node), configuration, node.data];
-  await cluster.run(node.id, ['sh', '-c', script, 'sh', ...places]);
+  const args = [dataOf(node), configFileOf(node), configuration, node.data];
+  await cluster.run(node.id, ['sh', '-c', script, 'sh', ...args]);
 }

@@ -2,10 +2,10 @@ import type { Attempt } from '../shared/server-client.ts';
 import type { Completion } from '../toolkit.ts';
 import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 
-/** Elements of the queue are children of the root with this prefix, and a number that ZooKeeper gives them. */
+/** Queue elements are sequential znodes below the root, named with this prefix and a sequence number. */
 const PREFIX = 'queue-';
 
-/** The number's width; it is filled up with zeros. */
+/** The width of the zero-padded sequence number. */
 const DIGITS = 10;
 
 export function enqueue(connection: ZooKeeperConnection, value: unknown): Promise<void> {
@@ -13,8 +13,9 @@ export function enqueue(connection: ZooKeeperConnection, value: unknown): Promis
 }
 
 /**
- * Takes the first element (ZooKeeper's own recipe): whoever deletes its node has it. All before it were taken before, since
- * numbers only grow. `empty` is what the client has read, so that must not be old.
+ * Dequeues the first element, following ZooKeeper's queue recipe: the client that deletes a znode owns its element.
+ * Sequence numbers only grow, so all earlier elements are already taken. The server catches up first, so that `empty`
+ * is never reported from stale data.
  */
 export async function dequeue(connection: ZooKeeperConnection, attempt: Attempt): Promise<Completion> {
   for (;;) {
@@ -30,7 +31,7 @@ export async function dequeue(connection: ZooKeeperConnection, attempt: Attempt)
         return { type: 'ok', value: JSON.parse(node.data) };
       } catch (error) {
         if (!(error instanceof ZooKeeperError && error.code === 'NoNode')) throw error;
-        // Somebody else has it.
+        // Another client dequeued this element first.
         attempt.changes = false;
       }
     }

@@ -3,7 +3,7 @@ import type { Attempt } from '../shared/server-client.ts';
 import type { Completion } from '../toolkit.ts';
 import { type ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 
-/** The value of a register, and its version; null and null where it was never written. */
+/** Reads a register's value and version. Both are null if it was never written. */
 export async function readRegister(
   connection: ZooKeeperConnection,
   path: string,
@@ -14,7 +14,7 @@ export async function readRegister(
     : { value: JSON.parse(node.data), version: node.version };
 }
 
-/** Sets a register, or makes it where there is none; no node is ever removed. */
+/** Writes a register, and creates its znode if it does not exist. Register znodes are never deleted. */
 export async function writeRegister(
   connection: ZooKeeperConnection,
   path: string,
@@ -31,8 +31,8 @@ export async function writeRegister(
 }
 
 /**
- * Replaces `from` by `to`. ZooKeeper compares versions only, so the client compares the values, and a `mismatch` is what it
- * has read: that must not be old, however the reads of the test are made.
+ * Replaces `from` with `to`. ZooKeeper compares only versions, so the client compares the values itself. The server
+ * always catches up first, whatever the `sync` parameter says, so that `mismatch` is never reported from stale data.
  */
 export async function compareAndSet(
   connection: ZooKeeperConnection,
@@ -51,12 +51,12 @@ export async function compareAndSet(
       else await connection.setData(path, paddedJson(to, padding), version);
       return { type: 'ok' };
     } catch (error) {
-      if (!(error instanceof ZooKeeperError && CHANGED.has(error.code))) throw error;
-      // Somebody wrote in between, and nothing was done: look again.
+      if (!(error instanceof ZooKeeperError && CONFLICT_ERRORS.has(error.code))) throw error;
+      // Another client wrote in between, and this write had no effect, so retry.
       attempt.changes = false;
     }
   }
 }
 
-/** The errors by which ZooKeeper says that a node is no longer as it was read. */
-export const CHANGED: ReadonlySet<string> = new Set(['NodeExists', 'BadVersion']);
+/** The errors that mean that a znode has changed since it was read. */
+export const CONFLICT_ERRORS: ReadonlySet<string> = new Set(['NodeExists', 'BadVersion']);

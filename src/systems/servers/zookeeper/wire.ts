@@ -48,24 +48,24 @@ export class MessageWriter {
 /** Reads the fields of a message in order. */
 export class MessageReader {
   private readonly message: Buffer;
-  private at = 0;
+  private offset = 0;
 
   constructor(message: Buffer) {
     this.message = message;
   }
 
   int(): number {
-    this.at += 4;
-    return this.message.readInt32BE(this.at - 4);
+    this.offset += 4;
+    return this.message.readInt32BE(this.offset - 4);
   }
 
   long(): bigint {
-    this.at += 8;
-    return this.message.readBigInt64BE(this.at - 8);
+    this.offset += 8;
+    return this.message.readBigInt64BE(this.offset - 8);
   }
 
   skip(bytes: number): this {
-    this.at += bytes;
+    this.offset += bytes;
     return this;
   }
 
@@ -73,8 +73,8 @@ export class MessageReader {
     const length = this.int();
     // A null string has length -1.
     if (length < 0) return '';
-    this.at += length;
-    return this.message.toString('utf8', this.at - length, this.at);
+    this.offset += length;
+    return this.message.toString('utf8', this.offset - length, this.offset);
   }
 
   texts(): string[] {
@@ -84,15 +84,15 @@ export class MessageReader {
 
 /** Splits a byte stream into messages. */
 export class FrameSplitter {
-  private rest: Buffer = Buffer.alloc(0);
+  private unparsed: Buffer = Buffer.alloc(0);
 
   *split(chunk: Buffer): Generator<Buffer> {
-    this.rest = Buffer.concat([this.rest, chunk]);
-    while (this.rest.length >= 4) {
-      const end = 4 + this.rest.readInt32BE();
-      if (this.rest.length < end) return;
-      yield this.rest.subarray(4, end);
-      this.rest = this.rest.subarray(end);
+    this.unparsed = Buffer.concat([this.unparsed, chunk]);
+    while (this.unparsed.length >= 4) {
+      const end = 4 + this.unparsed.readInt32BE();
+      if (this.unparsed.length < end) return;
+      yield this.unparsed.subarray(4, end);
+      this.unparsed = this.unparsed.subarray(end);
     }
   }
 }

@@ -37,11 +37,11 @@ export const zookeeper: System = {
     snapCount: [10, 100],
     preAllocSize: [16, 256],
     maxBatchSize: [1, 10],
-    // Old snapshots and logs are also purged at each start.
+    // With autopurge enabled, old snapshots and logs are also purged at each start.
     'autopurge.purgeInterval': [0, 1],
     ...PADDING_TUNABLE,
   },
-  // Neither the admin server nor the JVM's optimizing compiler pays off in a short run.
+  // Disable the admin server and the JVM's optimizing compiler, which only cost time in a short run.
   variants: [{ settings: 'admin.enableServer=false;-XX:TieredStopAtLevel=1' }],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,

@@ -31,7 +31,7 @@ export function maintenanceOf(open: Open): Readonly<Record<string, MaintenanceOp
   };
 }
 
-/** SERIALIZABLE would lock every row that a long transaction reads. */
+/** Long transactions run at REPEATABLE READ only, because SERIALIZABLE would lock every row that they read. */
 export function longTransactionsOf(open: Open): LongTransactionDriver {
   const connect = (node: NodeSite) => open(node);
   const begins = [[setIsolation('repeatable-read'), 'START TRANSACTION']];
@@ -46,13 +46,13 @@ async function toggleIndex(session: SqlSession, table: string): Promise<void> {
   else await session.query(`CREATE INDEX ${copy} ON ${table} (${String(rows.at(-1)?.Column_name)})`);
 }
 
-/** Runs CHECK TABLE for every table on every node. The tables in `created` must exist. */
-export function checkTables(open: Open, created: readonly string[]): IntegrityCheck {
+/** Runs CHECK TABLE for every table on every node. The tables in `expectedTables` must exist. */
+export function checkTables(open: Open, expectedTables: readonly string[]): IntegrityCheck {
   return {
     about: 'CHECK TABLE finds no corruption in any table or index',
     async check(nodes) {
       for (const node of nodes) {
-        const problem = await withSession(open(node), (session) => findCorruption(session, created));
+        const problem = await withSession(open(node), (session) => findCorruption(session, expectedTables));
         if (problem !== null) return `${node.id}: ${problem}`;
       }
       return null;
@@ -60,9 +60,12 @@ export function checkTables(open: Open, created: readonly string[]): IntegrityCh
   };
 }
 
-async function findCorruption(session: SqlSession, created: readonly string[]): Promise<string | null> {
+async function findCorruption(
+  session: SqlSession,
+  expectedTables: readonly string[],
+): Promise<string | null> {
   const tables = await tablesOf(session);
-  const lost = lostTable(created, tables);
+  const lost = lostTable(expectedTables, tables);
   if (lost !== null) return lost;
   for (const table of tables) {
     const { rows } = await session.query(`CHECK TABLE ${table} EXTENDED`);

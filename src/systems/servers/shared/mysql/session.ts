@@ -3,19 +3,19 @@ import { column, runAll, type SqlResult, type SqlSession } from '../sql/session.
 
 /** Turns a connection to MySQL or MariaDB into a session, after running the statements of `setup`. */
 export async function sessionOn(connection: Connection, setup: readonly string[] = []): Promise<SqlSession> {
-  let reject: (error: Error) => void = () => {};
+  let rejectPending: (error: Error) => void = () => {};
   const session: SqlSession = {
     async query(sql) {
       const result = await new Promise<unknown>((resolve, fail) => {
-        reject = fail;
+        rejectPending = fail;
         connection.query<unknown>(sql).then(resolve, fail);
       });
       if (Array.isArray(result)) return { rows: result as SqlResult['rows'], changed: 0 };
       return { rows: [], changed: Number((result as { readonly affectedRows: unknown }).affectedRows) };
     },
-    // `destroy()` would send KILL on a second connection, and throw an uncaught error where Galera rejects that.
+    // Close with `end()`: `destroy()` would send KILL on a second connection, and throw an uncaught error if Galera rejects it.
     close() {
-      reject(new Error('the session was closed'));
+      rejectPending(new Error('the session was closed'));
       connection.end().catch(() => {});
     },
   };

@@ -1,10 +1,13 @@
 import type { System } from '../../toolkit.ts';
 import { LONG_TRANSACTIONS_TUNABLE } from '../sql/long-transactions.ts';
 
-/** No detector sees a deadlock between a row lock and a table's metadata lock. With the default of 50 s, it would outlast the run. */
+/**
+ * Shortens lock waits. No deadlock detector sees a cycle between a row lock and a table's metadata lock, so only the
+ * timeout ends it, and the default of 50 s would outlast the run.
+ */
 export const SHORT_LOCK_WAITS = 'innodb_lock_wait_timeout=1';
 
-/** Settings of InnoDB that both MySQL and MariaDB accept, and that weaken no guarantee. */
+/** InnoDB settings that both MySQL and MariaDB accept, and that weaken no guarantee. */
 export const INNODB_TUNABLES: NonNullable<System['tunables']> = {
   innodb_adaptive_hash_index: ['ON', 'OFF'],
   innodb_default_row_format: ['dynamic', 'compact', 'redundant'],

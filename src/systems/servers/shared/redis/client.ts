@@ -4,18 +4,18 @@ import { paddedJson } from '../padding.ts';
 import { type Attempt, ServerClient } from '../server-client.ts';
 import { REDIS_ERRORS } from './errors.ts';
 
-/** How long `WAIT` waits for the replicas (ms). */
+/** How long `WAIT` and `WAITAOF` wait, in ms. */
 const WAIT_TIMEOUT = 1_000;
 
-/** The value of a key; one that was never written counts as null. */
+/** A Lua script for compare-and-set. A key that was never written compares equal to `null`. */
 const COMPARE_AND_SET =
   "if (redis.call('get', KEYS[1]) or 'null') == ARGV[1] then redis.call('set', KEYS[1], ARGV[2]) return 1 else return 0 end";
 
-/** Finds the server that has a key, among many. */
+/** Finds the server that stores a key. */
 export interface Locator {
-  /** An open connection to the server that has the key, as the node at hand sees it. */
+  /** Returns an open connection to the server that stores `key`, according to `node`. */
   locate(node: NodeSite, key: string): Promise<Redis>;
-  /** Something went wrong on a connection: it is not to be used again. */
+  /** Discards a connection after an error. */
   forget(redis: Redis): void;
   close(): void;
 }
@@ -23,15 +23,15 @@ export interface Locator {
 export interface RedisClientOptions {
   /** How many replicas must have a write before it counts as acknowledged (`WAIT`). */
   readonly wait: number;
-  /** Keys over which the set is spread, so that it lies on several servers. */
+  /** The number of keys over which the set is spread, so that it spans several servers. */
   readonly parts: number;
   /** Whether a write counts only once `WAITAOF` has confirmed its sync. Servers before 7.2 lack that command. */
   readonly waitsForSync?: boolean;
-  /** The parameter `padding`, for registers. */
+  /** The maximum padding of a register's value, in bytes. */
   readonly padding?: number;
 }
 
-/** Registers and a set in Redis. A command is sent once, to the server that the node at hand names. */
+/** A client for registers and a set. Each command is sent once, without retries, to the server that the locator finds. */
 export class RedisClient extends ServerClient {
   private readonly locator: Locator;
   private readonly options: RedisClientOptions;
@@ -49,23 +49,23 @@ export class RedisClient extends ServerClient {
 
   protected async perform({ f, key, value }: Invocation, attempt: Attempt): Promise<Completion> {
     const register = `register/${key}`;
-    // The script compares an unwritten register with `null`.
-    const textOf = (one: unknown) => paddedJson(one, one === null ? 0 : this.options.padding);
+    // Do not pad `null`: the script compares an unwritten register with the plain string `null`.
+    const encode = (content: unknown) => paddedJson(content, content === null ? 0 : this.options.padding);
     switch (f) {
       case 'read':
         return { type: 'ok', value: key === undefined ? await this.readSet() : await this.read(register) };
       case 'write':
-        return this.change(register, attempt, (redis) => redis.set(register, textOf(value)));
+        return this.performWrite(register, attempt, (redis) => redis.set(register, encode(value)));
       case 'cas': {
-        const [from, to] = (value as readonly unknown[]).map(textOf);
-        return this.change(register, attempt, async (redis) => {
-          const done = await redis.eval(COMPARE_AND_SET, 1, register, from!, to!);
-          return done === 1 ? 'done' : 'mismatch';
+        const [from, to] = (value as readonly unknown[]).map(encode);
+        return this.performWrite(register, attempt, async (redis) => {
+          const swapped = await redis.eval(COMPARE_AND_SET, 1, register, from!, to!);
+          return swapped === 1 ? 'done' : 'mismatch';
         });
       }
       case 'add': {
         const part = `set/${(value as number) % this.options.parts}`;
-        return this.change(part, attempt, (redis) => redis.sadd(part, String(value)));
+        return this.performWrite(part, attempt, (redis) => redis.sadd(part, String(value)));
       }
       default:
         throw new Error(`Redis does not serve ${f}`);
@@ -73,7 +73,7 @@ export class RedisClient extends ServerClient {
   }
 
   private async read(key: string): Promise<unknown> {
-    const text = await this.at(key, (redis) => redis.get(key));
+    const text = await this.withServer(key, (redis) => redis.get(key));
     return text === null ? null : JSON.parse(text);
   }
 
@@ -81,19 +81,19 @@ export class RedisClient extends ServerClient {
     const elements: string[] = [];
     for (let part = 0; part < this.options.parts; part++) {
       const key = `set/${part}`;
-      elements.push(...(await this.at(key, (redis) => redis.smembers(key))));
+      elements.push(...(await this.withServer(key, (redis) => redis.smembers(key))));
     }
     return elements.map(Number);
   }
 
-  /** Writes, and waits for as many replicas as was asked for. */
-  private change(
+  /** Performs a write, then waits for its sync and for replicas, as the options require. */
+  private performWrite(
     key: string,
     attempt: Attempt,
     write: (redis: Redis) => Promise<unknown>,
   ): Promise<Completion> {
     const { wait } = this.options;
-    return this.at(key, async (redis): Promise<Completion> => {
+    return this.withServer(key, async (redis): Promise<Completion> => {
       attempt.changes = true;
       if ((await write(redis)) === 'mismatch') return { type: 'fail', error: 'mismatch' };
       attempt.tookEffect = true;
@@ -116,7 +116,7 @@ export class RedisClient extends ServerClient {
     }
   }
 
-  private async at<T>(key: string, command: (redis: Redis) => Promise<T>): Promise<T> {
+  private async withServer<T>(key: string, command: (redis: Redis) => Promise<T>): Promise<T> {
     const redis = await this.locator.locate(this.node, key);
     try {
       return await command(redis);

@@ -5,15 +5,15 @@ export const IOREDIS: NpmPackage = { name: 'ioredis', version: '6.0.0', oldest: 
 
 export const REDIS_PORT = 6379;
 
-/** How long a connection may take to come about (ms): within one network, an age. */
+/** The connection timeout in ms. It is generous for a local network. */
 const CONNECT_TIMEOUT = 2_000;
 
 /**
- * An open connection to one server, which does nothing by itself: no retries, no reconnection, no queue, so that every
- * error is that of the operation it befell.
+ * Connects to one server. Retries, reconnection and the offline queue are disabled, so that every error belongs to the
+ * operation that caused it.
  */
 export async function connect(address: string, port = REDIS_PORT): Promise<Redis> {
-  // Early releases of version 5 export the class by this name alone.
+  // Use `ioredis.default`, the only name under which early releases of version 5 export the class.
   const { default: ioredis } = await import('ioredis');
   const redis = new ioredis.default({
     host: address,
@@ -28,21 +28,21 @@ export async function connect(address: string, port = REDIS_PORT): Promise<Redis
     disableClientInfo: true,
     connectTimeout: CONNECT_TIMEOUT,
   });
-  // Each command reports its error itself.
+  // Ignore connection-level error events: each command reports its own error.
   redis.on('error', () => {});
   await redis.connect();
   return redis;
 }
 
-/** Asks a server one thing, on a connection of its own. */
-export async function askOnce<T>(
+/** Runs `action` on a new connection to a server, and then closes the connection. */
+export async function withConnection<T>(
   node: NodeSite,
   port: number,
-  ask: (redis: Redis) => Promise<T>,
+  action: (redis: Redis) => Promise<T>,
 ): Promise<T> {
   const redis = await connect(node.address, port);
   try {
-    return await ask(redis);
+    return await action(redis);
   } finally {
     redis.disconnect();
   }

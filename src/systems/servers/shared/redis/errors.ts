@@ -1,6 +1,6 @@
 import { CONNECTION_ERRORS, type KnownError } from '../../toolkit.ts';
 
-/** Errors of Redis and its client. Any other leaves the outcome of a write open. */
+/** Known errors of Redis and its client library. After any other error, the outcome of a write is indeterminate. */
 export const REDIS_ERRORS: readonly KnownError[] = [
   { match: /^READONLY/, name: 'readonly', definite: true },
   { match: /^LOADING/, name: 'loading', definite: true },
@@ -10,7 +10,7 @@ export const REDIS_ERRORS: readonly KnownError[] = [
   { match: /^(MOVED|ASK) /, name: 'moved', definite: true },
   { match: /^TRYAGAIN/, name: 'tryagain', definite: true },
   { match: /^MISCONF/, name: 'misconf', definite: true },
-  // The primary was made a replica while the command waited: it may have taken effect before.
+  // The primary was demoted while the command was blocked. The write may already have taken effect.
   { match: /^UNBLOCKED/, name: 'unblocked', definite: false },
   { match: 'no primary is known', name: 'no-primary', definite: true },
   { match: 'connect ETIMEDOUT', name: 'connect-timeout', definite: true },

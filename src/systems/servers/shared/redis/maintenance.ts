@@ -1,11 +1,11 @@
 import type { MaintenanceOperation } from '../../toolkit.ts';
-import { askOnce, REDIS_PORT } from './connection.ts';
+import { REDIS_PORT, withConnection } from './connection.ts';
 
 function command(about: string, name: string, ...args: string[]): MaintenanceOperation {
   return {
     about,
     async run(node) {
-      await askOnce(node, REDIS_PORT, (redis) => redis.call(name, ...args));
+      await withConnection(node, REDIS_PORT, (redis) => redis.call(name, ...args));
     },
   };
 }
@@ -15,5 +15,5 @@ export const MAINTENANCE: Readonly<Record<string, MaintenanceOperation>> = {
   save: command('writes a snapshot in the background', 'BGSAVE'),
 };
 
-/** Only Redis Cluster has a failover that waits until the replica has caught up. */
+/** Only for Redis Cluster, whose manual failover waits until the replica has caught up. Sentinel has no equivalent. */
 export const MANUAL_FAILOVER = command('promotes a replica without losing writes', 'CLUSTER', 'FAILOVER');

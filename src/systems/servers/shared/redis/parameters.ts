@@ -1,7 +1,7 @@
 import { type Parameters, type ParameterValues, SERVER_PARAMETERS } from '../../toolkit.ts';
 import { PADDING, PADDING_TUNABLE } from '../padding.ts';
 
-/** Parameters that both ways to run Redis share. */
+/** Parameters that `redis-sentinel` and `redis-cluster` share. */
 export const PARAMETERS = {
   wait: {
     type: 'integer',
@@ -15,7 +15,7 @@ export const PARAMETERS = {
 
 export type Settings = ParameterValues<typeof PARAMETERS>;
 
-/** Settings that make rewrites and full resynchronizations frequent, or select their other format. */
+/** Settings that make AOF rewrites and full resynchronizations frequent, or change their format. */
 export const TUNABLES = {
   'auto-aof-rewrite-min-size': ['1kb', '16kb'],
   'aof-use-rdb-preamble': ['no'],

@@ -1,6 +1,6 @@
 import type { Redis } from 'ioredis';
 import type { Nanos, NodeSite, ServerBinary } from '../../toolkit.ts';
-import { askOnce, REDIS_PORT } from './connection.ts';
+import { REDIS_PORT, withConnection } from './connection.ts';
 
 export const REDIS_SERVER: ServerBinary = {
   binary: 'redis-server',
@@ -9,24 +9,24 @@ export const REDIS_SERVER: ServerBinary = {
   version: ['redis-server', '--version'],
 };
 
-/** Whether a server answers. */
-export function answers(node: NodeSite): Promise<boolean> {
-  return askOnce(node, REDIS_PORT, async (redis) => (await redis.ping()) === 'PONG');
+/** Whether a server responds to PING. */
+export function respondsToPing(node: NodeSite): Promise<boolean> {
+  return withConnection(node, REDIS_PORT, async (redis) => (await redis.ping()) === 'PONG');
 }
 
-/** Whether a server takes writes. */
+/** Whether the node's server is a primary. */
 export function isPrimary(node: NodeSite): Promise<boolean> {
-  return askOnce(node, REDIS_PORT, saysPrimary);
+  return withConnection(node, REDIS_PORT, hasPrimaryRole);
 }
 
-/** Whether the server at the other end takes writes. */
-export async function saysPrimary(redis: Redis): Promise<boolean> {
+/** Whether the server on this connection reports that it is a primary. */
+export async function hasPrimaryRole(redis: Redis): Promise<boolean> {
   return ((await redis.role()) as unknown[])[0] === 'master';
 }
 
-/** The time as a server sees it. */
+/** Reads a server's wall clock. */
 export function serverTime(node: NodeSite): Promise<Nanos> {
-  return askOnce(node, REDIS_PORT, async (redis) => {
+  return withConnection(node, REDIS_PORT, async (redis) => {
     const [seconds, micros] = (await redis.time()).map(Number);
     return seconds! * 1e9 + micros! * 1e3;
   });

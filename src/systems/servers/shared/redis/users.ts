@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import type { Cluster, ProcessDeployment } from '../../toolkit.ts';
-import { askOnce, REDIS_PORT } from './connection.ts';
+import { REDIS_PORT, withConnection } from './connection.ts';
 
 /** The parts of a deployment that administer users. */
 export interface UserAdministration extends Required<Pick<ProcessDeployment, 'maintenance' | 'integrity'>> {
-  /** To be called before the first start, since Redis requires the file. */
+  /** Creates an empty ACL file on each node. Call it before the first start, because Redis requires the file. */
   createFiles(cluster: Cluster): Promise<void>;
 }
 
-/** Undefined unless the settings name an `aclfile`. */
+/** Returns operations that add ACL users and check that they persist, or undefined if the settings name no `aclfile`. */
 export function userAdministration(
   settings: readonly (readonly [string, string])[],
 ): UserAdministration | undefined {
@@ -26,7 +26,7 @@ export function userAdministration(
         about: 'adds a user, and saves the ACL file',
         async run(node) {
           const user = `user${++added}`;
-          await askOnce(node, REDIS_PORT, async (redis) => {
+          await withConnection(node, REDIS_PORT, async (redis) => {
             await redis.call('ACL', 'SETUSER', user);
             await redis.call('ACL', 'SAVE');
           });
@@ -39,7 +39,7 @@ export function userAdministration(
         about: 'every server has the users that it has saved',
         async check(nodes) {
           for (const node of nodes) {
-            const users = (await askOnce(node, REDIS_PORT, (redis) =>
+            const users = (await withConnection(node, REDIS_PORT, (redis) =>
               redis.call('ACL', 'USERS'),
             )) as string[];
             const lost = saved.find(([id, user]) => id === node.id && !users.includes(user));

@@ -5,7 +5,7 @@ import { column, type SqlSession } from './session.ts';
 /** The error message for a row that can be neither inserted nor updated: it exists outside the snapshot. */
 export const WRITE_CONFLICT = 'write-conflict';
 
-/** Appends an element to a row by one of the workload's methods, and inserts the row if it is absent. */
+/** Appends an element to a row with one of the workload's append methods, and inserts the row if it is absent. */
 export async function append(
   session: SqlSession,
   dialect: Dialect,
@@ -31,7 +31,7 @@ export async function append(
   if (!(await update(appended))) throw new Error(WRITE_CONFLICT);
 }
 
-/** Returns false if the row exists. The savepoint keeps PostgreSQL from aborting the whole transaction. */
+/** Inserts a row, or returns false if it exists. The savepoint keeps PostgreSQL from aborting the whole transaction. */
 async function tryInsert(
   session: SqlSession,
   { duplicateKey }: Dialect,

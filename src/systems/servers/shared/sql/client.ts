@@ -31,13 +31,13 @@ const CONFLICTS: ReadonlySet<string | undefined> = new Set([
   WRITE_CONFLICT,
 ]);
 
-/** The pause after a failed connection (ms). A server that is starting up does work for each attempt. */
+/** The pause after a failed connection attempt, in ms. It limits the load on a server that is starting up. */
 const RECONNECT_DELAY = 250;
 
-/** Serves the workload `sql`: one transaction per operation, which is never retried. */
+/** The client for the `sql` workload. Each operation is one transaction, which is never retried. */
 export class SqlClient extends ServerClient {
   private readonly driver: SqlDriver;
-  /** Open sessions, by whether they lead to a replica. */
+  /** The open sessions: key true for the replica, and false for the server that accepts writes. */
   private readonly sessions = new Map<boolean, SqlSession>();
   private isClosed = false;
 
@@ -60,11 +60,11 @@ export class SqlClient extends ServerClient {
     const session = await this.session(onReplica);
     try {
       await runAll(session, this.driver.begin(access));
-      const done = await performSteps(session, this.driver.dialect, steps);
+      const results = await performSteps(session, this.driver.dialect, steps);
       // A transaction that fails before its COMMIT has no effect.
       attempt.changes = access === 'write';
       await session.query('COMMIT');
-      return { type: 'ok', value: done, node: session.node };
+      return { type: 'ok', value: results, node: session.node };
     } catch (error) {
       if (CONFLICTS.has(this.completionOf(error, attempt).error))
         await session.query('ROLLBACK').catch(() => this.disconnect(onReplica));
@@ -80,8 +80,8 @@ export class SqlClient extends ServerClient {
   }
 
   private async session(onReplica: boolean): Promise<SqlSession> {
-    const open = this.sessions.get(onReplica);
-    if (open !== undefined) return open;
+    const cached = this.sessions.get(onReplica);
+    if (cached !== undefined) return cached;
     const { driver, node } = this;
     const connecting = onReplica ? driver.connectToReplica!(node) : driver.connect(node);
     const session = await connecting.catch(async (error: unknown) => {

@@ -24,7 +24,7 @@ export const MYSQL_DIALECT: Dialect = {
   duplicateKey: /^ER_DUP_ENTRY$/,
 };
 
-/** SQLite locks the whole database, so it has no row locks. */
+/** SQLite locks the whole database, so it has no `FOR UPDATE`. */
 export const SQLITE_DIALECT: Dialect = {
   ...POSTGRES_DIALECT,
   forUpdate: '',

@@ -25,28 +25,33 @@ export interface LongTransactionDriver {
   connect(node: NodeSite, nodes: readonly NodeSite[]): Promise<SqlSession>;
   /** Connects to the node itself, which may be a replica. */
   connectTo(node: NodeSite): Promise<SqlSession>;
-  /** The ways to begin a transaction that reads from one snapshot, each a list of statements. */
+  /** Alternative ways to begin a transaction that reads from one snapshot. Each alternative is a list of statements. */
   readonly begins: readonly (readonly string[])[];
   /** The tables of the workload. */
   tables(session: SqlSession): readonly string[] | Promise<readonly string[]>;
 }
 
-/** Each row states the size of its payload and the number of rows in its batch. A batch that is rolled back states 0 rows. */
+/**
+ * The table that long transactions write. Each row records its payload size (`bytes`) and the number of rows in its
+ * batch (`total`), so that a reader can detect a partial batch. Rows of a batch that will be rolled back have `total`
+ * 0.
+ */
 const BATCHES = 'batches';
 const CREATE_TABLE =
   `CREATE TABLE IF NOT EXISTS ${BATCHES} (id integer PRIMARY KEY, batch integer NOT NULL, ` +
   'total integer NOT NULL, bytes integer NOT NULL, payload text NOT NULL)';
 
-/** A batch has up to 4 MB, which exceeds the smallest caches of the tunables. */
+/** A batch has up to 4 MB, which exceeds the smallest cache sizes among the tunables. */
 const MAX_ROWS = 256;
 const MAX_BYTES = 16_384;
 
 /** How long a transaction stays open after its writes, in ms. Maintenance times out after 10 s. */
-const HOLD = { from: 10, to: 8_000 } as const;
+const HOLD_TIME = { from: 10, to: 8_000 } as const;
 
 /**
- * Adds transactions that are much larger and older than those of a workload. They write only to their own table, so they rarely conflict
- * with clients, but they spill caches, overflow tables of subtransactions, and hold back garbage collection and checkpoints.
+ * Adds transactions that are much larger and longer than a workload's transactions. They write only to their own table,
+ * so they rarely conflict with clients. But they spill caches, overflow subtransaction tables, and hold back garbage
+ * collection and checkpoints.
  */
 export function withLongTransactions(
   deployment: ProcessDeployment,
@@ -64,7 +69,8 @@ export function withLongTransactions(
           const report = (problem: string | null): void => {
             if (problem !== null) reportCorruption(problem);
           };
-          // A lock may keep this reader out, which is no reason to end the transaction.
+          // Checks from a second session that no partial batch is visible. Errors are ignored, because a lock may block
+          // that reader.
           const observe = () =>
             withSession(driver.connectTo(node), findPartialBatch, signal).then(report, () => {});
           const work = async (session: SqlSession): Promise<void> => {
@@ -74,7 +80,7 @@ export function withLongTransactions(
             await runAll(session, random.pick(driver.begins));
             if (random.chance(2 / 3)) await writeBatch(session, random, commits);
             const before = await contentsOf(session, tables);
-            await sleep(logScale(random, HOLD.from, HOLD.to), undefined, { signal });
+            await sleep(logScale(random, HOLD_TIME.from, HOLD_TIME.to), undefined, { signal });
             await observe();
             report(differenceOf(before, await contentsOf(session, tables)));
             await session.query(commits ? 'COMMIT' : 'ROLLBACK');
@@ -98,13 +104,13 @@ export function withLongTransactions(
   };
 }
 
-/** Deletes an earlier batch, and inserts a new one. Each row may have a savepoint, and some of those rows are rolled back. */
+/** Deletes an earlier batch and inserts a new batch. Half the time each row gets a savepoint, and some rows are rolled back. */
 async function writeBatch(session: SqlSession, random: RandomStream, commits: boolean): Promise<void> {
   const earlier = await column(session, `SELECT DISTINCT batch FROM ${BATCHES} ORDER BY batch`);
   if (earlier.length > 1) await session.query(`DELETE FROM ${BATCHES} WHERE batch = ${random.pick(earlier)}`);
   const batch = random.int(2 ** 22);
   const hasSavepoints = random.chance(1 / 2);
-  // The first row always stays, so that two batches with the same number cannot both commit.
+  // Always keep the first row, so that two batches with the same number conflict and cannot both commit.
   const isKept = Array.from(
     { length: logScale(random, 8, MAX_ROWS) },
     (_, i) => i === 0 || !hasSavepoints || random.chance(7 / 8),
@@ -113,17 +119,17 @@ async function writeBatch(session: SqlSession, random: RandomStream, commits: bo
   const text = Array.from({ length: MAX_BYTES / 8 }, () =>
     random.uint32().toString(16).padStart(8, '0'),
   ).join('');
-  const longest = logScale(random, 64, MAX_BYTES);
-  for (const [i, stays] of isKept.entries()) {
-    const bytes = random.between(1, longest);
+  const maxBytes = logScale(random, 64, MAX_BYTES);
+  for (const [i, keep] of isKept.entries()) {
+    const bytes = random.between(1, maxBytes);
     const row = [batch * MAX_ROWS + i, batch, total, bytes, `'${text.slice(-bytes)}'`];
     if (hasSavepoints) await session.query(`SAVEPOINT before_row_${i}`);
     await session.query(`INSERT INTO ${BATCHES} VALUES (${row.join(', ')})`);
-    if (!stays) await session.query(`ROLLBACK TO SAVEPOINT before_row_${i}`);
+    if (!keep) await session.query(`ROLLBACK TO SAVEPOINT before_row_${i}`);
   }
 }
 
-/** Describes the first batch of which only a part is visible. */
+/** Describes the first batch that is only partly visible, or returns null. */
 async function findPartialBatch(session: SqlSession): Promise<string | null> {
   const { rows } = await session.query(
     `SELECT batch, count(*) AS visible, max(total) AS expected FROM ${BATCHES} GROUP BY batch ` +
@@ -148,8 +154,8 @@ async function contentsOf(session: SqlSession, tables: readonly string[]): Promi
 }
 
 function differenceOf(before: ReadonlySet<string>, after: ReadonlySet<string>): string | null {
-  const gone = [...before].find((row) => !after.has(row));
-  if (gone !== undefined) return `the row ${gone} changed or disappeared within one snapshot`;
+  const missing = [...before].find((row) => !after.has(row));
+  if (missing !== undefined) return `the row ${missing} changed or disappeared within one snapshot`;
   const added = [...after].find((row) => !before.has(row));
   return added === undefined ? null : `the row ${added} appeared within one snapshot`;
 }

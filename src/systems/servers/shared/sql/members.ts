@@ -3,7 +3,7 @@ import { column, type SqlSession } from './session.ts';
 
 type Predicate = readonly [low: number, high: number, group: number];
 
-/** A micro-operation on the table of members. `found` says whether the statement matched its row. */
+/** A micro-operation on the `members` table. `found` says whether the statement matched its row. */
 export type MemberStep =
   | readonly [f: 'insert', firstKey: number, groups: readonly number[]]
   | readonly [f: 'update', key: number, group: number, found: boolean | null]
@@ -12,7 +12,7 @@ export type MemberStep =
 
 /** Performs a micro-operation with one statement, and returns it with its result. */
 export async function performMemberStep(session: SqlSession, step: MemberStep): Promise<MemberStep> {
-  const finds = async (statement: string, key: number): Promise<boolean> =>
+  const matchesRow = async (statement: string, key: number): Promise<boolean> =>
     (await session.query(`${statement} WHERE id = ${key}`)).changed > 0;
   switch (step[0]) {
     case 'insert': {
@@ -26,10 +26,10 @@ export async function performMemberStep(session: SqlSession, step: MemberStep): 
         'update',
         step[1],
         step[2],
-        await finds(`UPDATE ${MEMBERS} SET group_id = ${step[2]}`, step[1]),
+        await matchesRow(`UPDATE ${MEMBERS} SET group_id = ${step[2]}`, step[1]),
       ];
     case 'delete':
-      return ['delete', step[1], null, await finds(`DELETE FROM ${MEMBERS}`, step[1])];
+      return ['delete', step[1], null, await matchesRow(`DELETE FROM ${MEMBERS}`, step[1])];
     case 'select': {
       const [, [low, high, group], , path] = step;
       // Final reads use the secondary index, whose entries move with every update.

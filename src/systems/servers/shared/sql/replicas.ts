@@ -2,14 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { IntegrityCheck, NodeSite } from '../../toolkit.ts';
 import { type SqlSession, withSession } from './session.ts';
 
-/** A transaction that timed out may still commit during a comparison, so only a lasting difference counts. */
-const COMPARISONS = 3;
+/**
+ * How many times the replicas are compared. A timed-out transaction may still commit meanwhile, so only a lasting
+ * difference counts.
+ */
+const MAX_COMPARISONS = 3;
 
-/** Time between comparisons, ms. */
+/** The pause between comparisons, in ms. */
 const PAUSE = 1_000;
 
-/** Length at which a row is cut in a message. */
-const SHOWN = 120;
+/** The maximum length of a row in a message. */
+const MAX_ROW_LENGTH = 120;
 
 /** The database-specific parts of `equalReplicas`. */
 export interface Replicas {
@@ -25,7 +28,7 @@ export function equalReplicas(replicas: Replicas): IntegrityCheck {
     async check(nodes) {
       for (let comparison = 1; ; comparison++) {
         const difference = await firstDifference(replicas, nodes);
-        if (difference === null || comparison === COMPARISONS) return difference;
+        if (difference === null || comparison === MAX_COMPARISONS) return difference;
         await sleep(PAUSE);
       }
     },
@@ -49,7 +52,7 @@ async function firstDifference(replicas: Replicas, nodes: readonly NodeSite[]): 
   return null;
 }
 
-/** Every row as text, after the name of its table. */
+/** Reads every row of the tables, each as a string that starts with the table's name. */
 async function contents(session: SqlSession, tables: readonly string[]): Promise<Set<string>> {
   const all = new Set<string>();
   for (const table of tables) {
@@ -60,5 +63,5 @@ async function contents(session: SqlSession, tables: readonly string[]): Promise
 }
 
 function shortened(row: string): string {
-  return row.length <= SHOWN ? row : `${row.slice(0, SHOWN)}...`;
+  return row.length <= MAX_ROW_LENGTH ? row : `${row.slice(0, MAX_ROW_LENGTH)}...`;
 }

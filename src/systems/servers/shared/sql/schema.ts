@@ -1,7 +1,7 @@
 /** The tables of the workload `sql`. Consecutive keys are in different tables. */
 export const SQL_TABLES: readonly string[] = ['items0', 'items1', 'items2'];
 
-/** The table whose rows move into and out of predicates, by inserts, updates of `group_id` and deletes. */
+/** The table for predicate reads. Inserts, deletes and updates of `group_id` move its rows into and out of predicates. */
 export const MEMBERS = 'members';
 
 /** The table whose secondary index changes with every append. The other tables allow updates in place. */
@@ -23,7 +23,10 @@ export const SQL_SCHEMA: readonly string[] = SQL_TABLES.flatMap((table) => [
 /** The tables that `SQL_SCHEMA` creates. */
 export const ALL_TABLES: readonly string[] = [...SQL_TABLES, MEMBERS];
 
-/** Describes the first lost table. Every operation on it fails, so no checker would see that its rows are gone. */
+/**
+ * Describes the first table in `created` that is not `present`. This needs its own check: every operation on a lost
+ * table fails, so no history checker would see that its rows are gone.
+ */
 export function lostTable(created: readonly string[], present: readonly string[]): string | null {
   const lost = created.find((table) => !present.includes(table));
   return lost === undefined ? null : `the table ${lost}, which was created at the start, no longer exists`;

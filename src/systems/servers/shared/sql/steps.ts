@@ -29,13 +29,13 @@ export async function performSteps(
   dialect: Dialect,
   steps: readonly Step[],
 ): Promise<Step[]> {
-  // Final reads cover many keys, so they share one query.
-  const shared = steps.some(isWrite)
+  // The final reads (method `latest`) cover many keys, so fetch them with one query.
+  const latestKeys = steps.some(isWrite)
     ? []
     : steps.flatMap((step) => (step[0] === 'r' && readsLatest(step) ? [step[1]] : []));
   const latest =
-    shared.length === 0 ? null : await select(session, SQL_TABLES, `id IN (${shared.join(', ')})`);
-  const done: Step[] = [];
+    latestKeys.length === 0 ? null : await select(session, SQL_TABLES, `id IN (${latestKeys.join(', ')})`);
+  const results: Step[] = [];
   for (const step of steps) {
     if (step[0] === 'r') {
       const [, key, , path] = step;
@@ -44,23 +44,23 @@ export async function performSteps(
           ? latest.filter(([id]) => id === key)
           : await select(session, [tableOf(key)], `${columnOf(path)} = ${key}`);
       // If a corrupt index returns the row twice, the checker sees duplicate elements.
-      done.push(['r', key, rows.flatMap(([, elements]) => elements), path]);
+      results.push(['r', key, rows.flatMap(([, elements]) => elements), path]);
     } else if (step[0] === 'scan') {
       const [, [low, high], , path] = step;
       const rows = await select(session, SQL_TABLES, `${columnOf(path)} BETWEEN ${low} AND ${high}`);
-      done.push(['scan', step[1], rows, path]);
+      results.push(['scan', step[1], rows, path]);
     } else if (step[0] === 'append' || step[0] === 'append-rollback') {
       const [f, key, element, method] = step;
       if (f === 'append-rollback') await session.query('SAVEPOINT before_append');
       await append(session, dialect, key, element, method);
       if (f === 'append-rollback') await session.query('ROLLBACK TO SAVEPOINT before_append');
-      done.push(step);
-    } else done.push(await performMemberStep(session, step));
+      results.push(step);
+    } else results.push(await performMemberStep(session, step));
   }
-  return done;
+  return results;
 }
 
-/** The matching rows of these tables, from one statement, sorted by key. */
+/** Selects the matching rows of these tables with one statement, and sorts them by key. */
 async function select(session: SqlSession, tables: readonly string[], condition: string): Promise<Row[]> {
   const selects = tables.map((table) => `SELECT id, elements FROM ${table} WHERE ${condition}`);
   const { rows } = await session.query(selects.join(' UNION ALL '));
@@ -69,7 +69,7 @@ async function select(session: SqlSession, tables: readonly string[], condition:
     .sort((a, b) => a[0] - b[0]);
 }
 
-/** Corrupt text stays text, so that the checker can show it. */
+/** Parses a list element. Corrupt text is returned unchanged, so that the checker can show it. */
 function parseElement(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
