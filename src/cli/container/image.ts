@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Engine, HeldImage } from '../../worlds/compose/images/engines/engine.ts';
+import type { Engine, EngineImage } from '../../worlds/compose/images/engines/engine.ts';
 import { hashOf, type ImageSettings } from './projects.ts';
 
 /** The name of the images that Momus builds, and the prefix of its volume names. */
@@ -24,7 +24,7 @@ export function nodeImageName({ image }: ImageSettings): string {
 }
 
 /** Finds the Node image, pulling it if necessary. Rejects with a `UsageError`. */
-export async function nodeImage(engine: Engine, name: string, note: Note): Promise<HeldImage> {
+export async function nodeImage(engine: Engine, name: string, note: Note): Promise<EngineImage> {
   const held = await engine.find(name);
   if (held !== undefined) return held;
   const instead = 'momus.container.image in package.json selects a different Node.js image';
@@ -43,7 +43,7 @@ export async function nodeImage(engine: Engine, name: string, note: Note): Promi
 /** Returns the name of an image with these Debian packages, building it if necessary. Rejects with a `UsageError`. */
 export async function imageWith(
   engine: Engine,
-  node: HeldImage,
+  node: EngineImage,
   packages: readonly string[],
   note: Note,
 ): Promise<string> {

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
-import type { Engine, HeldImage } from '../../worlds/compose/images/engines/engine.ts';
+import type { Engine, EngineImage } from '../../worlds/compose/images/engines/engine.ts';
 import type { EngineAnswer, EngineRequest } from '../../worlds/compose/images/engines/outside.ts';
 import type { Container } from './container.ts';
 import { withDriveLetters } from './paths.ts';
@@ -38,7 +38,12 @@ function perform(engine: Engine, request: EngineRequest, container: Container): 
   }
 }
 
-async function saveInto(container: Container, engine: Engine, image: HeldImage, file: string): Promise<void> {
+async function saveInto(
+  container: Container,
+  engine: Engine,
+  image: EngineImage,
+  file: string,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'momus-image-'));
   try {
     const inputFile = join(folder, 'image.tar');

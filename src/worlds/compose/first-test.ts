@@ -2,7 +2,7 @@ import { sharedVolumes } from './host/storage.ts';
 import type { ComposeProject, ComposeService } from './project.ts';
 
 /** Matches the images of databases and similar backing services, which are never a project's entry point. */
-const STORES =
+const BACKING_SERVICES =
   /(postgres|postgis|timescale|mysql|mariadb|mongo|redis|valkey|memcached|rabbitmq|kafka|zookeeper|elasticsearch|minio)/;
 
 /** Well-known ports that serve no web pages: shells, mail, DNS, LDAP, databases and message brokers. */
@@ -13,19 +13,22 @@ const NON_WEB_PORTS: ReadonlySet<number> = new Set([
   ...[2345, 5005, 5678, 5858, 9229, 9230],
 ]);
 
-/** A shell function that prints a variable, or the content of the file that `NAME_FILE` names, as the official entrypoints read their settings. */
-const SETTING =
+/**
+ * Defines the shell function `setting NAME...`, which prints the first of these variables that is set. Like the
+ * official entrypoints, it also reads the file that `NAME_FILE` names.
+ */
+const SETTING_FUNCTION =
   'setting() { for name; do printenv "$name" | grep . && return; file=$(printenv "$name"_FILE) && cat "$file" && return; done; }';
 
 const READ_POSTGRES = [
-  SETTING,
+  SETTING_FUNCTION,
   'export PGPASSWORD="$(setting PGPASSWORD POSTGRES_PASSWORD POSTGRESQL_PASSWORD)"',
   'pg_dumpall --username "$(setting POSTGRES_USER || echo postgres)" >/dev/null',
 ];
 
 /** Root's password is unknown if the entrypoint generated it. The application's user can still read its own database. */
 const READ_MYSQL = [
-  SETTING,
+  SETTING_FUNCTION,
   'dump=$(command -v mariadb-dump || command -v mysqldump)',
   'user=root what=--all-databases password=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)',
   'if setting MARIADB_RANDOM_ROOT_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH MYSQL_ONETIME_PASSWORD >/dev/null; then',
@@ -35,8 +38,8 @@ const READ_MYSQL = [
 ];
 
 /**
- * Returns a shell script that reads every row of a database and fails on corruption. Null for other services, and for a
- * database without known credentials.
+ * Returns a shell script that reads every row of a database and fails on corruption. Returns null if the service is not
+ * PostgreSQL, MySQL or MariaDB, or if its credentials are unknown.
  */
 export function readAllScript({ image, build, environment }: ComposeService): readonly string[] | null {
   // `postgres-exporter` and `mysql-router` are not databases.
@@ -81,13 +84,13 @@ function literal(text: string): string {
 export function firstTest(project: ComposeProject, file: string): string {
   const { services } = project;
   const path = literal(file);
-  const door = entryPoint(services);
+  const entry = entryPoint(services);
   const hosts = services.filter(({ name, host }) => name === host);
   const shared = sharedVolumes(services);
-  const keeps = hosts.filter(({ mounts }) =>
+  const withOwnVolume = hosts.filter(({ mounts }) =>
     mounts.some((mount) => mount.type === 'volume' && !(mount.name !== null && shared.has(mount.name))),
   );
-  const checks = keeps.flatMap((service) => {
+  const checks = withOwnVolume.flatMap((service) => {
     const script = readAllScript(service)
       ?.map((line) => `    ${line}\n`)
       .join('');
@@ -95,19 +98,19 @@ export function firstTest(project: ComposeProject, file: string): string {
       ? []
       : [`  await host('${service.name}').run('sh', '-c', \`\n${script}  \`);`];
   });
-  const names = keeps.map(({ name }) => `'${name}'`).join(', ');
+  const names = withOwnVolume.map(({ name }) => `'${name}'`).join(', ');
   return `import assert from 'node:assert/strict';
 import { test } from 'momus/test';
 
 test('every service comes back from its faults', async ({ compose, host, network, sleep }) => {
   const services = await compose(${path});
-${services.map((service) => `  // ${described(service)}`).join('\n')}
+${services.map((service) => `  // ${describeService(service)}`).join('\n')}
 ${
-  door === null
+  entry === null
     ? ''
     : `
   // The page that users open first. Ask for another, and compare more of it.
-  const ask = async () => (await fetch('http://${door}/', { signal: AbortSignal.timeout(10_000) })).status;
+  const ask = async () => (await fetch('http://${entry}/', { signal: AbortSignal.timeout(10_000) })).status;
   const before = await ask();
 `
 }
@@ -130,7 +133,7 @@ ${
     await service.ready();
     assert.doesNotMatch(service.output, /\\bpanic(ked)?\\b|segmentation fault|\\bcorrupted\\b/i, \`the log of \${name}\`);
   }
-${checks.length === 0 ? '' : `  // Reads every row: it fails where a power loss has damaged one.\n${checks.join('\n')}\n`}${door === null ? '' : '  assert.equal(await ask(), before);\n'}});
+${checks.length === 0 ? '' : `  // Reads every row: it fails where a power loss has damaged one.\n${checks.join('\n')}\n`}${entry === null ? '' : '  assert.equal(await ask(), before);\n'}});
 `;
 }
 
@@ -139,19 +142,22 @@ ${checks.length === 0 ? '' : `  // Reads every row: it fails where a power loss 
  * Null if there is none.
  */
 function entryPoint(services: readonly ComposeService[]): string | null {
-  const isStore = ({ image, build }: ComposeService) => build === null && STORES.test(image ?? '');
-  const pageOf = ({ ports }: ComposeService) =>
+  const isBackingService = ({ image, build }: ComposeService) =>
+    build === null && BACKING_SERVICES.test(image ?? '');
+  const webPortOf = ({ ports }: ComposeService) =>
     ports.find(({ target, protocol }) => protocol === 'tcp' && !NON_WEB_PORTS.has(target));
-  const service = services.findLast((one) => pageOf(one) !== undefined && !isStore(one));
-  return service === undefined ? null : `${service.host}:${pageOf(service)!.target}`;
+  const service = services.findLast(
+    (candidate) => webPortOf(candidate) !== undefined && !isBackingService(candidate),
+  );
+  return service === undefined ? null : `${service.host}:${webPortOf(service)!.target}`;
 }
 
 /** Describes a service, as in `api: port 8080, ready once wget -qO- http://localhost:8080/health succeeds`. */
-function described({ name, ports, healthcheck }: ComposeService): string {
+function describeService({ name, ports, healthcheck }: ComposeService): string {
   const port = [...new Set(ports.map(({ target }) => target))].join(', ');
   const test = healthcheck === 'none' ? null : (healthcheck?.test ?? null);
   const ready =
     test === null ? '' : `ready once \`${[test].flat().join(' ').replace(/\s+/g, ' ')}\` succeeds`;
-  const known = [port === '' ? '' : `port ${port}`, ready].filter((part) => part !== '').join(', ');
-  return known === '' ? name : `${name}: ${known}`;
+  const details = [port === '' ? '' : `port ${port}`, ready].filter((part) => part !== '').join(', ');
+  return details === '' ? name : `${name}: ${details}`;
 }

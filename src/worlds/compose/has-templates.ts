@@ -8,11 +8,14 @@ import { findEngine } from './images/engines/find-engine.ts';
 import { ImageFinder } from './images/image-finder.ts';
 import type { Build, ComposeProject } from './project.ts';
 
-/** Whether a project has Antithesis test templates, judging by its mounts, its Dockerfiles and the images on this machine. Pulls and builds nothing. */
+/**
+ * Whether a project has Antithesis test templates. Checks its mounts, its Dockerfiles and the images that are already
+ * on this machine; it does not pull or build.
+ */
 export async function hasTemplates({ services }: ComposeProject): Promise<boolean> {
-  const isIn = (root: string | null) => (service: ComposeProject['services'][number]) =>
+  const hasTemplatesIn = (root: string | null) => (service: ComposeProject['services'][number]) =>
     runnableTemplates(testCommandsOf(service.name, root, service.mounts)).length > 0;
-  if (services.some(isIn(null))) return true;
+  if (services.some(hasTemplatesIn(null))) return true;
   if (services.some(({ build }) => build !== null && dockerfileOf(build).includes('/opt/antithesis/test')))
     return true;
   const engine = await findEngine();
@@ -21,7 +24,7 @@ export async function hasTemplates({ services }: ComposeProject): Promise<boolea
     // Ignore an unreadable image here; the run reports it.
     const image =
       service.image === null ? undefined : await finder.findLocally(service.image).catch(() => undefined);
-    if (image !== undefined && isIn(image.root)(service)) return true;
+    if (image !== undefined && hasTemplatesIn(image.root)(service)) return true;
   }
   return false;
 }

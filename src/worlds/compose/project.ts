@@ -24,9 +24,7 @@ export interface ComposeService {
   readonly host: string;
   /** The service that this one replicates. Absent for the first replica. */
   readonly replicaOf?: string;
-  /**
-   * Whether it uses the machine's own network (`network_mode: host`), where the other services' published ports are.
-   */
+  /** Whether it uses host networking (`network_mode: host`), where it can reach the other services' published ports. */
   readonly isOnMachine: boolean;
   /** The position of its declaration, such as `compose.yaml:3:3`. */
   readonly place: string;

@@ -24,14 +24,14 @@ export interface Stack {
 }
 
 /**
- * Builds or pulls the images and unpacks them. `asked` pins the images of an earlier run. Rejects with a `UsageError`
+ * Builds or pulls the images and unpacks them. `pinnedImages` pins the images of an earlier run. Rejects with a `UsageError`
  * that says what is missing.
  */
-export async function prepareStack(project: ComposeProject, asked?: UsedImages): Promise<Stack> {
+export async function prepareStack(project: ComposeProject, pinnedImages?: UsedImages): Promise<Stack> {
   const imageNotes = [...project.warnings];
   const images = await withNotes(
     project,
-    prepareImages(project, (note) => imageNotes.push(note), asked),
+    prepareImages(project, (note) => imageNotes.push(note), pinnedImages),
   );
   return {
     project,
@@ -65,16 +65,16 @@ export async function startInOrder(
   start: (service: string) => Promise<void>,
   ready: (service: string) => Promise<void>,
 ): Promise<void> {
-  const begun = new Map<string, Promise<void>>();
+  const started = new Map<string, Promise<void>>();
   for (const { name, dependsOn } of services) {
-    const needed = dependsOn.map(async ({ service, until }) => {
-      await begun.get(service);
-      if (until !== 'started' && begun.has(service)) await ready(service);
+    const dependencies = dependsOn.map(async ({ service, until }) => {
+      await started.get(service);
+      if (until !== 'started' && started.has(service)) await ready(service);
     });
-    begun.set(
+    started.set(
       name,
-      Promise.all(needed).then(() => start(name)),
+      Promise.all(dependencies).then(() => start(name)),
     );
   }
-  await Promise.all(begun.values());
+  await Promise.all(started.values());
 }

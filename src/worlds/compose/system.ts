@@ -36,16 +36,16 @@ export interface ComposeSystem extends ComposeOptions {
  * in a module and pass that module to `momus test`. Paths are relative to the current directory. Throws a
  * `UsageError` with one line for each problem in the files.
  */
-export function composeSystem(files: string | URL | readonly (string | URL)[], asked: ComposeSystem) {
-  const { serves, guarantees, newClient } = asked;
+export function composeSystem(files: string | URL | readonly (string | URL)[], options: ComposeSystem) {
+  const { serves, guarantees, newClient } = options;
   const paths = (Array.isArray(files) ? files : [files]).map((file) =>
     file instanceof URL ? fileURLToPath(file) : String(file),
   );
-  const project = readCompose(paths, asked);
-  const guest = project.services.find(({ name, host }) => name !== host);
-  if (guest !== undefined)
+  const project = readCompose(paths, options);
+  const sharingService = project.services.find(({ name, host }) => name !== host);
+  if (sharingService !== undefined)
     throw new UsageError(
-      `${guest.place}: ${guest.name} shares the network of ${guest.host}; only compose(...) in a function test can do that`,
+      `${sharingService.place}: ${sharingService.name} shares the network of ${sharingService.host}; only compose(...) in a function test can do that`,
     );
   const nodeNames = project.services.map(({ name }) => name);
   return {
@@ -64,7 +64,7 @@ export function composeSystem(files: string | URL | readonly (string | URL)[], a
 function composeDeployment(
   project: ComposeProject,
   newClient: (context: ComposeClientContext) => Client,
-  asked?: UsedImages,
+  pinnedImages?: UsedImages,
 ): ProcessDeployment {
   const count = project.services.length;
   let stack: LinuxStack;
@@ -83,15 +83,15 @@ function composeDeployment(
     notes: () => stack.notes,
     images: () => images,
     async bootstrap(cluster) {
-      stack = await prepareForHosts(project, asked);
+      stack = await prepareForHosts(project, pinnedImages);
       images = stack.images;
       const siteOf = (service: string) => cluster.nodes.find(({ id }) => id === service)!;
       for (const { id } of cluster.nodes) provision(stack, id, siteOf);
-      const up = async () => {
+      const startAll = async () => {
         await bringUp(cluster);
         await Promise.all(cluster.nodes.map(({ id }) => cluster.ready(id)));
       };
-      await withNotes(project, up());
+      await withNotes(project, startAll());
     },
     recover: bringUp,
     processes: (site) => [processOf(site.id, site)],

@@ -130,13 +130,13 @@ test('services on the network of the machine have the published ports of all oth
   expect(services.get('other')!.container.service.host).toBe('agent');
   expect(services.get('agent')).toMatchObject({
     published: [{ port: 5433, host: 'db', target: 5432 }],
-    apart: ['lone'],
+    unreachableHosts: ['lone'],
   });
-  expect(services.get('job')).toMatchObject({ published: [], apart: ['lone'] });
-  expect(services.get('job')!.known.flatMap(({ names }) => names)).toEqual(
+  expect(services.get('job')).toMatchObject({ published: [], unreachableHosts: ['lone'] });
+  expect(services.get('job')!.hostsEntries.flatMap(({ names }) => names)).toEqual(
     expect.arrayContaining(['db', 'host.docker.internal']),
   );
-  expect(services.get('job')!.known.flatMap(({ names }) => names)).not.toContain('agent');
+  expect(services.get('job')!.hostsEntries.flatMap(({ names }) => names)).not.toContain('agent');
 });
 
 test('who gets a folder with the socket of an engine gets it without that', () => {

@@ -27,7 +27,7 @@ function madeBy(script: string, stopSignal = 15) {
     names: new Map(),
     date: BEGINNING,
     planned: {
-      ...{ isJob: false, isAwaited: false, known: [], apart: [], published: [] },
+      ...{ isJob: false, isAwaited: false, hostsEntries: [], unreachableHosts: [], published: [] },
       container: {
         ...{ service, command: ['bash', '-c', `${script}\ntrap 'exit 0' TERM; sleep 1000 & wait`] },
         ...{ dataFolders: ['/data'], health: null, exposed: [], mounts: [], stopSignal },

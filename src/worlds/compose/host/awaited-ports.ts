@@ -24,8 +24,9 @@ export class AwaitedPorts {
    */
   missing(isOpen: (port: number) => boolean, waited: Nanos): number | undefined {
     const open = this.ports.filter(isOpen);
-    const isLate = !this.wasReady && waited >= (open.length > 0 ? OTHER_PORTS_WITHIN : FIRST_PORT_WITHIN);
-    if (open.length < this.ports.length && !isLate) return this.ports.find((port) => !isOpen(port));
+    const hasTimedOut =
+      !this.wasReady && waited >= (open.length > 0 ? OTHER_PORTS_WITHIN : FIRST_PORT_WITHIN);
+    if (open.length < this.ports.length && !hasTimedOut) return this.ports.find((port) => !isOpen(port));
     this.ports = open;
     this.wasReady = true;
     return undefined;

@@ -45,36 +45,36 @@ export interface Health {
 
 const SIGTERM = 15;
 
-const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export function containerOf(
   service: ComposeService,
   { root, config, owners = null }: CachedImage & Partial<Pick<ServiceImage, 'owners'>>,
 ): Container {
-  const refuse = (why: string): never => {
+  const fail = (why: string): never => {
     throw new UsageError(`${service.place}: ${why}`);
   };
   const entrypoint = service.entrypoint ?? config.Entrypoint ?? [];
   // As in Docker, overriding the entrypoint discards the image's command.
   const command = service.command ?? (service.entrypoint === null ? (config.Cmd ?? []) : []);
   if (entrypoint.length + command.length === 0)
-    refuse(`neither ${service.name} nor its image specifies a command; add a command`);
+    fail(`neither ${service.name} nor its image specifies a command; add a command`);
   // An empty string, as from an unset variable, falls back to the image's value.
   const user = service.user || config.User || '';
   const workingDir = service.workingDir || config.WorkingDir || '/';
-  if (!workingDir.startsWith('/')) refuse(`working_dir: ${workingDir} must begin with /`);
-  const found = accountBy(user, (path) => textIn(root, path));
+  if (!workingDir.startsWith('/')) fail(`working_dir: ${workingDir} must begin with /`);
+  const accountOrError = accountBy(user, (path) => textIn(root, path));
   const account =
-    typeof found === 'string'
-      ? refuse(`the image of ${service.name} has no user ${JSON.stringify(user)}`)
-      : found;
+    typeof accountOrError === 'string'
+      ? fail(`the image of ${service.name} has no user ${JSON.stringify(user)}`)
+      : accountOrError;
   const groups = service.groups.map((group) => {
     const member = accountBy(`0:${group}`, (path) => textIn(root, path));
     return typeof member === 'string'
-      ? refuse(`the image of ${service.name} has no group ${group}`)
+      ? fail(`the image of ${service.name} has no group ${group}`)
       : member.gid;
   });
-  const declared = Object.keys(config.Volumes ?? {}).map((target): Mount => {
+  const imageVolumes = Object.keys(config.Volumes ?? {}).map((target): Mount => {
     return {
       type: 'volume',
       name: null,
@@ -86,7 +86,7 @@ export function containerOf(
     };
   });
   const mounts = new Map(
-    [...declared, ...service.mounts].map((mount) => {
+    [...imageVolumes, ...service.mounts].map((mount) => {
       const target = resolveWithin(root, mount.target);
       return [target, { ...mount, target }] as const;
     }),
@@ -97,17 +97,17 @@ export function containerOf(
     owners,
     command: [...entrypoint, ...command],
     environment: {
-      PATH,
+      PATH: DEFAULT_PATH,
       HOSTNAME: service.hostname,
       HOME: account.home,
-      ...Object.fromEntries((config.Env ?? []).map(assignment)),
+      ...Object.fromEntries((config.Env ?? []).map(splitAssignment)),
       ...service.environment,
     },
     user,
     account: { ...account, groups: [...account.groups, ...groups] },
     workingDir,
     mounts: [...mounts.values()].sort((a, b) => a.target.split('/').length - b.target.split('/').length),
-    dataFolders: declared.map(({ target }) => resolveWithin(root, target)),
+    dataFolders: imageVolumes.map(({ target }) => resolveWithin(root, target)),
     health: healthOf(service.healthcheck, { root, config }),
     stopSignal: service.stopSignal ?? signalNamed(config.StopSignal ?? '') ?? SIGTERM,
     exposed: Object.keys(config.ExposedPorts ?? {})
@@ -120,10 +120,10 @@ function healthOf(check: Healthcheck | 'none' | null, { config }: CachedImage): 
   if (check === 'none') return null;
   const shell = config.Shell ?? ['/bin/sh', '-c'];
   const { Test, Timeout, Interval, StartPeriod, StartInterval, Retries } = config.Healthcheck ?? {};
-  const [how, ...words] = Test ?? [];
-  const own = how === 'CMD' ? words : how === 'CMD-SHELL' ? [...shell, words.join(' ')] : null;
+  const [form, ...words] = Test ?? [];
+  const imageCommand = form === 'CMD' ? words : form === 'CMD-SHELL' ? [...shell, words.join(' ')] : null;
   const command =
-    check?.test == null ? own : typeof check.test === 'string' ? [...shell, check.test] : check.test;
+    check?.test == null ? imageCommand : typeof check.test === 'string' ? [...shell, check.test] : check.test;
   if (command === null) return null;
   return {
     command,
@@ -135,7 +135,7 @@ function healthOf(check: Healthcheck | 'none' | null, { config }: CachedImage): 
   };
 }
 
-function assignment(text: string): [string, string] {
+function splitAssignment(text: string): [string, string] {
   const [name] = text.split('=', 1) as [string];
   return [name, text.slice(name.length + 1)];
 }

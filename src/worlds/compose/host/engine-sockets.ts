@@ -17,15 +17,17 @@ const SOCKET_PATHS = [
 /** Whether a path, or its symlink target, is named like a container engine's socket. */
 export function isEngineSocket(path: string): boolean {
   const real = existsSync(path) ? realpathSync(path) : path;
-  return [path, real].some((one) => /^(docker|podman|containerd|crio)\.sock$/.test(basename(one)));
+  return [path, real].some((candidate) =>
+    /^(docker|podman|containerd|crio)\.sock$/.test(basename(candidate)),
+  );
 }
 
-/** Lists the engine sockets under a directory, as relative paths. Access to one gives full control of this machine. */
+/** Lists the engine sockets under a directory, as relative paths. Access to an engine socket gives full control of this machine. */
 export function engineSocketsIn(folder: string): string[] {
-  const [, own] = /^unix:\/\/(.+)$/.exec(process.env.DOCKER_HOST ?? '') ?? [];
+  const [, configuredSocket] = /^unix:\/\/(.+)$/.exec(process.env.DOCKER_HOST ?? '') ?? [];
   const real = realpathSync(folder);
-  const found = [...SOCKET_PATHS, ...(own === undefined ? [] : [own])]
+  const socketPaths = [...SOCKET_PATHS, ...(configuredSocket === undefined ? [] : [configuredSocket])]
     .filter((path) => existsSync(path))
     .map((path) => relative(real, realpathSync(path)));
-  return [...new Set(found)].filter((path) => path !== '' && !path.startsWith('..'));
+  return [...new Set(socketPaths)].filter((path) => path !== '' && !path.startsWith('..'));
 }

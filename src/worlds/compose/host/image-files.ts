@@ -5,28 +5,28 @@ import { join, posix } from 'node:path';
 const MAX_LINKS = 40;
 
 /**
- * Resolves a path as if `root` were the root directory, so absolute symlinks stay inside it. Calls `refuse` for a
+ * Resolves a path as if `root` were the root directory, so absolute symlinks stay inside it. Calls `onSuspicious` for a
  * suspicious path: one that climbs above the root or has too many symlinks.
  */
-export function resolveWithin(root: string, path: string, refuse: () => void = () => {}): string {
-  const steps = path.split('/').filter(Boolean);
+export function resolveWithin(root: string, path: string, onSuspicious: () => void = () => {}): string {
+  const components = path.split('/').filter(Boolean);
   let links = 0;
-  let at = '/';
-  while (steps.length > 0) {
-    const step = steps.shift()!;
-    if (step === '..' && at === '/') refuse();
-    const next = posix.join(at, step);
-    if (links === MAX_LINKS) refuse();
+  let resolved = '/';
+  while (components.length > 0) {
+    const component = components.shift()!;
+    if (component === '..' && resolved === '/') onSuspicious();
+    const next = posix.join(resolved, component);
+    if (links === MAX_LINKS) onSuspicious();
     const target = links < MAX_LINKS ? linkAt(join(root, next)) : undefined;
     if (target === undefined) {
-      at = next;
+      resolved = next;
       continue;
     }
     links++;
-    steps.unshift(...target.split('/').filter(Boolean));
-    if (target.startsWith('/')) at = '/';
+    components.unshift(...target.split('/').filter(Boolean));
+    if (target.startsWith('/')) resolved = '/';
   }
-  return at;
+  return resolved;
 }
 
 function linkAt(path: string): string | undefined {

@@ -11,9 +11,9 @@ export interface PlannedService {
   /** Whether another service waits for it to be healthy. */
   readonly isAwaited: boolean;
   /** The entries of its /etc/hosts. */
-  readonly known: readonly HostsEntry[];
+  readonly hostsEntries: readonly HostsEntry[];
   /** Hosts that it cannot reach, because they share no network with it. */
-  readonly apart: readonly string[];
+  readonly unreachableHosts: readonly string[];
   /** With host networking, the ports published by other services, which appear as local ports of this host. */
   readonly published: readonly PublishedPort[];
 }
@@ -51,10 +51,12 @@ export function planServices(
         container: containerOf(service, images.get(service.name)!),
         isJob: jobs.has(service.name),
         isAwaited: services.some(({ dependsOn }) =>
-          dependsOn.some((one) => one.service === service.name && one.until === 'healthy'),
+          dependsOn.some(
+            (dependency) => dependency.service === service.name && dependency.until === 'healthy',
+          ),
         ),
-        known: knownTo(project, host),
-        apart: hosts.filter((other) => !canReach(host, other)).map(({ name }) => name),
+        hostsEntries: hostsEntriesOf(project, host),
+        unreachableHosts: hosts.filter((other) => !canReach(host, other)).map(({ name }) => name),
         published: host.isOnMachine ? publishedPorts(services) : [],
       };
       return [service.name, planned];
@@ -63,8 +65,11 @@ export function planServices(
 }
 
 /** Renders /etc/hosts. `addressOf` returns the address of a host. */
-export function hostsFile(known: PlannedService['known'], addressOf: (host: string) => string): string {
-  const lines = known.map(
+export function hostsFile(
+  hostsEntries: PlannedService['hostsEntries'],
+  addressOf: (host: string) => string,
+): string {
+  const lines = hostsEntries.map(
     ({ to, names }) => `${'host' in to ? addressOf(to.host) : to.address} ${names.join(' ')}`,
   );
   return `${['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...lines].join('\n')}\n`;
@@ -85,27 +90,30 @@ function publishedPorts(services: readonly ComposeService[]): PublishedPort[] {
  * Whether two services can reach each other. A service with host networking can reach all containers, though not by
  * name.
  */
-function canReach(one: ComposeService, other: ComposeService): boolean {
-  const isMachine = one.isOnMachine || other.isOnMachine;
+function canReach(service: ComposeService, other: ComposeService): boolean {
+  const usesHostNetwork = service.isOnMachine || other.isOnMachine;
   const hasNetwork = (service: ComposeService) => Object.keys(service.networks).length > 0;
-  return shareNetwork(one, other) || (isMachine && hasNetwork(one) && hasNetwork(other));
+  return shareNetwork(service, other) || (usesHostNetwork && hasNetwork(service) && hasNetwork(other));
 }
 
 /** Whether two services share a network. */
-function shareNetwork(one: ComposeService, other: ComposeService): boolean {
-  return one === other || Object.keys(one.networks).some((network) => Object.hasOwn(other.networks, network));
+function shareNetwork(service: ComposeService, other: ComposeService): boolean {
+  return (
+    service === other ||
+    Object.keys(service.networks).some((network) => Object.hasOwn(other.networks, network))
+  );
 }
 
 /** Returns the names that a service can resolve, following Compose's rules. */
-function knownTo({ name: project, services }: ComposeProject, self: ComposeService): HostsEntry[] {
-  const near = services.filter((other) => shareNetwork(self, other));
-  const known = near.map(({ name, host, hostname, aliases, networks }): HostsEntry => {
-    const common = Object.keys(self.networks).flatMap((network) => networks[network] ?? []);
-    const names = [...(name === self.name ? [hostname, name] : [name]), ...aliases, ...common];
+function hostsEntriesOf({ name: project, services }: ComposeProject, self: ComposeService): HostsEntry[] {
+  const neighbors = services.filter((other) => shareNetwork(self, other));
+  const hostsEntries = neighbors.map(({ name, host, hostname, aliases, networks }): HostsEntry => {
+    const networkAliases = Object.keys(self.networks).flatMap((network) => networks[network] ?? []);
+    const names = [...(name === self.name ? [hostname, name] : [name]), ...aliases, ...networkAliases];
     return { to: { host }, names: [...new Set([...names, `${project}-${name}-1`])] };
   });
   const links = self.links.flatMap(([name, to]): HostsEntry[] => {
-    const service = near.find((one) => one.name === to);
+    const service = neighbors.find((candidate) => candidate.name === to);
     if (service !== undefined) return [{ to: { host: service.host }, names: [name] }];
     if (to === 'host-gateway') {
       const machine = services.find(({ isOnMachine }) => isOnMachine);
@@ -113,10 +121,10 @@ function knownTo({ name: project, services }: ComposeProject, self: ComposeServi
       return machine === undefined ? [] : [{ to: { host: machine.host }, names: [name] }];
     }
     if (/^[\d.]+$|:/.test(to)) return [{ to: { address: to }, names: [name] }];
-    const why = services.some((one) => one.name === to)
+    const why = services.some((candidate) => candidate.name === to)
       ? 'with which it shares no network'
       : 'which is not a service';
     throw new UsageError(`${self.place}: ${self.name} links to ${to}, ${why}`);
   });
-  return [...known, ...links];
+  return [...hostsEntries, ...links];
 }

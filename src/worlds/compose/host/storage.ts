@@ -3,14 +3,14 @@ import type { ComposeProject, ComposeService } from '../project.ts';
 import { resolveWithin } from './image-files.ts';
 
 /**
- * The name prefix of a synthetic volume for a directory that several services mount. Declared volumes cannot start with
- * it.
+ * A directory that several services mount becomes a synthetic volume whose name has this prefix. The name of a declared
+ * volume cannot start with it.
  */
 export const SHARED_DIRECTORY = '+';
 
 /**
- * Maps each volume used by several services to those services. It cannot be stored on one host's disk, whose power loss
- * would affect the other hosts.
+ * Maps each volume used by several services to those services. A shared volume cannot be stored on one host's disk,
+ * whose power loss would affect the other hosts.
  */
 export function sharedVolumes(services: readonly ComposeService[]): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>();
@@ -18,17 +18,18 @@ export function sharedVolumes(services: readonly ComposeService[]): ReadonlyMap<
     for (const mount of mounts)
       if (mount.type === 'volume' && mount.name !== null)
         users.set(mount.name, [...new Set([...(users.get(mount.name) ?? []), name])]);
-  return new Map([...users].filter(([, all]) => all.length > 1));
+  return new Map([...users].filter(([, names]) => names.length > 1));
 }
 
 /** Returns notes for the user about shared volumes, which get no disk faults. */
 export function sharedNotes({ services }: ComposeProject): string[] {
   return [...sharedVolumes(services)].map(
-    ([volume, users]) => `no disk fault hits the ${described(volume)}, which ${users.join(' and ')} share`,
+    ([volume, users]) =>
+      `no disk fault hits the ${describeVolume(volume)}, which ${users.join(' and ')} share`,
   );
 }
 
-function described(volume: string): string {
+function describeVolume(volume: string): string {
   return volume.startsWith(SHARED_DIRECTORY)
     ? `directory ${decodeURIComponent(volume.slice(1))}`
     : `volume ${volume}`;
@@ -51,9 +52,9 @@ export function copyNotes({ services }: ComposeProject): string[] {
  * one.
  */
 export function kindOf(path: string): 'file' | 'folder' | 'empty' {
-  const found = lstatSync(path, { throwIfNoEntry: false });
-  if (found === undefined) return 'empty';
-  if (found.isSymbolicLink()) return kindOf(resolveWithin('/', path));
-  if (!found.isDirectory()) return 'file';
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return 'empty';
+  if (stats.isSymbolicLink()) return kindOf(resolveWithin('/', path));
+  if (!stats.isDirectory()) return 'file';
   return readdirSync(path).length === 0 ? 'empty' : 'folder';
 }

@@ -24,11 +24,11 @@ export function testCommandsOf(host: string, root: string | null, mounts: readon
     return real === undefined ? undefined : statsAt(real);
   };
   const namesIn = (directory: string): string[] => {
-    const own = statsOf(directory)?.isDirectory() ? readdirSync(realPath(directory)!) : [];
+    const onDisk = statsOf(directory)?.isDirectory() ? readdirSync(realPath(directory)!) : [];
     const mounted = binds
       .filter(({ target }) => target.startsWith(`${directory}/`))
       .map(({ target }) => posix.relative(directory, target).split('/')[0]!);
-    return [...new Set([...own, ...mounted])].sort();
+    return [...new Set([...onDisk, ...mounted])].sort();
   };
   return namesIn(TEMPLATES).flatMap((template) =>
     namesIn(`${TEMPLATES}/${template}`).flatMap((name) => {

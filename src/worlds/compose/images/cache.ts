@@ -66,18 +66,18 @@ export interface NewImage {
  */
 export class ImageCache {
   readonly folder: string;
-  /** Whether this user can change file owners. If not, owners are recorded in a list. */
-  private readonly ownsAll: boolean;
+  /** Whether this user can change file owners. If not, the owners are recorded in `owners.jsonl`. */
+  private readonly canChown: boolean;
 
-  constructor(folder = cacheFolder(), isAll = ownsAll()) {
+  constructor(folder = cacheFolder(), mayChown = canChown()) {
     this.folder = folder;
-    this.ownsAll = isAll;
+    this.canChown = mayChown;
   }
 
   /** Returns the image that a name last referred to, or undefined if it is not cached. */
   find(name: string): ServiceImage | undefined {
     const [, digest] = /^sha256:([0-9a-f]{64})$/.exec(name) ?? [];
-    const id = digest ?? textIn(this.nameFile(name)) ?? new Map(this.names()).get(name);
+    const id = digest ?? readIfExists(this.nameFile(name)) ?? new Map(this.names()).get(name);
     return id === undefined ? undefined : this.imageAt(id, name);
   }
 
@@ -95,7 +95,7 @@ export class ImageCache {
 
   /** Unpacks an image, unless it is already cached. */
   async add(image: NewImage): Promise<ServiceImage> {
-    if (existsSync(join(this.folder, image.id))) return this.named(image);
+    if (existsSync(join(this.folder, image.id))) return this.recordNames(image);
     const [added] = await this.addAll(async () => [image]);
     return added!;
   }
@@ -109,12 +109,13 @@ export class ImageCache {
         // Another process may have unpacked it in the meantime.
         if (!existsSync(folder)) await this.unpack(await bring(scratch), join(scratch, 'image'), folder);
       }
-      return images.map((image) => this.named(image));
+      return images.map((image) => this.recordNames(image));
     });
   }
 
-  private named({ id, names }: NewImage): ServiceImage {
-    for (const name of names) if (textIn(this.nameFile(name)) !== id) writeFileSync(this.nameFile(name), id);
+  private recordNames({ id, names }: NewImage): ServiceImage {
+    for (const name of names)
+      if (readIfExists(this.nameFile(name)) !== id) writeFileSync(this.nameFile(name), id);
     return this.imageAt(id, names[0] ?? `sha256:${id}`)!;
   }
 
@@ -125,19 +126,19 @@ export class ImageCache {
     return join(folder, digest.replace(':', '-'));
   }
 
-  private async unpack(image: PackedImage, draft: string, folder: string): Promise<void> {
-    mkdirSync(draft, { mode: 0o755 });
-    const config = await unpackImage(image, join(draft, 'root'), {
-      setAttribute: this.ownsAll ? loadSetAttribute() : null,
-      owners: join(draft, 'owners.jsonl'),
+  private async unpack(image: PackedImage, tempDirectory: string, folder: string): Promise<void> {
+    mkdirSync(tempDirectory, { mode: 0o755 });
+    const config = await unpackImage(image, join(tempDirectory, 'root'), {
+      setAttribute: this.canChown ? loadSetAttribute() : null,
+      owners: join(tempDirectory, 'owners.jsonl'),
     });
-    writeFileSync(join(draft, 'config.json'), JSON.stringify(config));
-    renameSync(draft, folder);
+    writeFileSync(join(tempDirectory, 'config.json'), JSON.stringify(config));
+    renameSync(tempDirectory, folder);
   }
 
   private imageAt(id: string, name: string): ServiceImage | undefined {
     const folder = join(this.folder, id);
-    const text = textIn(join(folder, 'config.json'));
+    const text = readIfExists(join(folder, 'config.json'));
     if (text === undefined) return undefined;
     touch(folder);
     const owners = join(folder, 'owners.jsonl');
@@ -150,13 +151,13 @@ export class ImageCache {
     };
   }
 
-  /** Returns an image's registry digest, if one of its names has it, or else its ID. */
+  /** Returns `repository@digest` if the cache knows the image under that name, or else the image ID. */
   private referenceOf(name: string, id: string): string {
     if (name.includes('@') || name.startsWith('sha256:')) return name;
     const { short } = parseReference(name);
-    const [known] =
-      this.names().find(([one, imageId]) => one.startsWith(`${short}@`) && imageId === id) ?? [];
-    return known ?? `sha256:${id}`;
+    const [digestName] =
+      this.names().find(([otherName, imageId]) => otherName.startsWith(`${short}@`) && imageId === id) ?? [];
+    return digestName ?? `sha256:${id}`;
   }
 
   /**
@@ -166,7 +167,7 @@ export class ImageCache {
     const folder = join(this.folder, 'names');
     if (!existsSync(folder)) return [];
     return readdirSync(folder).flatMap((name) => {
-      const id = textIn(join(folder, name));
+      const id = readIfExists(join(folder, name));
       return id ? [[decodeURIComponent(name), id] as const] : [];
     });
   }
@@ -188,7 +189,7 @@ export class ImageCache {
   private async withLock<T>(run: (scratch: string) => Promise<T>): Promise<T> {
     mkdirSync(join(this.folder, 'names'), { recursive: true });
     // Keep other users out, because images contain setuid programs.
-    if (this.ownsAll) chmodSync(this.folder, 0o700);
+    if (this.canChown) chmodSync(this.folder, 0o700);
     const libc = await loadLibc();
     const file = join(this.folder, 'lock');
     let lock = lockFile(file, 'wx', libc);
@@ -199,7 +200,7 @@ export class ImageCache {
     const scratch = join(this.folder, 'unfinished');
     try {
       removeTree(scratch);
-      this.discardOld(scratch);
+      this.evictUnused(scratch);
       mkdirSync(scratch);
       return await run(scratch);
     } finally {
@@ -208,7 +209,7 @@ export class ImageCache {
     }
   }
 
-  private discardOld(scratch: string): void {
+  private evictUnused(scratch: string): void {
     const isOld = (path: string) => Date.now() - statSync(path).mtimeMs > MAX_AGE_MS;
     const images = this.ids().map((id) => join(this.folder, id));
     const blobs = join(this.folder, 'blobs');
@@ -236,16 +237,16 @@ export function touch(path: string): void {
 
 /** Returns the cache directory: machine-wide for root, and under the home directory for other users. */
 export function cacheFolder(): string {
-  if (ownsAll()) return '/var/cache/momus/images';
+  if (canChown()) return '/var/cache/momus/images';
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'momus/images');
 }
 
 /** Whether this process can change file owners. */
-function ownsAll(): boolean {
+function canChown(): boolean {
   return process.getuid?.() === 0 && process.platform === 'linux' && !isRootOnlyUser();
 }
 
-function textIn(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
   } catch {

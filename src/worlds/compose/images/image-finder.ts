@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { readArchive } from './archives/archive.ts';
 import type { ImageCache, ServiceImage } from './cache.ts';
-import { type Engine, EngineError, type HeldImage } from './engines/engine.ts';
+import { type Engine, EngineError, type EngineImage } from './engines/engine.ts';
 import { isSameRepository, parseReference } from './reference.ts';
 
 /** Finds images: first in the container engine, if there is one, then in Momus's cache, and then in registries. */
@@ -25,8 +25,8 @@ export class ImageFinder {
   /** Like `find`, but returns undefined instead of pulling. */
   async findLocally(name: string): Promise<ServiceImage | undefined> {
     const { cache, engine } = this;
-    const held = await engine?.find(name);
-    if (held !== undefined) return this.unpack(held);
+    const engineImage = await engine?.find(name);
+    if (engineImage !== undefined) return this.unpack(engineImage);
     const cached = cache.find(name);
     if (cached !== undefined && engine !== null)
       this.note(`${engine.client} has no image ${name}: the one that Momus has is used`);
@@ -37,8 +37,8 @@ export class ImageFinder {
   async findExactly(reference: string): Promise<ServiceImage> {
     const cached = this.cache.find(reference);
     if (cached !== undefined) return cached;
-    const held = await this.engine?.find(reference);
-    if (held !== undefined) return this.unpack(held);
+    const engineImage = await this.engine?.find(reference);
+    if (engineImage !== undefined) return this.unpack(engineImage);
     if (!reference.includes('@')) throw new EngineError('no registry has it, so build it or load it again');
     return this.pull(reference);
   }
@@ -52,20 +52,20 @@ export class ImageFinder {
     // Imported lazily: the HTTP client is slow to load, and most commands pull nothing.
     if (this.engine === null) return (await import('./pull.ts')).pullImage(this.cache, name);
     await this.engine.pull(name);
-    const held = await this.engine.find(name);
-    if (held === undefined)
+    const engineImage = await this.engine.find(name);
+    if (engineImage === undefined)
       throw new EngineError(`${this.engine.client} pulled it, but the image is still missing`);
-    return this.unpack(held);
+    return this.unpack(engineImage);
   }
 
-  private unpack(held: HeldImage): Promise<ServiceImage> {
-    const { id, name, digests } = held;
+  private unpack(engineImage: EngineImage): Promise<ServiceImage> {
+    const { id, name, digests } = engineImage;
     return this.cache.add({
       id,
       names: [name, ...digestsOf(name, digests)],
       bring: async (scratch) => {
         const file = join(scratch, 'image.tar');
-        await this.engine!.save(held, file);
+        await this.engine!.save(engineImage, file);
         const [image] = await readArchive(file, join(scratch, 'decompressed.tar'));
         if (image === undefined) throw new EngineError('the engine has saved no image');
         return image;
@@ -80,6 +80,6 @@ function digestsOf(name: string, digests: readonly string[]): string[] {
   const requested = parseReference(name);
   return digests
     .map(parseReference)
-    .filter((one) => isSameRepository(one, requested))
+    .filter((reference) => isSameRepository(reference, requested))
     .map(({ digest }) => `${requested.short}@${digest}`);
 }

@@ -20,7 +20,8 @@ export async function loadImages(
         throw new UsageError(`${path}: has ${images.length} images, but --name applies to only one`);
       return images.map((image) => {
         // Podman prefixes the images that it builds with `localhost/`.
-        const names = name === undefined ? image.names.map((one) => one.replace(/^localhost\//, '')) : [name];
+        const names =
+          name === undefined ? image.names.map((fullName) => fullName.replace(/^localhost\//, '')) : [name];
         if (names.length === 0)
           throw new UsageError(
             `${path}: an image in it has no name; use --name to set the name that compose files use`,

@@ -64,7 +64,7 @@ function isDescriptor(value: unknown): value is Descriptor {
 }
 
 /** Orders variants such as `v2` and `v8.2`. An entry without a platform, which may be a nested index, comes last. */
-function levelOf({ platform }: Descriptor): number {
+function variantRank({ platform }: Descriptor): number {
   if (platform === undefined) return Number.MAX_SAFE_INTEGER;
   return Number.parseFloat(platform.variant?.replace(/^v/, '') ?? '') || 0;
 }
@@ -74,12 +74,12 @@ export function chooseManifest({ manifests }: ManifestList, architecture = ARCHI
   // Entries for the OS `unknown` are build attestations.
   const images = manifests.filter(({ platform }) => platform?.os !== 'unknown');
   // The lowest variant runs on every CPU of the architecture, so all machines choose the same image.
-  const [fitting] = images
+  const [match] = images
     .filter(({ platform: { os = 'linux', architecture: imageArchitecture = architecture } = {} }) =>
       runsHere(`${os}/${imageArchitecture}`, architecture),
     )
-    .sort((a, b) => levelOf(a) - levelOf(b));
-  if (fitting !== undefined) return fitting;
+    .sort((a, b) => variantRank(a) - variantRank(b));
+  if (match !== undefined) return match;
   const available = images.map(({ platform = {} }) =>
     [platform.os, platform.architecture, platform.variant].filter(Boolean).join('/'),
   );

@@ -12,7 +12,7 @@ import { ImageFinder } from './image-finder.ts';
 /** The parts of a Compose project that determine its images. */
 export interface WantedImages extends Pick<ComposeProject, 'name' | 'folder'> {
   readonly services: readonly Pick<ComposeService, 'name' | 'place' | 'image' | 'build'>[];
-  /** The images of an earlier run, which this run must also use. Does not apply to images that are built. */
+  /** Pins the images to the versions that an earlier run used. Does not apply to images that are built. */
   readonly asked: UsedImages;
 }
 
@@ -31,7 +31,7 @@ export type PreparedImages =
  * `UsageError` that says what is missing.
  */
 export async function prepareAll(
-  { name: project, folder, services, asked }: WantedImages,
+  { name: project, folder, services, asked: pinnedImages }: WantedImages,
   note: (text: string) => void,
 ): Promise<ReadonlyMap<string, ServiceImage>> {
   const engine = await findEngine();
@@ -42,47 +42,51 @@ export async function prepareAll(
   // Tag by path, so that two checkouts with the same directory name do not share built images.
   const checkout = createHash('sha256').update(folder).digest('hex').slice(0, 12);
   const tagOf = (service: NamedImage) => service.image ?? `${nameOf(service)}:${checkout}`;
-  const built = services.filter(({ build }) => build !== null).map(nameOf);
+  const builtNames = services.filter(({ build }) => build !== null).map(nameOf);
   // Build first, because a service may use an image that another one builds.
-  const inOrder = [...services].sort((a, b) => Number(a.build === null) - Number(b.build === null));
-  for (const service of inOrder) {
+  const buildsFirst = [...services].sort((a, b) => Number(a.build === null) - Number(b.build === null));
+  for (const service of buildsFirst) {
     const name = nameOf(service);
     if (service.build === null) {
-      const earlier = built.includes(name) ? undefined : own(asked, name);
-      const pulled = earlier === undefined ? finder.find(name) : finder.findExactly(earlier);
-      const what = earlier === undefined ? name : `${name} of the recorded run`;
-      const advice = earlier?.includes('@') ? [`to get it: docker pull ${earlier}`] : [];
-      const found = await orRefuse(
+      const pinned = builtNames.includes(name) ? undefined : own(pinnedImages, name);
+      const pulled = pinned === undefined ? finder.find(name) : finder.findExactly(pinned);
+      const label = pinned === undefined ? name : `${name} of the recorded run`;
+      const advice = pinned?.includes('@') ? [`to get it: docker pull ${pinned}`] : [];
+      const found = await orUsageError(
         pulled,
-        `${service.place}: the image ${what} is not available locally and cannot be pulled`,
+        `${service.place}: the image ${label} is not available locally and cannot be pulled`,
         ...advice,
       );
       images.set(service.name, { ...found, name });
       continue;
     }
     if (typeof engine === 'string' || engine.build === null) {
-      const built = cache.find(tagOf(service)) ?? cache.find(name);
-      if (built === undefined) throw new UsageError(`${service.place}: ${needsEngine(engine)}`);
+      const cached = cache.find(tagOf(service)) ?? cache.find(name);
+      if (cached === undefined) throw new UsageError(`${service.place}: ${needsEngine(engine)}`);
       note(`${service.name}: no container engine can build ${name}, so it is as it was when one last did`);
-      images.set(service.name, built);
+      images.set(service.name, cached);
       continue;
     }
     const tag = tagOf(service);
     const building = buildImage(engine.build, { ...service, build: service.build }, tagOf).then(() =>
       finder.find(tag),
     );
-    const found = await orRefuse(building, `${service.place}: ${name} can't be built`);
+    const found = await orUsageError(building, `${service.place}: ${name} can't be built`);
     images.set(service.name, { ...found, name });
   }
   return images;
 }
 
-/** Awaits `result`, and wraps any error in a `UsageError` that starts with `what` and ends with `advice`. */
-async function orRefuse<T>(result: Promise<T>, what: string, ...advice: readonly string[]): Promise<T> {
+/** Awaits `result`, and wraps any error in a `UsageError` that starts with `message` and ends with `advice`. */
+async function orUsageError<T>(
+  result: Promise<T>,
+  message: string,
+  ...advice: readonly string[]
+): Promise<T> {
   try {
     return await result;
   } catch (cause) {
-    throw new UsageError([`${what}:`, ...(cause as Error).message.split('\n'), ...advice], { cause });
+    throw new UsageError([`${message}:`, ...(cause as Error).message.split('\n'), ...advice], { cause });
   }
 }
 

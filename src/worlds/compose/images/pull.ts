@@ -45,9 +45,9 @@ async function pullFrom(repository: Repository, cache: ImageCache, name: string)
         const file = cache.blob(layer.digest);
         if (await isIntact(file, layer)) touch(file);
         else {
-          const draft = join(scratch, 'layer');
-          await repository.download(layer, draft);
-          renameSync(draft, file);
+          const partialFile = join(scratch, 'layer');
+          await repository.download(layer, partialFile);
+          renameSync(partialFile, file);
         }
         files.push({ file, at: 0, size: layer.size });
       }

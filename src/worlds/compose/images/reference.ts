@@ -26,25 +26,25 @@ const HOST = /^(?:\[[0-9a-f:]+\]|[a-z0-9]+(?:[.-]+[a-z0-9]+)*)(?::\d{1,5})?$/i;
  * an invalid name.
  */
 export function parseReference(name: string): ImageReference {
-  const refuse = (why: string): never => {
+  const fail = (why: string): never => {
     throw new UsageError(`${JSON.stringify(name)} is not a valid image name: ${why}`);
   };
   if (/^[./~]|\.(tar|tar\.gz|tgz)$/.test(name))
-    refuse(`load it with momus images load ${name}, and name the image`);
-  const [named = '', digest = null, ...more] = name.split('@');
-  if (more.length > 0 || (digest !== null && !DIGEST.test(digest)))
-    refuse('a digest is sha256: and 64 hexadecimal digits');
-  const colon = named.lastIndexOf(':');
+    fail(`load it with momus images load ${name}, and name the image`);
+  const [nameAndTag = '', digest = null, ...extra] = name.split('@');
+  if (extra.length > 0 || (digest !== null && !DIGEST.test(digest)))
+    fail('a digest is sha256: and 64 hexadecimal digits');
+  const colon = nameAndTag.lastIndexOf(':');
   // A colon before the last slash introduces the registry's port.
-  const hasTag = colon > named.lastIndexOf('/');
-  const tag = hasTag ? named.slice(colon + 1) : null;
-  if (tag !== null && !TAG.test(tag)) refuse('its tag may have letters, digits, _, . and -');
-  const [first = '', ...rest] = (hasTag ? named.slice(0, colon) : named).split('/');
+  const hasTag = colon > nameAndTag.lastIndexOf('/');
+  const tag = hasTag ? nameAndTag.slice(colon + 1) : null;
+  if (tag !== null && !TAG.test(tag)) fail('its tag may have letters, digits, _, . and -');
+  const [first = '', ...rest] = (hasTag ? nameAndTag.slice(0, colon) : nameAndTag).split('/');
   const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost' || /[A-Z]/.test(first));
-  if (hasRegistry && !HOST.test(first)) refuse(`${first} is not a valid host name`);
+  if (hasRegistry && !HOST.test(first)) fail(`${first} is not a valid host name`);
   const path = hasRegistry ? rest : [first, ...rest];
   if (!path.every((part) => PATH.test(part)))
-    refuse('it may have lower-case letters and digits, and between them ., _ and -');
+    fail('it may have lower-case letters and digits, and between them ., _ and -');
   const registry = hasRegistry && first !== 'index.docker.io' ? first : DOCKER_HUB;
   const isOfficial =
     registry === DOCKER_HUB && (path.length === 1 || (path.length === 2 && path[0] === 'library'));
@@ -68,6 +68,6 @@ export function canonicalName(name: string): string {
 }
 
 /** Whether two names mean the same repository, such as `postgres` and `docker.io/library/postgres`. */
-export function isSameRepository(one: ImageReference, other: ImageReference): boolean {
-  return one.short === other.short;
+export function isSameRepository(a: ImageReference, b: ImageReference): boolean {
+  return a.short === b.short;
 }

@@ -24,45 +24,45 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
   const { service, health, exposed } = container;
   const ports = service.ports.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target);
   /** The health check in progress. A slow check is awaited instead of being started again. */
-  let checking: Promise<boolean> | null = null;
-  const awaited = new AwaitedPorts(ports);
-  let since: number | null = null;
+  let pendingCheck: Promise<boolean> | null = null;
+  const awaitedPorts = new AwaitedPorts(ports);
+  let firstCheckAt: number | null = null;
   return async (site, cluster) => {
     if (existsSync(join(site.home, 'ended'))) return true;
     if (isJob) return false;
     if (health !== null) {
-      checking ??= check(health, site, cluster).finally(() => {
-        checking = null;
+      pendingCheck ??= runHealthCheck(health, site, cluster).finally(() => {
+        pendingCheck = null;
       });
-      return checking;
+      return pendingCheck;
     }
     const isOpen = (port: number) => listens(site.address, port, CONNECT_TIMEOUT_MS);
-    since ??= Date.now();
+    firstCheckAt ??= Date.now();
     if (ports.length > 0) {
       const open = await Promise.all(ports.map(isOpen));
-      const missing = awaited.missing(
+      const missing = awaitedPorts.missing(
         (port) => open[ports.indexOf(port)]!,
-        (Date.now() - since) * MILLISECOND,
+        (Date.now() - firstCheckAt) * MILLISECOND,
       );
       return missing === undefined && existsSync(join(site.home, 'pid'));
     }
-    if (exposed.length === 0 || Date.now() - since > EXPOSED_PORT_TIMEOUT_MS)
+    if (exposed.length === 0 || Date.now() - firstCheckAt > EXPOSED_PORT_TIMEOUT_MS)
       return existsSync(join(site.home, 'pid'));
     return (await Promise.all(exposed.map(isOpen))).includes(true);
   };
 }
 
-async function check(
+async function runHealthCheck(
   { command, timeout }: NonNullable<Container['health']>,
   site: NodeSite,
   cluster: Pick<Cluster, 'run'>,
 ): Promise<boolean> {
-  const within = String(Math.ceil(timeout / 1e3));
+  const timeoutSeconds = String(Math.ceil(timeout / 1e3));
   try {
     await cluster.run(site.id, [
       'timeout',
       '--signal=KILL',
-      within,
+      timeoutSeconds,
       'sh',
       join(site.home, 'run.sh'),
       ...command,

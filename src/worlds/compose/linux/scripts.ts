@@ -10,32 +10,32 @@ import { kindOf } from '../host/storage.ts';
 import type { Mount } from '../project.ts';
 
 /** Paths and addresses that the scripts of a service contain. */
-export interface Place {
+export interface ScriptContext {
   readonly site: NodeSite;
   /** The content of /etc/hosts. */
   readonly hosts: string;
-  /** The addresses of the hosts that it cannot reach. */
-  readonly apart: readonly string[];
+  /** The addresses of the hosts that the service cannot reach. */
+  readonly unreachableAddresses: readonly string[];
   /** The directories of shared volumes, keyed by volume name. */
   readonly shared: ReadonlyMap<string, string>;
 }
 
 /**
- * Where a container sees the directory of the files to which programs write lines for their test. The whole directory
- * is mounted because commands that run in the container have their own files there.
+ * Programs send messages to their test by appending lines to a file. This is the mount point of that file's directory
+ * in the container. The whole directory is mounted because each command that runs in the container has its own file.
  */
-const LINES = '/dev/momus';
+const MESSAGE_DIRECTORY = '/dev/momus';
 
 /**
  * Generates the files for a service's home directory. `start.sh` runs the service, and `run.sh COMMAND...` runs a
  * command in its container.
  */
-export function scriptsOf(container: Container, place: Place): Record<string, string> {
+export function scriptsOf(container: Container, context: ScriptContext): Record<string, string> {
   return {
-    hosts: place.hosts,
-    'start.sh': startScript(container, place),
-    'inside.sh': insideScript(container, place),
-    'run.sh': runScript(container, place),
+    hosts: context.hosts,
+    'start.sh': startScript(container, context),
+    'inside.sh': insideScript(container, context),
+    'run.sh': runScript(container, context),
     ...Object.fromEntries(
       container.mounts.flatMap((mount, i) => (mount.type === 'text' ? [[`given/${i}`, mount.text]] : [])),
     ),
@@ -46,17 +46,20 @@ export function scriptsOf(container: Container, place: Place): Record<string, st
  * Generates `start.sh`. As in a container, output goes through a pipe, so a program that reopens /dev/stdout neither
  * fails nor truncates the log.
  */
-function startScript({ service, account }: Container, { site, apart }: Place): string {
+function startScript({ service, account }: Container, { site, unreachableAddresses }: ScriptContext): string {
   return `#!/bin/sh
 cd ${quote(site.home)}
 [ ! -e ended ] || exec sleep infinity
 rm -f pid output input
 mkfifo -m 600 output
 chown ${account.uid} output
-${apart.map((address) => `ip route replace unreachable ${address} || exit`).join('\n')}
+${unreachableAddresses.map((address) => `ip route replace unreachable ${address} || exit`).join('\n')}
 ulimit -n "$(ulimit -Hn)"
 ${service.ulimits
-  .map(([name, soft, hard]) => `prlimit --pid $$ ${quote(`--${name}=${unlimited(soft)}:${unlimited(hard)}`)}`)
+  .map(
+    ([name, soft, hard]) =>
+      `prlimit --pid $$ ${quote(`--${name}=${formatLimit(soft)}:${formatLimit(hard)}`)}`,
+  )
   .join('\n')}
 cat <output &
 ${service.hasInput ? 'mkfifo -m 600 input' : 'ln -s /dev/null input'}
@@ -73,9 +76,9 @@ exit $code
  * Generates `inside.sh`, which runs in new namespaces, builds the file system and execs the service. It first reads its
  * PID as the host sees it, through which `run.sh` finds these namespaces.
  */
-function insideScript(container: Container, place: Place): string {
+function insideScript(container: Container, context: ScriptContext): string {
   const { service, root, account, workingDir, command } = container;
-  const { site } = place;
+  const { site } = context;
   const file = (path: string) => `"$R"${quote(resolveWithin(root, path))}`;
   return `#!/bin/sh
 set -e
@@ -99,7 +102,7 @@ for device in null zero full random urandom tty; do
   : >"$R/dev/$device"
   mount --bind "/dev/$device" "$R/dev/$device"
 done
-[ -z "$${LINES_TO}" ] || { mkdir "$R${LINES}"; mount --bind "\${${LINES_TO}%/*}" "$R${LINES}"; }
+[ -z "$${LINES_TO}" ] || { mkdir "$R${MESSAGE_DIRECTORY}"; mount --bind "\${${LINES_TO}%/*}" "$R${MESSAGE_DIRECTORY}"; }
 mkdir "$R/dev/pts" "$R/dev/shm"
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$R/dev/pts"
 ln -s pts/ptmx "$R/dev/ptmx"
@@ -109,7 +112,7 @@ mount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev,size=${mountSize(service.shmSi
 cat "$H/hosts" >${file('/etc/hosts')}
 echo ${quote(service.hostname)} >${file('/etc/hostname')}
 hostname ${quote(service.hostname)}
-${container.mounts.map((mount, i) => mounting(mount, i, place, root)).join('\n')}
+${container.mounts.map((mount, i) => mountCommands(mount, i, context, root)).join('\n')}
 mkdir -p ${file(workingDir)}
 ${service.readOnly ? 'mount -o remount,bind,ro "$R"' : ''}
 echo "$number" >"$H/pid"
@@ -118,7 +121,7 @@ exec ${environment(container)} "$(command -v unshare)" --root="$R" --wd=${quote(
 }
 
 /** Generates `run.sh`, which runs another command in the container, such as a health check. */
-function runScript(container: Container, { site }: Place): string {
+function runScript(container: Container, { site }: ScriptContext): string {
   const { account, workingDir } = container;
   return `#!/bin/sh
 read -r number <${quote(join(site.home, 'pid'))} || exit 1
@@ -127,16 +130,19 @@ exec ${environment(container)} "$(command -v nsenter)" --target "$number" --moun
 }
 
 function environment({ environment }: Container): string {
-  const own = Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`));
-  // Keep the run's mark, which identifies its processes, and point the line variables into `LINES`.
-  const lines = [LINES_TO, ANTITHESIS_LINES_TO].map(
-    (name) => `\${${name}:+${name}=${LINES}/"\${${name}##*/}"}`,
+  const assignments = Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`));
+  // Keep `RUN_MARK`, which identifies the run's processes, and rewrite the paths of the message files to be under
+  // `MESSAGE_DIRECTORY`.
+  const messageVariables = [LINES_TO, ANTITHESIS_LINES_TO].map(
+    (name) => `\${${name}:+${name}=${MESSAGE_DIRECTORY}/"\${${name}##*/}"}`,
   );
-  return ['"$(command -v env)" -i', `${RUN_MARK}="$${RUN_MARK}"`, ...lines, ...own].join(' ');
+  return ['"$(command -v env)" -i', `${RUN_MARK}="$${RUN_MARK}"`, ...messageVariables, ...assignments].join(
+    ' ',
+  );
 }
 
 /** Returns the shell lines that set up one mount. */
-function mounting(mount: Mount, i: number, place: Place, image: string): string {
+function mountCommands(mount: Mount, i: number, context: ScriptContext, image: string): string {
   const inImage = quote(join(image, mount.target));
   const target = `"$R"${quote(mount.target)}`;
   const options = 'readOnly' in mount && mount.readOnly ? `\nmount -o remount,bind,ro ${target}` : '';
@@ -148,16 +154,16 @@ function mounting(mount: Mount, i: number, place: Place, image: string): string 
     return `mkdir -p ${target}\nmount -t tmpfs -o ${quote(`${owner},nosuid,nodev${size}`)} tmpfs ${target}${options}`;
   }
   if (mount.type === 'text') {
-    const given = `"$H/given/${i}"`;
-    return `chown ${mount.uid}:${mount.gid} ${given}\nchmod ${mount.mode.toString(8)} ${given}\n${bindFile(given)}`;
+    const contentFile = `"$H/given/${i}"`;
+    return `chown ${mount.uid}:${mount.gid} ${contentFile}\nchmod ${mount.mode.toString(8)} ${contentFile}\n${bindFile(contentFile)}`;
   }
   if (mount.type === 'volume') {
-    const shared = mount.name === null ? undefined : place.shared.get(mount.name);
+    const shared = mount.name === null ? undefined : context.shared.get(mount.name);
     const name = mount.name ?? `anonymous${mount.target.replaceAll('/', '-')}`;
     const folder = shared === undefined ? `"$D"/${quote(name)}` : quote(shared);
     const source = mount.subpath === '' ? folder : `${folder}/${quote(mount.subpath)}`;
-    const filled = mount.noCopy ? '' : `\n${filling(source, inImage, `"$H/filled-${i}"`)}`;
-    return `${newVolume(source, target, inImage)}${filled}\nmount --bind ${source} ${target}${options}`;
+    const fill = mount.noCopy ? '' : `\n${fillVolume(source, inImage, `"$H/filled-${i}"`)}`;
+    return `${newVolume(source, target, inImage)}${fill}\nmount --bind ${source} ${target}${options}`;
   }
   const kind = kindOf(mount.source);
   if (kind === 'file') {
@@ -169,28 +175,31 @@ function mounting(mount: Mount, i: number, place: Place, image: string): string 
   if (kind === 'empty')
     return `${newVolume(`"$D/bound-${i}"`, target, inImage)}\nmount --bind "$D/bound-${i}" ${target}${options}`;
   // Mask engine sockets, which a mount of / or /run would expose, and which give full control of the machine.
-  const hidden = engineSocketsIn(mount.source)
+  const maskSockets = engineSocketsIn(mount.source)
     .map((path) => `${target}/${quote(path)}`)
     .map((path) => `\n[ ! -e ${path} ] || mount --bind /dev/null ${path}`)
     .join('');
   if (mount.readOnly)
-    return `mkdir -p ${target}\nmount --bind ${quote(mount.source)} ${target}${options}${hidden}`;
+    return `mkdir -p ${target}\nmount --bind ${quote(mount.source)} ${target}${options}${maskSockets}`;
   const layer = `"$H/bound-${i}"`;
   const lower = mount.source.replace(/[\\\\:,]/g, '\\\\$&');
   return `mkdir -p ${target} ${layer}/upper ${layer}/work
 chown --reference=${quote(mount.source)} ${layer}/upper
 chmod --reference=${quote(mount.source)} ${layer}/upper
-mount -t overlay -o ${quote(`lowerdir=${lower}`)},upperdir=${layer}/upper,workdir=${layer}/work overlay ${target}${hidden}`;
+mount -t overlay -o ${quote(`lowerdir=${lower}`)},upperdir=${layer}/upper,workdir=${layer}/work overlay ${target}${maskSockets}`;
 }
 
 /** Creates an empty volume with the owner and mode that the image has at its mount point. */
 function newVolume(folder: string, target: string, inImage: string): string {
-  const like = `chown --reference=${inImage} ${folder}; chmod --reference=${inImage} ${folder}`;
-  return `mkdir -p ${target}\n[ -e ${folder} ] || { mkdir -p ${folder}; [ ! -d ${inImage} ] || { ${like}; }; }`;
+  const copyOwnership = `chown --reference=${inImage} ${folder}; chmod --reference=${inImage} ${folder}`;
+  return `mkdir -p ${target}\n[ -e ${folder} ] || { mkdir -p ${folder}; [ ! -d ${inImage} ] || { ${copyOwnership}; }; }`;
 }
 
-/** Copies the image's files into a volume that is empty at the service's first start. The lock orders services that share the volume. */
-function filling(folder: string, inImage: string, marker: string): string {
+/**
+ * Returns shell commands that copy the image's files into a volume that is empty at the service's first start. `flock`
+ * serializes the services that share the volume.
+ */
+function fillVolume(folder: string, inImage: string, marker: string): string {
   const copy = `[ -n "$(ls -A ${folder})" ] || cp -a ${inImage}/. ${folder}`;
   return `[ -e ${marker} ] || [ ! -d ${inImage} ] || (flock 9; ${copy}) 9<${folder}\n: >${marker}`;
 }
@@ -202,6 +211,6 @@ function mountSize(size: string): string {
   return String(Math.floor(Number(count) * 1024 ** ['', 'k', 'm', 'g', 't'].indexOf(unit)));
 }
 
-function unlimited(limit: string): string {
+function formatLimit(limit: string): string {
   return limit === '-1' ? 'unlimited' : limit;
 }

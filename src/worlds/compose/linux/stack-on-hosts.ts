@@ -17,18 +17,21 @@ export interface LinuxStack extends Stack {
   readonly ready: ReadonlyMap<string, Ready>;
 }
 
-/** Like `prepareStack`, with the checks and readiness probes of the linux world. */
-export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<LinuxStack> {
+/** Runs `prepareStack`, rejects settings that the linux world does not support, and adds a readiness check for each service. */
+export async function prepareForHosts(
+  project: ComposeProject,
+  pinnedImages?: UsedImages,
+): Promise<LinuxStack> {
   if (isRootOnlyUser())
     throw new UsageError(
       'compose files need root, since images define their own users: run it with sudo --preserve-env',
     );
-  const onMachine = project.services.find(({ isOnMachine }) => isOnMachine);
-  if (onMachine !== undefined)
+  const hostNetworked = project.services.find(({ isOnMachine }) => isOnMachine);
+  if (hostNetworked !== undefined)
     throw new UsageError(
-      `${onMachine.place}: network_mode: host uses this machine's network in real time, where a fault cannot target one service; run the test in virtual time, or remove the setting`,
+      `${hostNetworked.place}: network_mode: host uses this machine's network in real time, where a fault cannot target one service; run the test in virtual time, or remove the setting`,
     );
-  const stack = await prepareStack(project, asked);
+  const stack = await prepareStack(project, pinnedImages);
   const ready = [...stack.services].map(
     ([name, { container, isJob }]) => [name, readinessOf(container, isJob)] as const,
   );
@@ -37,7 +40,7 @@ export async function prepareForHosts(project: ComposeProject, asked?: UsedImage
 }
 
 /** Returns a service's directories. A service that shares another's host gets its own subdirectories. */
-export function placeOn(site: NodeSite, service: string): NodeSite {
+export function serviceSiteOn(site: NodeSite, service: string): NodeSite {
   if (service === site.id) return site;
   // The `@` avoids collisions with volume names.
   const folder = `@${service}`;
@@ -46,7 +49,7 @@ export function placeOn(site: NodeSite, service: string): NodeSite {
 
 /** Writes a service's files into its home directory, before its first start. `siteOf` looks up a host by name. */
 export function provision(stack: Stack, service: string, siteOf: (host: string) => NodeSite): void {
-  const site = placeOn(siteOf(stack.services.get(service)!.container.service.host), service);
+  const site = serviceSiteOn(siteOf(stack.services.get(service)!.container.service.host), service);
   for (const [name, text] of Object.entries(filesOf(stack, service, siteOf))) {
     const file = join(site.home, name);
     mkdirSync(dirname(file), { recursive: true });
@@ -60,21 +63,22 @@ export function filesOf(
   service: string,
   siteOf: (host: string) => NodeSite,
 ): Readonly<Record<string, string>> {
-  const placeOf = (name: string) => placeOn(siteOf(services.get(name)!.container.service.host), name);
-  const { container, known, apart } = services.get(service)!;
+  const serviceSite = (name: string) =>
+    serviceSiteOn(siteOf(services.get(name)!.container.service.host), name);
+  const { container, hostsEntries, unreachableHosts } = services.get(service)!;
   const addressOf = (host: string) => siteOf(host).address;
   const shared = [...sharedVolumes(project.services)].map(
-    ([volume, [first]]) => [volume, join(placeOf(first!).home, 'shared', volume)] as const,
+    ([volume, [first]]) => [volume, join(serviceSite(first!).home, 'shared', volume)] as const,
   );
   return scriptsOf(container, {
-    site: placeOf(service),
-    hosts: hostsFile(known, addressOf),
-    apart: apart.map(addressOf),
+    site: serviceSite(service),
+    hosts: hostsFile(hostsEntries, addressOf),
+    unreachableAddresses: unreachableHosts.map(addressOf),
     shared: new Map(shared),
   });
 }
 
 /** Returns the process that runs a service on its host. */
 export function processOf(service: string, site: NodeSite): ServerProcess {
-  return { name: service, command: ['sh', join(placeOn(site, service).home, 'start.sh')] };
+  return { name: service, command: ['sh', join(serviceSiteOn(site, service).home, 'start.sh')] };
 }

@@ -21,14 +21,19 @@ export function buildOf(
 ): Build | null {
   if ((service.map.build ?? null) === null) return null;
   const build = service.within('build');
-  const location = (text: string, from: DataMap, name: string) =>
+  const resolveContext = (text: string, from: DataMap, name: string) =>
     REMOTE.test(text) ? text : pathAt(text, placeOf(from, name) ?? placeOf(service.map, 'build'));
-  const named = build.within('additional_contexts');
+  const additionalContexts = build.within('additional_contexts');
   const contexts: Record<string, string | BuiltImage> = {};
   for (const [name, text] of Object.entries(build.record('additional_contexts'))) {
     const context = text?.startsWith('service:')
-      ? imageOfService(text.slice('service:'.length), (why) => named.refuse(name, why), options, trail)
-      : text && location(text, named.map, name);
+      ? imageOfService(
+          text.slice('service:'.length),
+          (why) => additionalContexts.refuse(name, why),
+          options,
+          trail,
+        )
+      : text && resolveContext(text, additionalContexts.map, name);
     if (context) contexts[name] = context;
   }
   const [dockerfile, inline] = [build.text('dockerfile'), build.text('dockerfile_inline')];
@@ -39,7 +44,7 @@ export function buildOf(
     );
   const args = [...resolvedVariables(build, 'args', options)];
   return {
-    context: location(build.text('context') ?? '.', build.map, 'context'),
+    context: resolveContext(build.text('context') ?? '.', build.map, 'context'),
     dockerfile,
     inline,
     args: Object.fromEntries(args.filter((arg): arg is [string, string] => arg[1] !== undefined)),
@@ -79,13 +84,13 @@ function flagsOf(build: Settings, { project, findings }: MountOptions): string[]
     );
     return [];
   });
-  const keys = build.within('ssh').map;
+  const sshKeys = build.within('ssh').map;
   return [
     ...build.texts('network').map((network) => `--network=${network}`),
     ...build.texts('shm_size').map((size) => `--shm-size=${size}`),
     ...build.texts('extra_hosts').map((entry) => `--add-host=${entry.replace('=', ':')}`),
     ...Object.entries(build.record('ssh')).map(([id, path]) =>
-      path ? `--ssh=${id}=${pathAt(path, placeOf(keys, id))}` : `--ssh=${id}`,
+      path ? `--ssh=${id}=${pathAt(path, placeOf(sshKeys, id))}` : `--ssh=${id}`,
     ),
     ...secrets,
     ...(isTrue(build.map.no_cache) ? ['--no-cache'] : []),

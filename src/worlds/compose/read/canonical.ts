@@ -18,29 +18,31 @@ import { parseVolume } from './volume-text.ts';
 type ToLongForm = (value: Data, place: Place | undefined, findings: Findings) => Data;
 
 /** For each service setting that has short forms, a function that converts them to the long form. */
-const LONG: Readonly<Record<string, ToLongForm>> = {
+const SERVICE_CONVERTERS: Readonly<Record<string, ToLongForm>> = {
   build: (value, place, findings) => {
     const build = typeof value === 'string' ? mapOf([['context', value, place]]) : value;
-    return isMap(build) ? withLong(build, LONG_IN_BUILD, findings) : build;
+    return isMap(build) ? toLongForms(build, BUILD_CONVERTERS, findings) : build;
   },
-  depends_on: (value, _, { isLegacy }) => (isLegacy ? names(value) : dependencies(value)),
+  depends_on: (value, _, { isLegacy }) => (isLegacy ? namesToMap(value) : dependencies(value)),
   env_file: (value, place) =>
-    each(asList(value, place), (item, at) => (typeof item === 'string' ? mapOf([['path', item, at]]) : item)),
+    mapItems(asList(value, place), (item, at) =>
+      typeof item === 'string' ? mapOf([['path', item, at]]) : item,
+    ),
   environment: assignments,
   extends: (value, place) => (typeof value === 'string' ? mapOf([['service', value, place]]) : value),
   extra_hosts: hostEntries,
-  networks: names,
+  networks: namesToMap,
   ports: (value, place, findings) =>
-    eachOf(asList(value, place), (item, at) => parsePort(item, at, findings)),
+    flatMapItems(asList(value, place), (item, at) => parsePort(item, at, findings)),
   configs: sources,
   secrets: sources,
   sysctls: assignments,
   tmpfs: asList,
   volumes: (value, place, findings) =>
-    each(asList(value, place), (item, at) => parseVolume(item, at, findings)),
+    mapItems(asList(value, place), (item, at) => parseVolume(item, at, findings)),
 };
 
-const LONG_IN_BUILD: Readonly<Record<string, ToLongForm>> = {
+const BUILD_CONVERTERS: Readonly<Record<string, ToLongForm>> = {
   args: assignments,
   additional_contexts: assignments,
   extra_hosts: hostEntries,
@@ -50,15 +52,19 @@ const LONG_IN_BUILD: Readonly<Record<string, ToLongForm>> = {
 
 /** Converts all settings of a service to their long forms, which merging and reading require. */
 export function canonical(service: DataMap, findings: Findings): DataMap {
-  return withLong(service, LONG, findings);
+  return toLongForms(service, SERVICE_CONVERTERS, findings);
 }
 
-function withLong(map: DataMap, forms: Readonly<Record<string, ToLongForm>>, findings: Findings): DataMap {
+function toLongForms(
+  map: DataMap,
+  converters: Readonly<Record<string, ToLongForm>>,
+  findings: Findings,
+): DataMap {
   return mapOf(
     entriesOf(map).map(([name, value, place]) => {
-      const long = Object.hasOwn(forms, name) && value !== null ? forms[name]! : undefined;
-      if (long === undefined) return [name, value, place];
-      const result = long(value, place, findings);
+      const convert = Object.hasOwn(converters, name) && value !== null ? converters[name]! : undefined;
+      if (convert === undefined) return [name, value, place];
+      const result = convert(value, place, findings);
       return [name, isList(result) && !findings.isLegacy ? distinct(name, itemsOf(result)) : result, place];
     }),
   );
@@ -97,25 +103,26 @@ function dependencies(value: Data): Data {
 }
 
 function hostEntries(value: Data, place: Place | undefined): Data {
-  return asList(isMap(value) ? pairs(value) : value, place);
+  return asList(isMap(value) ? hostMapToList(value) : value, place);
 }
 
 /** Converts `[db]` to `{ db: null }`. */
-function names(value: Data): Data {
+function namesToMap(value: Data): Data {
   return isList(value) ? mapOf(itemsOf(value).map(([item, place]) => [String(item), null, place])) : value;
 }
 
 /** Converts `{ host: address }` to `[host=address]`. */
-function pairs(map: DataMap): Data {
+function hostMapToList(map: DataMap): Data {
   return listOf(
     entriesOf(map).flatMap(([name, value, place]) =>
-      (isList(value) ? value : [value]).map((one) => [`${name}=${one}`, place] as const),
+      (isList(value) ? value : [value]).map((element) => [`${name}=${element}`, place] as const),
     ),
   );
 }
 
+/** Converts `[token]` to `[{ source: token }]`. */
 function sources(value: Data, place: Place | undefined): Data {
-  return each(asList(value, place), (item, at) =>
+  return mapItems(asList(value, place), (item, at) =>
     typeof item === 'string' ? mapOf([['source', item, at]]) : item,
   );
 }
@@ -124,13 +131,15 @@ function asList(value: Data, place: Place | undefined): Data {
   return isList(value) ? value : listOf([[value, place]]);
 }
 
-function each(list: Data, long: (item: Data, place: Place | undefined) => Data): Data {
-  return eachOf(list, (item, place) => [long(item, place)]);
+function mapItems(list: Data, convert: (item: Data, place: Place | undefined) => Data): Data {
+  return flatMapItems(list, (item, place) => [convert(item, place)]);
 }
 
-function eachOf(list: Data, long: (item: Data, place: Place | undefined) => readonly Data[]): Data {
+function flatMapItems(list: Data, convert: (item: Data, place: Place | undefined) => readonly Data[]): Data {
   if (!isList(list)) return list;
   return listOf(
-    itemsOf(list).flatMap(([item, place]) => long(item, place).map((one) => [one, place] as const)),
+    itemsOf(list).flatMap(([item, place]) =>
+      convert(item, place).map((element) => [element, place] as const),
+    ),
   );
 }

@@ -14,8 +14,8 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
   const checkMap = (map: DataMap, keys: Keys, path: string, owner = path): void => {
     for (const [key, value, place] of entriesOf(map)) {
       const usage = own(keys, '*') ?? own(keys, key);
-      const inner = '*' in keys ? path : `${path}${path === '' ? '' : '.'}${key}`;
-      if (usage !== undefined) check(value, usage, inner, place);
+      const keyPath = '*' in keys ? path : `${path}${path === '' ? '' : '.'}${key}`;
+      if (usage !== undefined) check(value, usage, keyPath, place);
       else if (!key.startsWith('x-'))
         findings.refuseInNewRuns(
           place,

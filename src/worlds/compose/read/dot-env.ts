@@ -20,9 +20,9 @@ const LETTERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Parses `.env` or an `env_file` as Compose does. Bare and double-quoted values may refer to earlier variables and to
- * those of `lookup`. A name without a value takes it from `lookup`. Unset variables without a default are noted in
- * `findings`. `earlier` holds the variables of earlier files. Throws a `UsageError` with the line number.
+ * Parses `.env` or an `env_file` as Compose does. Bare and double-quoted values may refer to variables defined earlier
+ * or provided by `lookup`. A name without a value gets its value from `lookup`. Unset variables without a default are
+ * noted in `findings`. `earlier` holds the variables of earlier files. Throws a `UsageError` with the line number.
  */
 export function readDotEnv(
   text: string,
@@ -31,39 +31,40 @@ export function readDotEnv(
   findings = new Findings(),
   earlier: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const found: Record<string, string> = Object.assign(Object.create(null), earlier);
-  const known: Lookup = (name) => lookup(name) ?? found[name];
+  const variables: Record<string, string> = Object.assign(Object.create(null), earlier);
+  const lookupAny: Lookup = (name) => lookup(name) ?? variables[name];
   let rest = text.replaceAll('\r\n', '\n').replace(/^\uFEFF/, '');
   const place = () => `${file}:${text.split('\n').length - rest.split('\n').length + 1}`;
-  const refuse = (why: string): never => {
+  const fail = (why: string): never => {
     throw new UsageError(`${place()}: ${why}`);
   };
-  const filledIn = (value: string): string => {
+  const expand = (value: string): string => {
     try {
-      return interpolate(value, known, (name) => findings.noteUnset(place(), name), findings.isLoose);
+      return interpolate(value, lookupAny, (name) => findings.noteUnset(place(), name), findings.isLoose);
     } catch (error) {
-      if (error instanceof InterpolationError) return refuse(error.message);
+      if (error instanceof InterpolationError) return fail(error.message);
       throw error;
     }
   };
   for (;;) {
     rest = rest.replace(COMMENT_OR_SPACE, '');
-    if (rest === '') return found;
-    const [whole, name, sign] = NAME.exec(rest) ?? refuse('expected NAME=value');
+    if (rest === '') return variables;
+    const [whole, name, separator] = NAME.exec(rest) ?? fail('expected NAME=value');
     rest = rest.slice(whole!.length);
-    if (sign === undefined) {
+    if (separator === undefined) {
       const value = lookup(name!);
-      if (value !== undefined) found[name!] = value;
+      if (value !== undefined) variables[name!] = value;
       continue;
     }
     const quote = rest[0];
     if (quote === "'" || quote === '"') {
-      const [all, value] = QUOTED[quote].exec(rest) ?? refuse(`the value of ${name} has no closing ${quote}`);
-      found[name!] = quote === '"' ? filledIn(unescaped(value!)) : value!.replaceAll("\\'", "'");
-      rest = rest.slice(all!.length);
+      const [quoted, value] =
+        QUOTED[quote].exec(rest) ?? fail(`the value of ${name} has no closing ${quote}`);
+      variables[name!] = quote === '"' ? expand(unescaped(value!)) : value!.replaceAll("\\'", "'");
+      rest = rest.slice(quoted!.length);
     } else {
       const line = rest.split('\n', 1)[0]!;
-      found[name!] = filledIn(line.split(' #', 1)[0]!.trimEnd());
+      variables[name!] = expand(line.split(' #', 1)[0]!.trimEnd());
       rest = rest.slice(line.length);
     }
   }
@@ -71,7 +72,7 @@ export function readDotEnv(
 
 /** Reads an `env_file` with `format: raw`, as `docker run --env-file` does: a value is the rest of its line, with any quotes, `$` and `#`. */
 export function readRawEnv(text: string, file: string, lookup: Lookup): Record<string, string> {
-  const found: Record<string, string> = Object.create(null);
+  const variables: Record<string, string> = Object.create(null);
   for (const [i, whole] of text
     .replace(/^\uFEFF/, '')
     .split(/\r?\n/)
@@ -81,9 +82,9 @@ export function readRawEnv(text: string, file: string, lookup: Lookup): Record<s
     const [, name, assigned] = /^([^=\s]+)(?:=(.*))?$/s.exec(line) ?? [];
     if (name === undefined) throw new UsageError(`${file}:${i + 1}: expected NAME=value`);
     const value = assigned ?? lookup(name);
-    if (value !== undefined) found[name] = value;
+    if (value !== undefined) variables[name] = value;
   }
-  return found;
+  return variables;
 }
 
 function unescaped(text: string): string {

@@ -9,20 +9,23 @@ import type { MountOptions } from './mounts.ts';
 import { isTrue } from './refusals.ts';
 import type { Settings } from './settings.ts';
 
-/** The variables of a service: those of each `env_file` in order, overridden by `environment`. */
+/** Returns a service's environment. Each `env_file` is applied in order, and `environment` overrides them. */
 export function environmentOf(service: Settings, options: MountOptions): Record<string, string> {
   const { isLegacy } = options.findings;
-  const own = resolvedVariables(service, 'environment', options);
-  const found = new Map<string, string>();
-  const known: Lookup = (name) => options.lookup(name) ?? (isLegacy ? found.get(name) : own.get(name));
+  const explicit = resolvedVariables(service, 'environment', options);
+  const variables = new Map<string, string>();
+  const lookup: Lookup = (name) =>
+    options.lookup(name) ?? (isLegacy ? variables.get(name) : explicit.get(name));
   for (const file of service.each('env_file'))
-    for (const [name, value] of Object.entries(readEnvFile(file, known, Object.fromEntries(found), options)))
-      found.set(name, value);
-  for (const [name, value] of own) {
-    if (value !== undefined) found.set(name, value);
-    else if (!isLegacy) found.delete(name);
+    for (const [name, value] of Object.entries(
+      readEnvFile(file, lookup, Object.fromEntries(variables), options),
+    ))
+      variables.set(name, value);
+  for (const [name, value] of explicit) {
+    if (value !== undefined) variables.set(name, value);
+    else if (!isLegacy) variables.delete(name);
   }
-  return Object.fromEntries(found);
+  return Object.fromEntries(variables);
 }
 
 /** Reads a map of variables. A name without a value takes it from the shell or `.env`, and is undefined if neither sets it. */
@@ -34,6 +37,7 @@ export function resolvedVariables(
   const { map } = settings.within(key);
   const lookupFor = (name: string) => {
     const place = placeOf(map, name);
+    // In an included project, a name in list form gets its value from that project's variables (see `Place.isListed`).
     return (key === 'environment' && place?.isListed && place.lookup) || lookup;
   };
   return new Map(
@@ -49,18 +53,18 @@ function readEnvFile(
 ): Record<string, string> {
   const place = placeOf(file.map, 'path');
   const path = pathAt(file.text('path') ?? '', place);
-  const shown = shownFile(path);
+  const displayPath = shownFile(path);
   const stats = statsAt(path);
   if (!stats || stats.isDirectory()) {
-    if (stats) findings.refuse(place, `${shown}: is a directory`);
+    if (stats) findings.refuse(place, `${displayPath}: is a directory`);
     else if (file.map.required === undefined || isTrue(file.map.required))
-      findings.refuse(place, `${shown}: no such file; required: false makes it optional`);
+      findings.refuse(place, `${displayPath}: no such file; required: false makes it optional`);
     return {};
   }
   const text = readFileSync(path, 'utf8');
   const format = findings.isLegacy ? null : file.text('format');
-  if (format === 'raw') return readRawEnv(text, shown, lookup);
+  if (format === 'raw') return readRawEnv(text, displayPath, lookup);
   if (format)
     file.refuse('format', `unknown env_file format ${JSON.stringify(format)}; use raw, or leave it out`);
-  return readDotEnv(text, shown, lookup, findings, earlier);
+  return readDotEnv(text, displayPath, lookup, findings, earlier);
 }

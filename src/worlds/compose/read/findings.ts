@@ -3,15 +3,18 @@ import type { Place } from './located.ts';
 
 /** Collects the errors and notes about a Compose file, so that they are printed together. */
 export class Findings {
-  private readonly mistakes = new Set<string>();
+  private readonly errors = new Set<string>();
   /** Non-fatal notes for the user. */
   readonly notes = new Set<string>();
 
   /** Notes that stay out of the history, so that adding one changes no fingerprint. */
   readonly warnings = new Set<string>();
-  /** Whether the files are read for a run that was stored under `Semantics.legacyCompose`. */
+  /** Whether a stored run is being replayed with the oldest rules for reading Compose files (`Semantics.legacyCompose`). */
   readonly isLegacy: boolean;
-  /** Whether they are read under `Semantics.looseCompose`. */
+  /**
+   * Whether a stored run is being replayed with the older rules for `include`, `extends`, env files and braces in
+   * `${...}` (`Semantics.looseCompose`).
+   */
   readonly isLoose: boolean;
 
   constructor(isLegacy = false, isLoose = false) {
@@ -20,20 +23,21 @@ export class Findings {
   }
 
   warn(place: Place | undefined, what: string): void {
-    this.warnings.add(at(place, what));
+    this.warnings.add(withPosition(place, what));
   }
 
-  /** Like `refuse`, for a mistake that earlier releases accepted. Their stored runs still replay. */
+  /** Records an error that earlier releases did not detect. It is ignored for their stored runs, which must still replay. */
   refuseInNewRuns(place: Place | undefined, why: string): void {
     if (!this.isLegacy) this.refuse(place, why);
   }
 
+  /** Records an error. `settle` throws it later. */
   refuse(place: Place | undefined, why: string): void {
-    this.mistakes.add(at(place, why));
+    this.errors.add(withPosition(place, why));
   }
 
   note(place: Place | undefined, what: string): void {
-    this.notes.add(at(place, what));
+    this.notes.add(withPosition(place, what));
   }
 
   /** Notes an unset variable without a default. Compose also warns about it. */
@@ -43,10 +47,10 @@ export class Findings {
 
   /** Throws a `UsageError` with one line per mistake, if there are any. */
   settle(): void {
-    if (this.mistakes.size > 0) throw new UsageError([...this.mistakes]);
+    if (this.errors.size > 0) throw new UsageError([...this.errors]);
   }
 }
 
-function at(place: Place | undefined, text: string): string {
+function withPosition(place: Place | undefined, text: string): string {
   return place === undefined ? text : `${place.text}: ${text}`;
 }

@@ -10,13 +10,13 @@ const BRACED = /^([_a-z][_a-z0-9]*)(?:(:?[-+?])([\s\S]*))?$/i;
 /**
  * Interpolates `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+alternative}` and `${NAME:?error}`. Without the colon,
  * an empty value counts as set. `$$` is a literal dollar, as is a dollar before any other character. An unset variable
- * without a default expands to '' and is reported to `unset`. See `Findings.isLoose` for `isLoose`. Throws an
- * `InterpolationError`.
+ * without a default expands to '' and is reported to `onUnset`. `isLoose` selects the plain brace matching of older
+ * stored runs instead of Compose's rules. Throws an `InterpolationError`.
  */
 export function interpolate(
   text: string,
   lookup: Lookup,
-  unset: (name: string) => void = () => {},
+  onUnset: (name: string) => void = () => {},
   isLoose = false,
 ): string {
   let result = '';
@@ -33,43 +33,48 @@ export function interpolate(
         throw new InterpolationError(
           `$${rest.split('\n', 1)[0]} has no closing brace; for a literal dollar sign, write $$`,
         );
-      result += braced(rest.slice(1, end), lookup, unset, isLoose);
+      result += expandBraced(rest.slice(1, end), lookup, onUnset, isLoose);
       rest = rest.slice(end + 1);
     } else {
       const name = NAMED.exec(rest)?.[0];
-      result += name === undefined ? '$' : variable(name, lookup, unset);
+      result += name === undefined ? '$' : expandVariable(name, lookup, onUnset);
       rest = rest.slice(name?.length ?? 0);
     }
   }
   return result + rest;
 }
 
-function braced(text: string, lookup: Lookup, unset: (name: string) => void, isLoose: boolean): string {
+function expandBraced(
+  text: string,
+  lookup: Lookup,
+  onUnset: (name: string) => void,
+  isLoose: boolean,
+): string {
   const [, name, operator, operand = ''] = BRACED.exec(text) ?? [];
   if (name === undefined)
     throw new InterpolationError(`\${${text}} names no variable; for a literal dollar sign, write $$`);
   const value = lookup(name);
   const isSet = value !== undefined && !(operator?.startsWith(':') && value === '');
-  const instead = () => interpolate(operand, lookup, unset, isLoose);
+  const expandOperand = () => interpolate(operand, lookup, onUnset, isLoose);
   switch (operator?.at(-1)) {
     case '-':
-      return isSet ? value : instead();
+      return isSet ? value : expandOperand();
     case '+':
-      return isSet ? instead() : (value ?? '');
+      return isSet ? expandOperand() : (value ?? '');
     case '?':
       if (!isSet)
         throw new InterpolationError(
-          `the variable ${name} is required${operand === '' ? '' : `: ${instead()}`}`,
+          `the variable ${name} is required${operand === '' ? '' : `: ${expandOperand()}`}`,
         );
       return value;
     default:
-      return variable(name, lookup, unset);
+      return expandVariable(name, lookup, onUnset);
   }
 }
 
-function variable(name: string, lookup: Lookup, unset: (name: string) => void): string {
+function expandVariable(name: string, lookup: Lookup, onUnset: (name: string) => void): string {
   const value = lookup(name);
-  if (value === undefined) unset(name);
+  if (value === undefined) onUnset(name);
   return value ?? '';
 }
 

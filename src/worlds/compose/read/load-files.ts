@@ -28,7 +28,7 @@ import { mapAt, merge, withoutResets } from './merge.ts';
 import { readYamlData } from './yaml-data.ts';
 
 /** The context for loading files: the base directory of relative paths, and the variables to interpolate. */
-export interface Surroundings {
+export interface LoadContext {
   readonly folder: string;
   readonly lookup: Lookup;
   readonly findings: Findings;
@@ -43,17 +43,20 @@ const SECTIONS: readonly string[] = ['services', 'volumes', 'networks', 'configs
  */
 export function loadFiles(
   files: readonly string[],
-  around: Surroundings,
+  context: LoadContext,
   trail: readonly string[] = [],
 ): DataMap {
-  const documents = files.flatMap((file) => loadFile(file, around, trail));
-  const project = withoutResets(documents.reduce((base, over) => merge(base, over), mapOf([])));
-  if (around.findings.isLegacy) return project;
-  return withServices(project, (name, services) => withBuildContext(services[name] as DataMap, around));
+  const documents = files.flatMap((file) => loadFile(file, context, trail));
+  const project = withoutResets(documents.reduce((base, override) => merge(base, override), mapOf([])));
+  if (context.findings.isLegacy) return project;
+  return withServices(project, (name, services) => withBuildContext(services[name] as DataMap, context));
 }
 
-/** The default `context` of a build is the project directory, even if the build is inherited from a file in another directory. */
-function withBuildContext(service: DataMap, { folder }: Surroundings): DataMap {
+/**
+ * Sets a missing build `context` to the project directory. This applies even if the build is inherited from a file in
+ * another directory.
+ */
+function withBuildContext(service: DataMap, { folder }: LoadContext): DataMap {
   const { build } = service;
   if (!isMap(build) || (build.context ?? null) !== null) return service;
   const place = placeOf(service, 'build');
@@ -65,41 +68,42 @@ function withBuildContext(service: DataMap, { folder }: Surroundings): DataMap {
  * Returns the top-level `name` of the last file that has one. It is needed before loading, because the files may refer
  * to it.
  */
-export function declaredName(files: readonly string[], around: Surroundings): string | undefined {
+export function declaredName(files: readonly string[], context: LoadContext): string | undefined {
   // Discard the findings here. Loading the files reports them.
-  const options = { ...around, findings: new Findings(false, around.findings.isLoose) };
+  const options = { ...context, findings: new Findings(false, context.findings.isLoose) };
   const names = files
-    .flatMap((file) => readYamlData(textOf(file), { ...options, file }))
+    .flatMap((file) => readYamlData(readFile(file), { ...options, file }))
     .map(({ name }) => name);
   return names.findLast((name) => typeof name === 'string' && name !== '') as string | undefined;
 }
 
 /** Loads the YAML documents of one file, in merge order. */
-function loadFile(file: string, around: Surroundings, trail: readonly string[]): DataMap[] {
+function loadFile(file: string, context: LoadContext, trail: readonly string[]): DataMap[] {
   if (trail.includes(file))
     throw new UsageError(`${shownFile(file)}: includes itself: ${trail.map(shownFile).join(', ')}`);
-  return readYamlData(textOf(file), { ...around, file }).map((data) => {
-    const included = includesOf(data, around, [...trail, file]).map((project) =>
+  return readYamlData(readFile(file), { ...context, file }).map((data) => {
+    const included = includesOf(data, context, [...trail, file]).map((project) =>
       mapOf(entriesOf(project).filter(([name]) => SECTIONS.includes(name))),
     );
-    const whole = included.reduce(
-      (own, other) => merge(around.findings.isLoose ? other : withoutRepeats(other, own), own),
-      withCanonicalServices(data, around.findings),
+    const merged = included.reduce(
+      (current, other) =>
+        merge(context.findings.isLoose ? other : withoutDuplicates(other, current), current),
+      withCanonicalServices(data, context.findings),
     );
-    return withServices(whole, (name, services) => extend(name, services, file, around, []));
+    return withServices(merged, (name, services) => extend(name, services, file, context, []));
   });
 }
 
 /**
- * Removes from an included project the definitions that `own` already has, as when a file is included twice. Compose
+ * Removes from an included project the definitions that `current` already has, as when a file is included twice. Compose
  * does not merge duplicates.
  */
-function withoutRepeats(included: DataMap, own: DataMap): DataMap {
+function withoutDuplicates(included: DataMap, current: DataMap): DataMap {
   return mapOf(
     entriesOf(included).map(([section, value, place]): MapEntry => {
       if (!isMap(value)) return [section, value, place];
-      const known = mapAt(own, section);
-      const isNew = ([name, definition]: MapEntry) => !isDeepStrictEqual(definition, known[name]);
+      const existing = mapAt(current, section);
+      const isNew = ([name, definition]: MapEntry) => !isDeepStrictEqual(definition, existing[name]);
       return [section, mapOf(entriesOf(value).filter(isNew)), place];
     }),
   );
@@ -124,29 +128,29 @@ function withServices(data: DataMap, change: (name: string, services: DataMap) =
 }
 
 /** Loads the projects listed under `include`, each with its own directory and variables. */
-function includesOf(data: DataMap, around: Surroundings, trail: readonly string[]): DataMap[] {
+function includesOf(data: DataMap, context: LoadContext, trail: readonly string[]): DataMap[] {
   const { include } = data;
   if (include === undefined || include === null) return [];
   return itemsOf(isList(include) ? include : [include]).map(([entry, place]) => {
     const { path = entry, project_directory, env_file } = isMap(entry) ? entry : mapOf([]);
-    if (texts(path).some((one) => /^(\w+:\/\/|git@)/.test(one)))
+    if (stringsIn(path).some((item) => /^(\w+:\/\/|git@)/.test(item)))
       throw new UsageError(
         `${place?.text}: include: remote files are not supported; download the file and include its path`,
       );
-    const files = texts(path).map((one) => resolve(around.folder, one));
+    const files = stringsIn(path).map((item) => resolve(context.folder, item));
     if (files.length === 0) throw new UsageError(`${place?.text}: include names no file`);
     const folder =
-      typeof project_directory === 'string' ? resolve(around.folder, project_directory) : dirname(files[0]!);
+      typeof project_directory === 'string' ? resolve(context.folder, project_directory) : dirname(files[0]!);
     const variables =
       env_file === undefined
         ? [join(folder, '.env')]
-        : texts(env_file).map((one) => resolve(around.folder, one));
+        : stringsIn(env_file).map((item) => resolve(context.folder, item));
     if (env_file !== undefined)
-      for (const missing of variables.filter((one) => !existsSync(one)))
-        around.findings.refuseInNewRuns(place, `${shownFile(missing)}: no such file`);
-    const lookup = withFiles(variables, around.lookup, around.findings);
-    const project = loadFiles(files, { ...around, folder, lookup }, trail);
-    if (around.findings.isLoose) return project;
+      for (const missing of variables.filter((item) => !existsSync(item)))
+        context.findings.refuseInNewRuns(place, `${shownFile(missing)}: no such file`);
+    const lookup = withEnvFiles(variables, context.lookup, context.findings);
+    const project = loadFiles(files, { ...context, folder, lookup }, trail);
+    if (context.findings.isLoose) return project;
     return withServices(project, (name, services) => withEnvFilePaths(services[name] as DataMap));
   });
 }
@@ -155,12 +159,12 @@ function includesOf(data: DataMap, around: Surroundings, trail: readonly string[
  * Extends a lookup with the variables of these files. Variables that are already set take precedence. Missing files are
  * skipped.
  */
-export function withFiles(files: readonly string[], lookup: Lookup, findings: Findings): Lookup {
-  const found: Record<string, string> = Object.create(null);
-  const known: Lookup = (name) => lookup(name) ?? found[name];
-  for (const file of files.filter((one) => statsAt(one)?.isFile()))
-    Object.assign(found, readDotEnv(textOf(file), shownFile(file), known, findings));
-  return known;
+export function withEnvFiles(files: readonly string[], lookup: Lookup, findings: Findings): Lookup {
+  const variables: Record<string, string> = Object.create(null);
+  const extendedLookup: Lookup = (name) => lookup(name) ?? variables[name];
+  for (const file of files.filter((item) => statsAt(item)?.isFile()))
+    Object.assign(variables, readDotEnv(readFile(file), shownFile(file), extendedLookup, findings));
+  return extendedLookup;
 }
 
 /** Resolves `extends` by merging a service over its base service. */
@@ -168,7 +172,7 @@ function extend(
   name: string,
   services: DataMap,
   file: string,
-  around: Surroundings,
+  context: LoadContext,
   trail: readonly string[],
 ): DataMap {
   const service = services[name] as DataMap;
@@ -176,20 +180,20 @@ function extend(
     entriesOf(service).map((entry) => [entry[0], entry]),
   );
   if (extended === undefined) return service;
-  const [, how, place] = extended;
-  const { service: base, file: other } = isMap(how) ? how : mapOf([]);
+  const [, reference, place] = extended;
+  const { service: base, file: other } = isMap(reference) ? reference : mapOf([]);
   const step = `${shownFile(file)} ${name}`;
   if (trail.includes(step)) throw new UsageError(`${place?.text}: ${name} extends itself`);
-  const [from, all, within] =
-    typeof other === 'string' ? otherFile(other, place, around) : [file, services, around];
-  if (typeof base !== 'string' || !isMap(all[base]))
+  const [baseFile, baseServices, baseContext] =
+    typeof other === 'string' ? loadBaseFile(other, place, context) : [file, services, context];
+  if (typeof base !== 'string' || !isMap(baseServices[base]))
     throw new UsageError(
-      `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(from)} does not define${didYouMean(String(base), Object.keys(all))}`,
+      `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(baseFile)} does not define${didYouMean(String(base), Object.keys(baseServices))}`,
     );
-  const inherited = withoutResets(extend(base, all, from, within, [...trail, step]));
-  const isRebased = typeof other === 'string' && !around.findings.isLoose;
-  const lower = isRebased ? withEnvFilePaths(inherited, around.folder) : inherited;
-  return merge(lower, mapOf(Object.values(rest)), ['services', name]);
+  const inherited = withoutResets(extend(base, baseServices, baseFile, baseContext, [...trail, step]));
+  const isRebased = typeof other === 'string' && !context.findings.isLoose;
+  const rebased = isRebased ? withEnvFilePaths(inherited, context.folder) : inherited;
+  return merge(rebased, mapOf(Object.values(rest)), ['services', name]);
 }
 
 /**
@@ -212,21 +216,21 @@ function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
   return mapOf([...entriesOf(service), ['env_file', listOf(entries), placeOf(service, 'env_file')]]);
 }
 
-function otherFile(
+function loadBaseFile(
   path: string,
   place: Place | undefined,
-  around: Surroundings,
-): [string, DataMap, Surroundings] {
-  const file = resolve(place?.folder ?? around.folder, path);
-  const otherContext = { ...around, folder: dirname(file) };
-  const documents = readYamlData(textOf(file, place), { ...otherContext, file });
+  context: LoadContext,
+): [string, DataMap, LoadContext] {
+  const file = resolve(place?.folder ?? context.folder, path);
+  const otherContext = { ...context, folder: dirname(file) };
+  const documents = readYamlData(readFile(file, place), { ...otherContext, file });
   const data = documents
-    .map((document) => withCanonicalServices(document, around.findings))
-    .reduce((base, over) => merge(base, over), mapOf([]));
+    .map((document) => withCanonicalServices(document, context.findings))
+    .reduce((base, override) => merge(base, override), mapOf([]));
   return [file, mapAt(data, 'services'), otherContext];
 }
 
-function textOf(file: string, place?: Place): string {
+function readFile(file: string, place?: Place): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (cause) {
@@ -238,14 +242,14 @@ function textOf(file: string, place?: Place): string {
   }
 }
 
-function texts(value: Data): string[] {
-  return (isList(value) ? value : [value]).filter((one) => typeof one === 'string');
+function stringsIn(value: Data): string[] {
+  return (isList(value) ? value : [value]).filter((item) => typeof item === 'string');
 }
 
 /**
  * Resolves a path as Compose does: relative to the directory of the file that contains it, with `~` as the user's home.
  */
 export function pathAt(path: string, place: Place | undefined): string {
-  const whole = path.replace(/^~(?=\/|$)/, homedir());
-  return isAbsolute(whole) ? whole : resolve(place?.folder ?? '.', whole);
+  const expanded = path.replace(/^~(?=\/|$)/, homedir());
+  return isAbsolute(expanded) ? expanded : resolve(place?.folder ?? '.', expanded);
 }

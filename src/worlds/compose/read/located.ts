@@ -18,9 +18,9 @@ export interface Place {
   /** The variables of the project that contains it. An included project has its own. */
   readonly lookup?: Lookup | undefined;
   /**
-   * For an entry of `environment` and similar settings, whether Compose holds it in a list, because it was written as
-   * one or has been merged. `!reset` does not apply inside a list, and only a listed name takes its value from an
-   * included project's variables.
+   * For an entry of `environment` and similar settings: whether Compose stores the setting as a list (`[A=1]`) rather
+   * than a map. It does so if the setting was written as a list or has been merged. `!reset` has no effect on a list
+   * entry, and only a list entry without a value gets its value from an included project's variables.
    */
   readonly isListed?: boolean | undefined;
   /** The YAML tag that controls how the value is merged over an earlier file's value. */
@@ -31,16 +31,16 @@ type Container = readonly Data[] | DataMap;
 
 const places = new WeakMap<Container, Map<string, Place>>();
 
-export function setPlace(within: Container, key: string | number, place: Place | undefined): void {
+export function setPlace(container: Container, key: string | number, place: Place | undefined): void {
   if (place === undefined) return;
-  let known = places.get(within);
-  if (known === undefined) places.set(within, (known = new Map()));
-  known.set(String(key), place);
+  let positions = places.get(container);
+  if (positions === undefined) places.set(container, (positions = new Map()));
+  positions.set(String(key), place);
 }
 
 /** Returns the position of an entry, or undefined if it comes from no file, like a default. */
-export function placeOf(within: Container, key: string | number): Place | undefined {
-  return places.get(within)?.get(String(key));
+export function placeOf(container: Container, key: string | number): Place | undefined {
+  return places.get(container)?.get(String(key));
 }
 
 export type MapEntry = readonly [name: string, value: Data, place?: Place | undefined];
@@ -50,7 +50,7 @@ export type ListItem = readonly [value: Data, place?: Place | undefined];
  * The prototype of maps. It has no named properties, and lets messages print a map that appears where a string is
  * expected.
  */
-const MAP: object = Object.create(null, {
+const MAP_PROTOTYPE: object = Object.create(null, {
   [Symbol.toPrimitive]: {
     value(this: DataMap) {
       return JSON.stringify(this);
@@ -60,7 +60,7 @@ const MAP: object = Object.create(null, {
 
 /** Creates a map, recording the position of each entry. */
 export function mapOf(entries: Iterable<MapEntry>): DataMap {
-  const map: Record<string, Data> = Object.create(MAP);
+  const map: Record<string, Data> = Object.create(MAP_PROTOTYPE);
   for (const [name, value, place] of entries) {
     map[name] = value;
     setPlace(map, name, place);

@@ -32,19 +32,19 @@ const IDENTITY: ReadonlyMap<string, (item: DataMap) => unknown> = new Map<string
  * Merges one map over another, both in long form: maps are merged, lists are concatenated, and other values are replaced. `path` leads from the top
  * of the file to these maps. Entries tagged `!reset` stay in the result until `withoutResets` removes them, because they also apply to earlier files.
  */
-export function merge(base: DataMap, over: DataMap, path: readonly string[] = []): DataMap {
+export function merge(base: DataMap, override: DataMap, path: readonly string[] = []): DataMap {
   const merged = new Map(entriesOf(base).map((entry) => [entry[0], entry]));
-  for (const entry of entriesOf(over)) {
+  for (const entry of entriesOf(override)) {
     const [name, value, place] = entry;
-    const before = merged.get(name);
-    if (place?.tag === '!reset' && before?.[2]?.isListed && before[2].tag !== '!reset') continue;
-    if (before === undefined || before[2]?.tag === '!reset' || place?.tag !== undefined)
+    const previous = merged.get(name);
+    if (place?.tag === '!reset' && previous?.[2]?.isListed && previous[2].tag !== '!reset') continue;
+    if (previous === undefined || previous[2]?.tag === '!reset' || place?.tag !== undefined)
       merged.set(name, entry);
     else
       merged.set(name, [
         name,
-        mergeValues(before[1], value, [...path, name]),
-        value === null ? before[2] : place,
+        mergeValues(previous[1], value, [...path, name]),
+        value === null ? previous[2] : place,
       ]);
   }
   return mapOf(
@@ -56,12 +56,14 @@ export function merge(base: DataMap, over: DataMap, path: readonly string[] = []
   );
 }
 
-function mergeValues(before: Data, value: Data, path: readonly string[]): Data {
+function mergeValues(previous: Data, value: Data, path: readonly string[]): Data {
   const setting = path[0] === 'services' ? path.slice(2).join('.') : '';
   if (REPLACED.has(setting)) return value;
-  if (value === null) return before;
-  if (isMap(before) && isMap(value)) return merge(before, value, path);
-  return isList(before) && isList(value) ? distinct(setting, [...itemsOf(before), ...itemsOf(value)]) : value;
+  if (value === null) return previous;
+  if (isMap(previous) && isMap(value)) return merge(previous, value, path);
+  return isList(previous) && isList(value)
+    ? distinct(setting, [...itemsOf(previous), ...itemsOf(value)])
+    : value;
 }
 
 /** Builds the list for a service's `setting`, in which each item replaces any earlier item with the same identity. */

@@ -7,7 +7,7 @@ import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
 import { type DataMap, isMap, placeOf } from './located.ts';
 import { mapAt } from './merge.ts';
-import { isTrue, SOCKET } from './refusals.ts';
+import { ENGINE_SOCKET_ERROR, isTrue } from './refusals.ts';
 import { Settings } from './settings.ts';
 
 export interface MountOptions {
@@ -31,10 +31,10 @@ export function mountsOf(service: Settings, options: MountOptions): Mount[] {
     const [target, settings = ''] = text.split(':') as [string, string?];
     return tmpfsMount(target, settings, placeOf(service.map, 'tmpfs')?.text ?? '');
   });
-  const given = (['configs', 'secrets'] as const).flatMap((part) =>
-    service.each(part).flatMap((one) => configMount(part, one, options) ?? []),
+  const configMounts = (['configs', 'secrets'] as const).flatMap((section) =>
+    service.each(section).flatMap((reference) => configMount(section, reference, options) ?? []),
   );
-  return [...volumes, ...tmpfsMounts, ...given];
+  return [...volumes, ...tmpfsMounts, ...configMounts];
 }
 
 /** Creates a tmpfs mount. `settings` holds mount options such as `size=64m,mode=770,uid=1000`. */
@@ -42,9 +42,9 @@ function tmpfsMount(target: string, settings: string, place: string): Mount {
   const options = new Map(
     settings.split(',').map((option) => option.split('=', 2) as [string, string | undefined]),
   );
-  const numberAt = (name: string, base: number, otherwise: number) => {
+  const numberAt = (name: string, base: number, fallback: number) => {
     const value = Number.parseInt(options.get(name) ?? '', base);
-    return Number.isNaN(value) ? otherwise : value;
+    return Number.isNaN(value) ? fallback : value;
   };
   return {
     type: 'tmpfs',
@@ -89,7 +89,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   }
   if (type === 'bind') {
     const path = pathAt(source ?? '', placeOf(map, 'source'));
-    if (isEngineSocket(path)) return void findings.refuse(place, SOCKET);
+    if (isEngineSocket(path)) return void findings.refuse(place, ENGINE_SOCKET_ERROR);
     const { create_host_path: creates = true } = volume.within('bind').map;
     if (!isTrue(creates) && !existsSync(path))
       findings.refuseInNewRuns(place, `${path}: no such file, and create_host_path is false`);
@@ -134,22 +134,26 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
 }
 
 /** Returns the mount for a config or secret. */
-function configMount(part: 'configs' | 'secrets', one: Settings, options: MountOptions): Mount | undefined {
+function configMount(
+  section: 'configs' | 'secrets',
+  reference: Settings,
+  options: MountOptions,
+): Mount | undefined {
   const { project, lookup, findings } = options;
-  const source = one.text('source') ?? '';
-  const place = placeOf(one.map, 'source');
-  const all = mapAt(project, part);
-  const declared = all[source];
+  const source = reference.text('source') ?? '';
+  const place = placeOf(reference.map, 'source');
+  const definitions = mapAt(project, section);
+  const declared = definitions[source];
   if (!isMap(declared))
     return void findings.refuse(
       place,
-      `${part} has no ${JSON.stringify(source)}${didYouMean(source, Object.keys(all))}`,
+      `${section} has no ${JSON.stringify(source)}${didYouMean(source, Object.keys(definitions))}`,
     );
   const definition = new Settings(declared, findings);
-  const requested = one.text('target') ?? source;
+  const requested = reference.text('target') ?? source;
   const target = requested.startsWith('/')
     ? requested
-    : `${part === 'secrets' ? '/run/secrets' : ''}/${requested}`;
+    : `${section === 'secrets' ? '/run/secrets' : ''}/${requested}`;
   const common = { target, place: place?.text ?? '' };
   const [file, variable, content] = [
     definition.text('file'),
@@ -165,13 +169,20 @@ function configMount(part: 'configs' | 'secrets', one: Settings, options: MountO
   const text = content ?? (variable === null ? undefined : variables(variable));
   if (text === undefined)
     return void findings.refuse(
-      placeOf(all, source),
+      placeOf(definitions, source),
       variable === null
         ? `${source} is external, which is not supported; give it a file: or content:`
         : `the variable ${variable} is not set`,
     );
   const mode = findings.isLegacy
-    ? Number(one.text('mode')?.replace(/^0(?=[0-7])/, '0o') ?? 0o444)
-    : (modeOf(one) ?? 0o444);
-  return { type: 'text', text, mode, uid: one.number('uid') ?? 0, gid: one.number('gid') ?? 0, ...common };
+    ? Number(reference.text('mode')?.replace(/^0(?=[0-7])/, '0o') ?? 0o444)
+    : (modeOf(reference) ?? 0o444);
+  return {
+    type: 'text',
+    text,
+    mode,
+    uid: reference.number('uid') ?? 0,
+    gid: reference.number('gid') ?? 0,
+    ...common,
+  };
 }

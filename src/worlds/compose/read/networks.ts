@@ -10,10 +10,10 @@ import { Settings } from './settings.ts';
  * container names.
  */
 export function sharesNetworkOf(service: DataMap, all: DataMap): string | undefined {
-  const [, how, name] = /^(service|container):(.+)$/s.exec(String(service.network_mode)) ?? [];
-  if (how === 'service') return name;
-  const named = (other: Data) => isMap(other) && other.container_name === name;
-  return how === undefined ? undefined : entriesOf(all).find(([, other]) => named(other))?.[0];
+  const [, kind, name] = /^(service|container):(.+)$/s.exec(String(service.network_mode)) ?? [];
+  if (kind === 'service') return name;
+  const hasName = (other: Data) => isMap(other) && other.container_name === name;
+  return kind === undefined ? undefined : entriesOf(all).find(([, other]) => hasName(other))?.[0];
 }
 
 /** Whether a service uses host networking. */
@@ -28,15 +28,15 @@ export function networksOf(
 ): Record<string, readonly string[]> {
   const mode = service.text('network_mode') || null;
   const networks = service.within('networks');
-  const own = entriesOf(networks.map);
+  const attached = entriesOf(networks.map);
   if (mode === 'none') return {};
-  if (mode !== null && own.length === 0) return { [mode]: [] };
+  if (mode !== null && attached.length === 0) return { [mode]: [] };
   if (mode !== null)
     service.refuse('network_mode', `network_mode: ${mode} and networks are mutually exclusive; remove one`);
   const declared = mapAt(project, 'networks');
-  const all = own.length === 0 ? [['default', null] as const] : own;
+  const effective = attached.length === 0 ? [['default', null] as const] : attached;
   return Object.fromEntries(
-    all.map(([key, , place]) => {
+    effective.map(([key, , place]) => {
       if (key !== 'default' && !Object.hasOwn(declared, key))
         findings.refuse(
           place,

@@ -16,22 +16,27 @@ export function parsePort(port: Data, place: Place | undefined, findings: Findin
   }
   const [first, last] = rangeOf(target);
   const publishedRange = published ? rangeOf(published) : undefined;
-  const isUneven = publishedRange !== undefined && publishedRange[1] - publishedRange[0] !== last - first;
-  if (last < first || Math.max(last, publishedRange?.[1] ?? 0) > MAX_PORT || (isUneven && last > first)) {
+  const lengthsDiffer =
+    publishedRange !== undefined && publishedRange[1] - publishedRange[0] !== last - first;
+  if (
+    last < first ||
+    Math.max(last, publishedRange?.[1] ?? 0) > MAX_PORT ||
+    (lengthsDiffer && last > first)
+  ) {
     findings.refuse(
       place,
       `${JSON.stringify(port)}: ports end at ${MAX_PORT}, and both ranges must have the same length`,
     );
     return [];
   }
-  const isChosen = isUneven && !findings.isLegacy;
+  const engineChoosesPort = lengthsDiffer && !findings.isLegacy;
   return Array.from({ length: last - first + 1 }, (_, i) =>
     mapOf([
       ['target', first + i, place],
       // If a range is published for a single port, the engine chooses a port from it.
       ...(publishedRange === undefined
         ? []
-        : [['published', isChosen ? published! : String(publishedRange[0] + i), place] as const]),
+        : [['published', engineChoosesPort ? published! : String(publishedRange[0] + i), place] as const]),
       ...(host === undefined ? [] : [['host_ip', host.replace(/^\[|\]$/g, ''), place] as const]),
       ['protocol', protocol.toLowerCase(), place],
     ]),

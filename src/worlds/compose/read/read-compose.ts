@@ -7,11 +7,11 @@ import type { ComposeProject, ComposeService } from '../project.ts';
 import { checkKeys } from './check-keys.ts';
 import { Findings } from './findings.ts';
 import type { Lookup } from './interpolate.ts';
-import { declaredName, loadFiles, type Surroundings, withFiles } from './load-files.ts';
+import { declaredName, type LoadContext, loadFiles, withEnvFiles } from './load-files.ts';
 import { type DataMap, entriesOf, isMap, mapOf, placeOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
-import { refuse } from './refusals.ts';
+import { reportUnsupported } from './refusals.ts';
 import { checkedReplicas, copiesOf, withReplicas } from './replicas.ts';
 import { selectServices, withImpliedDependencies } from './selection.ts';
 import { readService } from './service.ts';
@@ -22,13 +22,13 @@ const PROJECT_NAME = 'COMPOSE_PROJECT_NAME';
 /**
  * The names that Compose allows. They are also used as directory names, so they must not escape the run's directory.
  */
-const NAME = /^(?!\.+$)[\w.-]+$/;
+const VALID_NAME = /^(?!\.+$)[\w.-]+$/;
 
 /** Options for reading compose files. */
 export interface ComposeOptions {
   /** Compose profiles to enable. Default: the value of `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
-  /** These services and what they depend on, as in `docker compose up api`. Default: all. */
+  /** Starts only these services and their dependencies, as `docker compose up api` does. Default: all services. */
   readonly services?: readonly string[] | undefined;
   /** Variables for interpolation in the files. Default: the environment of this process. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
@@ -58,17 +58,17 @@ export function readCompose(
     variables[name] = env[name] ?? null;
     return env[name];
   };
-  const given = withFiles(
+  const baseLookup = withEnvFiles(
     envFilesOf(folder, looseCompose ? () => undefined : shellLookup),
     shellLookup,
     findings,
   );
-  const projectName = nameOfProject(paths, { folder, lookup: given, findings }, options.defaultName);
-  const lookup: Lookup = (name) => (name === PROJECT_NAME && !legacyCompose ? projectName : given(name));
+  const projectName = nameOfProject(paths, { folder, lookup: baseLookup, findings }, options.defaultName);
+  const lookup: Lookup = (name) => (name === PROJECT_NAME && !legacyCompose ? projectName : baseLookup(name));
   const project = loadFiles(paths, { folder, lookup, findings });
-  for (const part of ['services', 'volumes'])
-    for (const [name, , place] of entriesOf(mapAt(project, part)))
-      if (!NAME.test(name))
+  for (const section of ['services', 'volumes'])
+    for (const [name, , place] of entriesOf(mapAt(project, section)))
+      if (!VALID_NAME.test(name))
         findings.refuse(
           place,
           `${JSON.stringify(name)} is not a valid name: it may have letters, digits, _, . and -`,
@@ -86,34 +86,37 @@ export function readCompose(
   );
   if (Object.keys(services).length === 0) throw new UsageError(`${shownFile(paths[0])}: it has no services`);
   const profiles = options.profiles ?? (lookup('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/).filter(Boolean);
-  const started = selectServices(services, profiles, options.services, findings);
+  const selected = selectServices(services, profiles, options.services, findings);
   checkKeys(
     project,
-    started.map((name) => mapAt(services, name)),
+    selected.map((name) => mapAt(services, name)),
     findings,
   );
-  for (const name of started) refuse(services[name] as DataMap, services, findings);
-  const read: ComposeService[] = [];
-  for (const name of started) {
+  for (const name of selected) reportUnsupported(services[name] as DataMap, services, findings);
+  const parsed: ComposeService[] = [];
+  for (const name of selected) {
     const place = placeOf(services, name)?.text ?? shownFile(paths[0]!);
     const map = services[name] as DataMap;
     const service = readService(name, map, place, { project, lookup, findings });
-    const other = read.find((before) =>
-      service.isOnMachine ? before.isOnMachine : before.name === sharesNetworkOf(map, services),
+    const networkOwner = parsed.find((earlier) =>
+      service.isOnMachine ? earlier.isOnMachine : earlier.name === sharesNetworkOf(map, services),
     );
-    const placed = other === undefined ? service : { ...service, host: other.host, hostname: other.hostname };
+    const placed =
+      networkOwner === undefined
+        ? service
+        : { ...service, host: networkOwner.host, hostname: networkOwner.hostname };
     const replicas = checkedReplicas(map, placeOf(services, name), findings);
-    read.push(placed, ...copiesOf(placed, replicas));
+    parsed.push(placed, ...copiesOf(placed, replicas));
   }
-  const names = read.map(({ name }) => name);
-  for (const { name, place } of read.filter(({ name }, i) => names.indexOf(name) !== i))
+  const names = parsed.map(({ name }) => name);
+  for (const { name, place } of parsed.filter(({ name }, i) => names.indexOf(name) !== i))
     findings.refuse(undefined, `${place}: ${name} is also the name of a replica; rename the service`);
   findings.settle();
-  if (read.length === 0)
+  if (parsed.length === 0)
     throw new UsageError(`${shownFile(paths[0])}: no service is enabled; select a profile`);
-  const all = withReplicas(read).map((service) => ({
+  const all = withReplicas(parsed).map((service) => ({
     ...service,
-    dependsOn: service.dependsOn.filter((needed) => names.includes(needed.service)),
+    dependsOn: service.dependsOn.filter((dependency) => names.includes(dependency.service)),
   }));
   return {
     name: projectName,
@@ -131,7 +134,8 @@ export function readCompose(
  */
 function envFilesOf(folder: string, shell: Lookup): string[] {
   const listed = (shell('COMPOSE_ENV_FILES') ?? '').split(',').filter(Boolean);
-  // Compose resolves them in its working directory, which is usually the project's. A test must not depend on where it is started.
+  // Compose resolves these paths against its working directory. Use the project directory instead, so that a test does
+  // not depend on where it is started.
   const files = listed.map((file) => resolve(folder, file));
   const missing = files.find((file) => !statsAt(file)?.isFile());
   if (missing !== undefined) throw new UsageError(`COMPOSE_ENV_FILES: ${shownFile(missing)}: no such file`);
@@ -142,11 +146,11 @@ function envFilesOf(folder: string, shell: Lookup): string[] {
 /** Returns the project's name: from `COMPOSE_PROJECT_NAME`, else from `name` in the files, else from the directory. */
 function nameOfProject(
   paths: readonly string[],
-  around: Surroundings,
-  defaultName = basename(around.folder),
+  context: LoadContext,
+  defaultName = basename(context.folder),
 ): string {
-  const { lookup, findings } = around;
-  const declared = declaredName(paths, around);
+  const { lookup, findings } = context;
+  const declared = declaredName(paths, context);
   const name = findings.isLegacy
     ? (declared ?? lookup(PROJECT_NAME) ?? defaultName)
     : lookup(PROJECT_NAME) || declared || defaultName;

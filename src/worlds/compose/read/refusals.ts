@@ -6,16 +6,16 @@ import { type Data, type DataMap, entriesOf, isList, isMap, placeOf } from './lo
  * Returns why a value is unsupported, or undefined if it is fine. `isContainer` checks a container name against the
  * project.
  */
-type Refusal = (value: Data, isContainer: (name: string) => boolean) => string | undefined;
+type SupportCheck = (value: Data, isContainer: (name: string) => boolean) => string | undefined;
 
-const hook =
-  (name: string): Refusal =>
+const rejectHook =
+  (name: string): SupportCheck =>
   (value) =>
     isEmpty(value)
       ? undefined
       : `${name}: lifecycle hooks are not supported; make the hook part of the command`;
-const joins =
-  (what: string): Refusal =>
+const rejectSharedNamespace =
+  (what: string): SupportCheck =>
   (value) =>
     /^(service:|container:)/.test(String(value))
       ? `${what} shared with ${value}: not supported in a test; remove the setting`
@@ -25,7 +25,7 @@ const joins =
 const NAMESPACED_SYSCTL = /^(net\.|fs\.mqueue\.|kernel\.(msg|sem|shm))/;
 
 /** The settings that can be unsupported, each with its check. */
-const REFUSED: Readonly<Record<string, Refusal>> = {
+const SUPPORT_CHECKS: Readonly<Record<string, SupportCheck>> = {
   network_mode: (value, isContainer) => {
     const mode = String(value);
     const [, name] = /^container:(.*)$/.exec(mode) ?? [];
@@ -40,10 +40,10 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
   devices: (value) =>
     isEmpty(value) ? undefined : 'devices of this machine are not available to the hosts of a test',
   gpus: () => 'gpus: devices of this machine are not available to the hosts of a test',
-  cgroup: joins('cgroup: control groups'),
-  ipc: joins('ipc: memory'),
-  pid: joins('pid: processes'),
-  uts: joins('uts: the hostname'),
+  cgroup: rejectSharedNamespace('cgroup: control groups'),
+  ipc: rejectSharedNamespace('ipc: memory'),
+  pid: rejectSharedNamespace('pid: processes'),
+  uts: rejectSharedNamespace('uts: the hostname'),
   runtime: (value) =>
     /^(runc|crun)?$/.test(String(value ?? '')) ? undefined : `the runtime ${value} is not supported`,
   platform: (value) =>
@@ -51,14 +51,14 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
       ? undefined
       : `programs for ${value} don't run on this machine (linux/${ARCHITECTURE})`,
   sysctls: (value) => {
-    const others = Object.keys(isMap(value) ? value : {}).filter((name) => !NAMESPACED_SYSCTL.test(name));
-    return others.length > 0
-      ? `${others.join(', ')}: this is a setting of the whole machine, not of one host`
+    const hostWide = Object.keys(isMap(value) ? value : {}).filter((name) => !NAMESPACED_SYSCTL.test(name));
+    return hostWide.length > 0
+      ? `${hostWide.join(', ')}: this is a setting of the whole machine, not of one host`
       : undefined;
   },
-  post_start: hook('post_start'),
-  pre_start: hook('pre_start'),
-  pre_stop: hook('pre_stop'),
+  post_start: rejectHook('post_start'),
+  pre_start: rejectHook('pre_start'),
+  pre_stop: rejectHook('pre_stop'),
   volumes_from: (value) =>
     isEmpty(value) ? undefined : 'volumes_from is not supported; list the volumes under volumes:',
   external_links: (value) =>
@@ -69,20 +69,22 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
   isolation: (value) => (value === 'default' ? undefined : 'isolation applies only to Windows containers'),
   models: () => 'models is not supported: only Docker can run them',
   provider: () => 'provider: services that a plugin provides are not supported',
-  use_api_socket: (value) => (isTrue(value) ? `use_api_socket: ${SOCKET}` : undefined),
+  use_api_socket: (value) => (isTrue(value) ? `use_api_socket: ${ENGINE_SOCKET_ERROR}` : undefined),
 };
 
 /** The message that explains why no service gets an engine's socket. */
-export const SOCKET =
+export const ENGINE_SOCKET_ERROR =
   "it needs the container engine's socket, and containers started through it would run outside the test; leave the service out";
 
 /** Reports the unsupported settings of a service in long form. */
-export function refuse(service: DataMap, all: DataMap, findings: Findings): void {
+export function reportUnsupported(service: DataMap, all: DataMap, findings: Findings): void {
   const isContainer = (name: string) =>
     Object.values(all).some((other) => isMap(other) && other.container_name === name);
   for (const [setting, value, place] of entriesOf(service)) {
     const why =
-      Object.hasOwn(REFUSED, setting) && value !== null ? REFUSED[setting]!(value, isContainer) : undefined;
+      Object.hasOwn(SUPPORT_CHECKS, setting) && value !== null
+        ? SUPPORT_CHECKS[setting]!(value, isContainer)
+        : undefined;
     if (why !== undefined) findings.refuse(place, why);
   }
   const { deploy } = service;
@@ -90,7 +92,7 @@ export function refuse(service: DataMap, all: DataMap, findings: Findings): void
   const { resources } = deploy;
   const reserved = isMap(resources) && isMap(resources.reservations) ? resources.reservations : undefined;
   if (reserved !== undefined && !isEmpty(reserved.devices ?? null))
-    findings.refuse(placeOf(reserved, 'devices'), REFUSED.devices!(reserved.devices!, isContainer)!);
+    findings.refuse(placeOf(reserved, 'devices'), SUPPORT_CHECKS.devices!(reserved.devices!, isContainer)!);
 }
 
 function isEmpty(value: Data): boolean {

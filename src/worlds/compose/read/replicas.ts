@@ -41,11 +41,11 @@ export function copiesOf(service: ComposeService, replicas: number): ComposeServ
 export function withReplicas(services: readonly ComposeService[]): ComposeService[] {
   return services.map((service) => ({
     ...service,
-    dependsOn: service.dependsOn.flatMap((needed) => [
-      needed,
+    dependsOn: service.dependsOn.flatMap((dependency) => [
+      dependency,
       ...services
-        .filter(({ replicaOf }) => replicaOf === needed.service)
-        .map(({ name }) => ({ ...needed, service: name })),
+        .filter(({ replicaOf }) => replicaOf === dependency.service)
+        .map(({ name }) => ({ ...dependency, service: name })),
     ]),
   }));
 }

@@ -22,52 +22,54 @@ export function withImpliedDependencies(service: DataMap, all: DataMap, { isLega
 }
 
 /**
- * Returns the services to start, in dependency order. `asked` lists the services that the user named, and defaults to
+ * Returns the services to start, in dependency order. `requested` lists the services that the user named, and defaults to
  * all that the profiles enable.
  */
 export function selectServices(
   services: DataMap,
   profiles: readonly string[],
-  asked: readonly string[] | undefined,
+  requested: readonly string[] | undefined,
   findings: Findings,
 ): string[] {
   const all = Object.keys(services);
-  for (const name of asked ?? [])
+  for (const name of requested ?? [])
     if (!all.includes(name))
       throw new UsageError(
         `unknown service ${JSON.stringify(name)}${didYouMean(name, all)}; there are ${all.join(', ')}`,
       );
   const profilesOf = (name: string) => [mapAt(services, name).profiles ?? []].flat().map(String);
   // Naming a service enables its profiles.
-  const active = [...profiles, ...(asked ?? []).flatMap(profilesOf)];
+  const active = [...profiles, ...(requested ?? []).flatMap(profilesOf)];
   const isEnabled = (name: string) =>
     profilesOf(name).length === 0 ||
     active.includes('*') ||
-    profilesOf(name).some((one) => active.includes(one));
+    profilesOf(name).some((profile) => active.includes(profile));
   const hasReplicas = (name: string) => replicasOf(mapAt(services, name)) !== 0;
 
   const order: string[] = [];
   const visit = (name: string, trail: readonly string[]): void => {
     if (order.includes(name)) return;
-    for (const [other, how, place] of entriesOf(mapAt(mapAt(services, name), 'depends_on'))) {
-      const isRequired = !isMap(how) || how.required === undefined || isTrue(how.required);
-      if (other === name) findings.refuse(place, `${name} depends on itself`);
-      else if (trail.includes(other)) findings.refuse(place, `${name} and ${other} depend on each other`);
-      else if (!all.includes(other)) {
-        const why = `${name} depends on ${other}, which is not a service${didYouMean(other, all)}`;
+    for (const [dependency, options, place] of entriesOf(mapAt(mapAt(services, name), 'depends_on'))) {
+      const isRequired = !isMap(options) || options.required === undefined || isTrue(options.required);
+      if (dependency === name) findings.refuse(place, `${name} depends on itself`);
+      else if (trail.includes(dependency))
+        findings.refuse(place, `${name} and ${dependency} depend on each other`);
+      else if (!all.includes(dependency)) {
+        const why = `${name} depends on ${dependency}, which is not a service${didYouMean(dependency, all)}`;
         if (isRequired) findings.refuse(place, why);
         else findings.warn(place, why);
-      } else if (findings.isLegacy || (hasReplicas(other) && (isRequired || isEnabled(other)))) {
-        if (!isEnabled(other))
+      } else if (findings.isLegacy || (hasReplicas(dependency) && (isRequired || isEnabled(dependency)))) {
+        if (!isEnabled(dependency))
           findings.warn(
             place,
-            `${other} starts because ${name} needs it; Docker Compose requires enabling its profile`,
+            `${dependency} starts because ${name} needs it; Docker Compose requires enabling its profile`,
           );
-        visit(other, [...trail, name]);
+        visit(dependency, [...trail, name]);
       }
     }
     order.push(name);
   };
-  for (const name of asked ?? all.filter((one) => isEnabled(one) && hasReplicas(one))) visit(name, []);
+  for (const name of requested ?? all.filter((service) => isEnabled(service) && hasReplicas(service)))
+    visit(name, []);
   return order;
 }

@@ -52,7 +52,7 @@ export function readService(
     hasInput: isTrue(map.stdin_open) || isTrue(map.tty),
     readOnly: isTrue(map.read_only),
     shmSize: service.text('shm_size'),
-    sysctls: defined(service.record('sysctls')),
+    sysctls: withoutNulls(service.record('sysctls')),
     ulimits: Object.keys(service.within('ulimits').map).map((limit) =>
       ulimitOf(service.within('ulimits'), limit),
     ),
@@ -119,16 +119,16 @@ function healthcheckOf(check: Settings, isLegacy: boolean): Healthcheck | 'none'
 
 function testOf(check: Settings, test: Data, isLegacy: boolean): Healthcheck['test'] {
   if (!isList(test)) return test === null ? null : textOf(test);
-  const [how, ...words] = test.map(textOf);
-  if (how === 'CMD') return words;
+  const [form, ...words] = test.map(textOf);
+  if (form === 'CMD') return words;
   // Docker passes further words to the shell as its positional parameters.
-  if (how === 'CMD-SHELL') return isLegacy ? words.join(' ') : (words[0] ?? '');
-  if (how === undefined) return null;
+  if (form === 'CMD-SHELL') return isLegacy ? words.join(' ') : (words[0] ?? '');
+  if (form === undefined) return null;
   check.refuse('test', 'the test of a healthcheck begins with CMD, CMD-SHELL or NONE');
   return null;
 }
 
-const UNTIL: Readonly<Record<string, Dependency['until']>> = {
+const CONDITIONS: Readonly<Record<string, Dependency['until']>> = {
   service_started: 'started',
   service_healthy: 'healthy',
   service_completed_successfully: 'completed',
@@ -138,13 +138,13 @@ function dependenciesOf(service: Settings): Dependency[] {
   const all = service.within('depends_on');
   return Object.keys(all.map).map((name) => {
     const condition = all.within(name).text('condition') ?? 'service_started';
-    if (!Object.hasOwn(UNTIL, condition))
-      all.refuse(name, `unknown condition ${condition}; use one of ${Object.keys(UNTIL).join(', ')}`);
-    return { service: name, until: UNTIL[condition] ?? 'started' };
+    if (!Object.hasOwn(CONDITIONS, condition))
+      all.refuse(name, `unknown condition ${condition}; use one of ${Object.keys(CONDITIONS).join(', ')}`);
+    return { service: name, until: CONDITIONS[condition] ?? 'started' };
   });
 }
 
-/** `deploy.restart_policy` takes precedence over `restart`. */
+/** Reads the restart policy. `deploy.restart_policy` takes precedence over `restart`. */
 function restartOf(service: Settings, isLegacy: boolean): Pick<ComposeService, 'restart' | 'maxRestarts'> {
   const policy = service.within('deploy').within('restart_policy');
   const hasPolicy = !isLegacy && Object.keys(policy.map).length > 0;
@@ -174,13 +174,13 @@ function extraHost(text: string): [string, string] {
 }
 
 function ulimitOf(limits: Settings, name: string): [string, string, string] {
-  const one = limits.map[name];
-  if (typeof one !== 'object' || one === null) return [name, textOf(one ?? 0), textOf(one ?? 0)];
-  const both = limits.within(name);
-  return [name, both.text('soft') ?? '0', both.text('hard') ?? '0'];
+  const limit = limits.map[name];
+  if (typeof limit !== 'object' || limit === null) return [name, textOf(limit ?? 0), textOf(limit ?? 0)];
+  const softAndHard = limits.within(name);
+  return [name, softAndHard.text('soft') ?? '0', softAndHard.text('hard') ?? '0'];
 }
 
-function defined(record: Readonly<Record<string, string | null>>): Record<string, string> {
+function withoutNulls(record: Readonly<Record<string, string | null>>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(record).filter((entry): entry is [string, string] => entry[1] !== null),
   );

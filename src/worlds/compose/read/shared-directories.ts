@@ -4,8 +4,9 @@ import type { ComposeService, Mount } from '../project.ts';
 import type { Findings } from './findings.ts';
 
 /**
- * Lets services exchange files through a directory that several of them mount. An empty or missing directory becomes a shared volume. Each service gets
- * its own copy of any other directory, because copying a source tree for every run would be too slow. `folder`: the project directory.
+ * Lets services exchange files through a directory that several of them mount, by turning it into a shared volume. This
+ * applies only to empty or missing directories: filling a volume with a source tree for every run would be too slow, so
+ * there each service sees its own copy. `folder` is the project directory.
  */
 export function withSharedDirectories(
   services: readonly ComposeService[],
@@ -18,11 +19,11 @@ export function withSharedDirectories(
   const convert = (mount: Mount): Mount => {
     if (mount.type !== 'bind') return mount;
     const { source, target, place, readOnly } = mount;
-    const same = binds.filter((other) => other.source === source);
-    const users = [...new Set(same.map(({ service }) => service))];
+    const sameSource = binds.filter((other) => other.source === source);
+    const users = [...new Set(sameSource.map(({ service }) => service))];
     if (
       users.length < 2 ||
-      same.every((other) => other.readOnly) ||
+      sameSource.every((other) => other.readOnly) ||
       /^\/(proc|sys|dev|run)(\/|$)/.test(source)
     )
       return mount;
@@ -33,7 +34,7 @@ export function withSharedDirectories(
     if (kindOf(source) === 'folder')
       findings.warn(
         undefined,
-        `${same[0]!.place}: ${users.join(' and ')} each get a copy of this directory and do not see each other's changes; a named volume is shared`,
+        `${sameSource[0]!.place}: ${users.join(' and ')} each get a copy of this directory and do not see each other's changes; a named volume is shared`,
       );
     return mount;
   };

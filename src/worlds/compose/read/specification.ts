@@ -1,5 +1,6 @@
 /**
- * The treatment of a key of the Compose specification. A nested object lists the keys of a map, or of the maps in a list; `*` matches any name.
+ * How Momus treats a key of the Compose specification. A nested object lists the keys of a map, or of each map in a list.
+ * The key `*` matches any name.
  *
  * - `text`, `flag`, `value`: a string, a boolean or any scalar that is honoured
  * - `texts`: a scalar or a list of scalars that is honoured
@@ -13,48 +14,48 @@ export interface Keys {
   readonly [key: string]: Usage;
 }
 
-function all(usage: Usage, keys: string): Keys {
+function keysWith(usage: Usage, keys: string): Keys {
   return Object.fromEntries(keys.split(/\s+/).map((key) => [key, usage]));
 }
 
 const VARIABLES: Keys = { '*': 'value' };
-const GRANT: Keys = { ...all('text', 'source target'), ...all('value', 'uid gid mode') };
+const CONFIG_REFERENCE: Keys = { ...keysWith('text', 'source target'), ...keysWith('value', 'uid gid mode') };
 
 const BUILD: Keys = {
-  ...all('text', 'context dockerfile dockerfile_inline network target'),
-  ...all(VARIABLES, 'additional_contexts args ssh'),
-  ...all('flag', 'no_cache pull'),
-  ...all(
+  ...keysWith('text', 'context dockerfile dockerfile_inline network target'),
+  ...keysWith(VARIABLES, 'additional_contexts args ssh'),
+  ...keysWith('flag', 'no_cache pull'),
+  ...keysWith(
     'ignored',
     'cache_from cache_to entitlements isolation labels no_cache_filter platforms privileged provenance sbom tags ulimits',
   ),
   extra_hosts: 'texts',
-  secrets: GRANT,
+  secrets: CONFIG_REFERENCE,
   shm_size: 'value',
 };
 
 const DEPLOY: Keys = {
-  ...all('ignored', 'endpoint_mode labels mode placement rollback_config update_config'),
+  ...keysWith('ignored', 'endpoint_mode labels mode placement rollback_config update_config'),
   replicas: 'value',
   resources: {
     limits: 'ignored',
-    reservations: { ...all('ignored', 'cpus generic_resources memory'), devices: 'checked' },
+    reservations: { ...keysWith('ignored', 'cpus generic_resources memory'), devices: 'checked' },
   },
-  restart_policy: { condition: 'text', max_attempts: 'value', ...all('ignored', 'delay window') },
+  restart_policy: { condition: 'text', max_attempts: 'value', ...keysWith('ignored', 'delay window') },
 };
 
 const MOUNT: Keys = {
-  ...all('text', 'source target type'),
-  bind: { create_host_path: 'flag', ...all('ignored', 'propagation recursive selinux') },
+  ...keysWith('text', 'source target type'),
+  bind: { create_host_path: 'flag', ...keysWith('ignored', 'propagation recursive selinux') },
   consistency: 'inert',
   image: 'checked',
   read_only: 'flag',
-  tmpfs: all('value', 'mode size'),
+  tmpfs: keysWith('value', 'mode size'),
   volume: { labels: 'ignored', nocopy: 'flag', subpath: 'text' },
 };
 
-const ATTACHMENT: Keys = {
-  ...all(
+const NETWORK_ATTACHMENT: Keys = {
+  ...keysWith(
     'ignored',
     'driver_opts gw_priority interface_name ipv4_address ipv6_address link_local_ips mac_address priority',
   ),
@@ -63,18 +64,18 @@ const ATTACHMENT: Keys = {
 
 /** The keys of a service in long form. */
 export const SERVICE: Keys = {
-  ...all('text', 'container_name hostname image restart stop_grace_period stop_signal user working_dir'),
-  ...all('flag', 'read_only stdin_open tty'),
-  ...all('value', 'scale shm_size'),
-  ...all('texts', 'command entrypoint expose extra_hosts group_add links profiles tmpfs'),
-  ...all(VARIABLES, 'environment sysctls'),
-  ...all(GRANT, 'configs secrets'),
-  ...all(
+  ...keysWith('text', 'container_name hostname image restart stop_grace_period stop_signal user working_dir'),
+  ...keysWith('flag', 'read_only stdin_open tty'),
+  ...keysWith('value', 'scale shm_size'),
+  ...keysWith('texts', 'command entrypoint expose extra_hosts group_add links profiles tmpfs'),
+  ...keysWith(VARIABLES, 'environment sysctls'),
+  ...keysWith(CONFIG_REFERENCE, 'configs secrets'),
+  ...keysWith(
     'checked',
     `credential_spec devices external_links gpus isolation models network_mode platform post_start pre_start pre_stop privileged
     provider runtime ulimits use_api_socket volumes_from`,
   ),
-  ...all(
+  ...keysWith(
     'ignored',
     `annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
     cpu_rt_runtime cpu_shares cpus cpuset develop device_cgroup_rules dns dns_opt dns_search domainname init ipc label_file labels
@@ -84,39 +85,39 @@ export const SERVICE: Keys = {
   build: BUILD,
   depends_on: { '*': { condition: 'text', required: 'flag', restart: 'ignored' } },
   deploy: DEPLOY,
-  env_file: { ...all('text', 'format path'), required: 'flag' },
-  extends: all('text', 'file service'),
+  env_file: { ...keysWith('text', 'format path'), required: 'flag' },
+  extends: keysWith('text', 'file service'),
   healthcheck: {
-    ...all('text', 'interval start_interval start_period timeout'),
+    ...keysWith('text', 'interval start_interval start_period timeout'),
     disable: 'flag',
     retries: 'value',
     test: 'texts',
   },
-  networks: { '*': ATTACHMENT },
+  networks: { '*': NETWORK_ATTACHMENT },
   ports: {
-    ...all('value', 'published target'),
+    ...keysWith('value', 'published target'),
     protocol: 'text',
-    ...all('inert', 'app_protocol host_ip mode name'),
+    ...keysWith('inert', 'app_protocol host_ip mode name'),
   },
   volumes: MOUNT,
 };
 
 const RESOURCE: Keys = { name: 'text', external: 'checked', labels: 'ignored' };
-const FILE: Keys = { ...RESOURCE, ...all('text', 'environment file'), template_driver: 'ignored' };
+const FILE: Keys = { ...RESOURCE, ...keysWith('text', 'environment file'), template_driver: 'ignored' };
 
 /** The top-level keys. Services are checked separately, and only if they run. */
 export const PROJECT: Keys = {
-  ...all('checked', 'include services'),
+  ...keysWith('checked', 'include services'),
   configs: { '*': { ...FILE, content: 'text' } },
   models: 'ignored',
   name: 'text',
   networks: {
     '*': {
       ...RESOURCE,
-      ...all('ignored', 'attachable driver driver_opts enable_ipv4 enable_ipv6 internal ipam'),
+      ...keysWith('ignored', 'attachable driver driver_opts enable_ipv4 enable_ipv6 internal ipam'),
     },
   },
-  secrets: { '*': { ...FILE, ...all('ignored', 'driver driver_opts') } },
+  secrets: { '*': { ...FILE, ...keysWith('ignored', 'driver driver_opts') } },
   version: 'inert',
   volumes: { '*': { ...RESOURCE, driver: 'ignored', driver_opts: VARIABLES } },
 };

@@ -1,7 +1,7 @@
 /** The backslash escapes that Compose recognizes. */
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 
-const CLOSES: Readonly<Record<string, string>> = { "'": "'", '"': '"', '`': '`', '(': ')' };
+const CLOSERS: Readonly<Record<string, string>> = { "'": "'", '"': '"', '`': '`', '(': ')' };
 
 export interface Words {
   readonly words: readonly string[];
@@ -13,33 +13,33 @@ export interface Words {
 export function splitWords(text: string): Words {
   const words: string[] = [];
   let word: string | null = null;
-  let open: string | null = null;
+  let opener: string | null = null;
   for (let i = 0; i < text.length; i++) {
-    const letter = text[i]!;
-    if (letter === '\\' && open !== "'") {
+    const char = text[i]!;
+    if (char === '\\' && opener !== "'") {
       const next = text[++i] ?? '';
       word = (word ?? '') + (ESCAPED[next] ?? next);
-    } else if (open !== null) {
-      if (letter === CLOSES[open]) {
-        if (open === '`' || open === '(') word += letter;
-        open = null;
-      } else word += letter;
-    } else if (/\s/.test(letter)) {
+    } else if (opener !== null) {
+      if (char === CLOSERS[opener]) {
+        if (opener === '`' || opener === '(') word += char;
+        opener = null;
+      } else word += char;
+    } else if (/\s/.test(char)) {
       if (word !== null) words.push(word);
       word = null;
-    } else if (letter in CLOSES) {
-      if (letter === '(' && !String(word ?? '').endsWith('$'))
+    } else if (char in CLOSERS) {
+      if (char === '(' && !String(word ?? '').endsWith('$'))
         throw new Error('unexpected parenthesis; no shell interprets this command');
-      word = (word ?? '') + (letter === '`' || letter === '(' ? letter : '');
-      open = letter;
-    } else if (/[;&|<>]/.test(letter)) {
+      word = (word ?? '') + (char === '`' || char === '(' ? char : '');
+      opener = char;
+    } else if (/[;&|<>]/.test(char)) {
       // In `2>`, the digit is part of the operator.
-      if (letter === '>' && /^\d$/.test(word ?? '')) word = null;
+      if (char === '>' && /^\d$/.test(word ?? '')) word = null;
       if (word !== null) words.push(word);
       return { words, dropped: text.slice(i).trim() };
-    } else word = (word ?? '') + letter;
+    } else word = (word ?? '') + char;
   }
-  if (open !== null) throw new Error(`unclosed ${open}`);
+  if (opener !== null) throw new Error(`unclosed ${opener}`);
   if (word !== null) words.push(word);
   return { words, dropped: '' };
 }

@@ -39,9 +39,9 @@ export interface YamlOptions {
 /** Reads the documents of a compose file, with variables interpolated and the position of each value. Throws a `UsageError` for invalid YAML. */
 export function readYamlData(text: string, options: YamlOptions): DataMap[] {
   const { file } = options;
-  const deep = tooDeep(text);
-  if (deep !== undefined) throw new UsageError(`${file}: ${deep.message}`);
-  const { documents, at } = parsed(text, file);
+  const depthError = tooDeep(text);
+  if (depthError !== undefined) throw new UsageError(`${file}: ${depthError.message}`);
+  const { documents, at } = parseWithRepair(text, file);
   return documents.map((document) => {
     const data = new Converter(document, at, options).convert(document.contents as Node | null);
     if (data === null) return mapOf([]);
@@ -50,14 +50,15 @@ export function readYamlData(text: string, options: YamlOptions): DataMap[] {
   });
 }
 
-interface Parsed {
+interface ParsedYaml {
   readonly documents: readonly Document[];
   /** Formats an offset as `file:line:column`. */
   at(offset: number): string;
 }
 
-function parsed(text: string, file: string): Parsed {
-  const errorsOf = ({ documents }: Parsed) => syntaxOddities(documents.flatMap(({ errors }) => errors));
+/** Parses the text. If it has errors, retries with the indentation that Compose does not require (see `reindented`). */
+function parseWithRepair(text: string, file: string): ParsedYaml {
+  const errorsOf = ({ documents }: ParsedYaml) => syntaxOddities(documents.flatMap(({ errors }) => errors));
   const strict = parse(text, file, new Set());
   const errors = errorsOf(strict);
   if (errors.length === 0) return strict;
@@ -67,7 +68,7 @@ function parsed(text: string, file: string): Parsed {
   throw new UsageError(errors.map(({ offset, message }) => `${strict.at(offset)}: ${message}`));
 }
 
-function parse(text: string, file: string, padded: ReadonlySet<number>): Parsed {
+function parse(text: string, file: string, paddedLines: ReadonlySet<number>): ParsedYaml {
   const lineCounter = new LineCounter();
   return {
     documents: parseAllDocuments(text, {
@@ -78,7 +79,7 @@ function parse(text: string, file: string, padded: ReadonlySet<number>): Parsed 
     }),
     at(offset) {
       const { line, col } = lineCounter.linePos(offset);
-      return placeText(file, line, padded.has(line) ? col - PADDING : col);
+      return placeText(file, line, paddedLines.has(line) ? col - PADDING : col);
     },
   };
 }
@@ -88,8 +89,9 @@ class Converter {
   private readonly at: (offset: number) => string;
   private readonly options: YamlOptions;
   /** Converted nodes, so that an anchor is converted once however many aliases it has. */
-  private readonly done = new Map<Node, Data>();
-  private readonly open = new Set<Node>();
+  private readonly cache = new Map<Node, Data>();
+  /** The nodes being converted, to detect an alias that refers to itself. */
+  private readonly inProgress = new Set<Node>();
 
   constructor(document: Document, at: (offset: number) => string, options: YamlOptions) {
     this.document = document;
@@ -99,13 +101,14 @@ class Converter {
 
   convert(node: Node | null): Data {
     if (node === null) return null;
-    const before = this.done.get(node);
-    if (before !== undefined) return before;
-    if (this.open.has(node)) throw new UsageError(`${this.placeOf(node).text}: an alias refers to itself`);
-    this.open.add(node);
+    const cached = this.cache.get(node);
+    if (cached !== undefined) return cached;
+    if (this.inProgress.has(node))
+      throw new UsageError(`${this.placeOf(node).text}: an alias refers to itself`);
+    this.inProgress.add(node);
     const data = this.convertUncached(node);
-    this.open.delete(node);
-    this.done.set(node, data);
+    this.inProgress.delete(node);
+    this.cache.set(node, data);
     return data;
   }
 
@@ -144,13 +147,13 @@ class Converter {
       );
       return [[name, inherited[1], { ...place, tag: '!override' }]];
     }
-    const own = new Set(all.map((pair) => (isScalar(pair.key) ? String(pair.key.value) : '')));
+    const ownKeys = new Set(all.map((pair) => (isScalar(pair.key) ? String(pair.key.value) : '')));
     const merged = this.convert(value);
     const bases = (Array.isArray(merged) ? merged : [merged]).filter((base) => isDataMap(base));
     // With several bases, the first takes precedence.
     return [...bases]
       .reverse()
-      .flatMap((base) => entriesOf(base).filter(([inherited]) => !own.has(inherited)));
+      .flatMap((base) => entriesOf(base).filter(([inherited]) => !ownKeys.has(inherited)));
   }
 
   /** Returns the entry with this name that the merge keys among `pairs` provide. */
@@ -163,9 +166,10 @@ class Converter {
 
   private scalar(node: Scalar): Data {
     const { value, source, type, tag } = node;
+    // Interpret unquoted numbers and dates as Compose does. Stored runs with the legacy rules use plain YAML 1.2.
     const isPlain = type === 'PLAIN' && tag === undefined && !this.options.findings.isLegacy;
-    const parsed = isPlain ? (composeNumber(source ?? '') ?? composeTime(source ?? '')) : undefined;
-    if (parsed !== undefined) return parsed;
+    const converted = isPlain ? (composeNumber(source ?? '') ?? composeTime(source ?? '')) : undefined;
+    if (converted !== undefined) return converted;
     if (typeof value === 'string') return this.interpolated(value, node);
     if (typeof value === 'number') {
       // As in YAML 1.1, which Compose still follows here, 0644 is octal.

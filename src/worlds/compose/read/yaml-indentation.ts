@@ -6,7 +6,7 @@ const MAX_REPAIRS = 500;
 /** The spaces that a repair puts before a line. */
 export const PADDING = 64;
 
-/** A YAML text, and the numbers of the lines that were indented by `PADDING`. */
+/** The repaired YAML source, and the numbers of the lines that were indented by `PADDING`. */
 export interface Reindented {
   readonly text: string;
   readonly lines: ReadonlySet<number>;

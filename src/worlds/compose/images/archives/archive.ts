@@ -29,32 +29,34 @@ export async function readArchive(path: string, scratch: string): Promise<readon
   const manifest = files.find('manifest.json');
   const saved: unknown = manifest && JSON.parse(readBlob(manifest).toString());
   // Check the shape, because a root file system may contain a web app's manifest.json.
-  if (areSaved(saved))
+  if (isDockerSaveManifest(saved))
     return saved.map(({ Config, RepoTags, Layers }) => ({
       names: RepoTags ?? [],
       config: readBlob(fileIn(files, Config)),
       layers: Layers.map((name) => fileIn(files, name)),
     }));
   const index = files.find('index.json');
-  if (index === undefined && files.whole !== null) return [await imageOf(files.whole)];
+  if (index === undefined && files.whole !== null) return [await imageFromRootfs(files.whole)];
   if (index === undefined)
     throw new Error('it has neither manifest.json (docker save) nor index.json (OCI layout)');
   const list = readManifest(readBlob(index));
   if (!('manifests' in list)) throw new Error('its index.json names no images');
   // Group by name: a multi-platform image may be listed once per platform.
-  const names = new Set(list.manifests.map((one) => JSON.stringify(namesOf(one))));
+  const names = new Set(list.manifests.map((entry) => JSON.stringify(namesOf(entry))));
   return [...names].map((name) => {
-    const manifests = list.manifests.filter((one) => JSON.stringify(namesOf(one)) === name);
+    const manifests = list.manifests.filter((entry) => JSON.stringify(namesOf(entry)) === name);
     return { names: JSON.parse(name) as string[], ...imageIn(files, chooseManifest({ manifests })) };
   });
 }
 
-function areSaved(value: unknown): value is readonly SavedImage[] {
-  return Array.isArray(value) && value.every((one) => one?.Config !== undefined && Array.isArray(one.Layers));
+function isDockerSaveManifest(value: unknown): value is readonly SavedImage[] {
+  return (
+    Array.isArray(value) && value.every((entry) => entry?.Config !== undefined && Array.isArray(entry.Layers))
+  );
 }
 
 /** Wraps a root file system as an image with an empty configuration. */
-async function imageOf(layer: Blob): Promise<ArchivedImage> {
+async function imageFromRootfs(layer: Blob): Promise<ArchivedImage> {
   const rootfs = { type: 'layers', diff_ids: [await digestOfStream(openBlob(layer))] };
   const config = { architecture: ARCHITECTURE, os: 'linux', config: {}, rootfs };
   return { names: [], config: Buffer.from(JSON.stringify(config)), layers: [layer] };
@@ -67,16 +69,16 @@ function namesOf({ annotations = {} }: Descriptor): string[] {
 }
 
 function imageIn(files: ArchivedFiles, descriptor: Descriptor): PackedImage {
-  const text = textOf(files, descriptor);
+  const text = readVerified(files, descriptor);
   const manifest = readManifest(text);
   if ('manifests' in manifest) return imageIn(files, chooseManifest(manifest));
   return {
-    config: textOf(files, manifest.config),
+    config: readVerified(files, manifest.config),
     layers: manifest.layers.map(({ digest }) => fileIn(files, pathOf(digest))),
   };
 }
 
-function textOf(files: ArchivedFiles, { digest }: Descriptor): Buffer {
+function readVerified(files: ArchivedFiles, { digest }: Descriptor): Buffer {
   const text = readBlob(fileIn(files, pathOf(digest)));
   if (digestOf(text) !== digest) throw new Error(`${pathOf(digest)} is damaged`);
   return text;

@@ -25,7 +25,7 @@ const CHUNK = 2 ** 18;
 export function openBlob(blob: Blob): AsyncIterable<Buffer> {
   if (blob.size === 0) return Readable.from([]);
   const compression = compressionOf(blob);
-  if (compression === 'gzip') return through(streamOf(blob), zlib.createGunzip({ chunkSize: CHUNK }));
+  if (compression === 'gzip') return pipeThrough(streamOf(blob), zlib.createGunzip({ chunkSize: CHUNK }));
   return compression === 'zstd' ? unzstd(blob) : streamOf(blob);
 }
 
@@ -68,7 +68,7 @@ export function compressionOf({ file, at, size }: Blob): 'gzip' | 'zstd' | null 
 }
 
 /** Pipes a stream through a decoder, so that errors of both reach the reader. */
-function through(stream: Readable, decoder: Transform): AsyncIterable<Buffer> {
+function pipeThrough(stream: Readable, decoder: Transform): AsyncIterable<Buffer> {
   return pipeline(stream, decoder, () => {});
 }
 
@@ -79,7 +79,7 @@ async function* unzstd(blob: Blob): AsyncGenerator<Buffer> {
   if (createZstdDecompress === undefined) return yield* zstdProgram(streamOf(blob));
   // Node's decoder stops at the end of the first frame.
   for (const [from, to] of zstdFrames(file, at, at + size))
-    yield* through(streamOf({ file, at: from, size: to - from }), createZstdDecompress());
+    yield* pipeThrough(streamOf({ file, at: from, size: to - from }), createZstdDecompress());
 }
 
 async function* zstdProgram(stream: Readable): AsyncGenerator<Buffer> {

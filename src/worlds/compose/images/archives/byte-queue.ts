@@ -3,7 +3,7 @@ export class ByteQueue {
   /** Number of bytes consumed so far. */
   taken = 0;
   private readonly source: AsyncIterator<Buffer>;
-  private rest: Buffer = Buffer.alloc(0);
+  private buffered: Buffer = Buffer.alloc(0);
 
   constructor(source: AsyncIterable<Buffer>) {
     this.source = source[Symbol.asyncIterator]();
@@ -11,13 +11,13 @@ export class ByteQueue {
 
   /** Reads up to `length` bytes. Returns an empty buffer at the end of the stream. */
   async some(length: number): Promise<Buffer> {
-    while (this.rest.length === 0) {
+    while (this.buffered.length === 0) {
       const { done, value } = await this.source.next();
-      if (done === true) return this.rest;
-      this.rest = value;
+      if (done === true) return this.buffered;
+      this.buffered = value;
     }
-    const part = this.rest.subarray(0, length);
-    this.rest = this.rest.subarray(part.length);
+    const part = this.buffered.subarray(0, length);
+    this.buffered = this.buffered.subarray(part.length);
     this.taken += part.length;
     return part;
   }

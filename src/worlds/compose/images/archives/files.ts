@@ -14,14 +14,14 @@ export interface ArchivedFiles {
 
 /** Opens a directory or a tar archive. A compressed archive is first decompressed to the file `unpacked`. */
 export async function openFiles(path: string, unpacked: string): Promise<ArchivedFiles> {
-  if (statSync(path).isDirectory()) return { find: (name) => inFolder(path, name), whole: null };
+  if (statSync(path).isDirectory()) return { find: (name) => findInDirectory(path, name), whole: null };
   const whole = { file: path, at: 0, size: statSync(path).size };
   const file = compressionOf(whole) === null ? path : unpacked;
   if (file !== path) await pipeline(limitBytes()(openBlob(whole)), createWriteStream(file));
-  return indexOf(file);
+  return indexTar(file);
 }
 
-function inFolder(folder: string, name: string): Blob | undefined {
+function findInDirectory(folder: string, name: string): Blob | undefined {
   // The name comes from the archive, so keep it from escaping the directory.
   const file = join(folder, posix.normalize(`/${name}`));
   const found = statSync(file, { throwIfNoEntry: false });
@@ -31,7 +31,7 @@ function inFolder(folder: string, name: string): Blob | undefined {
 /**
  * Indexes the files of a tar archive by offset. Follows links, which `docker save` uses for layers that images share.
  */
-async function indexOf(file: string): Promise<ArchivedFiles> {
+async function indexTar(file: string): Promise<ArchivedFiles> {
   const files = new Map<string, Blob | string>();
   for await (const { name, type, target, at, size } of readTar(createReadStream(file))) {
     const path = posix.normalize(name);

@@ -62,20 +62,21 @@ async function* entriesIn(bytes: ByteQueue): AsyncGenerator<TarEntry> {
   for (;;) {
     const header = await bytes.exactly(BLOCK);
     if (header === undefined || header.every((byte) => byte === 0)) break;
-    checkSum(header);
+    verifyChecksum(header);
     const type = String.fromCharCode(header[156]!);
     const records = new Map([...globalRecords, ...entryRecords]);
     // Some archives record the target's size for a link, which has no content.
     const size = '123456'.includes(type) ? 0 : Number(records.get('size') ?? numberAt(header, 124, 12));
     if (!Number.isSafeInteger(size) || size < 0) throw new Error('an entry has no valid size');
     const padding = (BLOCK - (size % BLOCK)) % BLOCK;
+    // These entries hold metadata for later entries: pax headers (x, g), and GNU long names (L) and link targets (K).
     if ('xgLK'.includes(type)) {
       if (size > MAX_HEADER_BYTES) throw new Error(`a header of ${size} bytes is too long`);
       const text = (await bytes.exactly(size)) ?? Buffer.alloc(0);
       await bytes.exactly(padding);
       if (type === 'g') readRecords(text, globalRecords);
       else if (type === 'x') readRecords(text, entryRecords);
-      else entryRecords.set(type === 'L' ? 'path' : 'linkpath', text.subarray(0, endOf(text)));
+      else entryRecords.set(type === 'L' ? 'path' : 'linkpath', text.subarray(0, nulTerminatedLength(text)));
       continue;
     }
     entryRecords = new Map();
@@ -88,7 +89,7 @@ async function* entriesIn(bytes: ByteQueue): AsyncGenerator<TarEntry> {
 }
 
 function entryOf(header: Buffer, flag: string, records: Records) {
-  const name = String(records.get('path') ?? shortName(header));
+  const name = String(records.get('path') ?? headerName(header));
   const type = TYPES[flag];
   const isSparse = [...records.keys()].some((key) => key.startsWith('GNU.sparse.'));
   if (type === undefined || isSparse)
@@ -115,7 +116,7 @@ function entryOf(header: Buffer, flag: string, records: Records) {
   };
 }
 
-function shortName(header: Buffer): string {
+function headerName(header: Buffer): string {
   const name = textAt(header, 0, 100);
   // GNU format stores timestamps where POSIX stores the prefix of a long name.
   const prefix = header.toString('latin1', 257, 263) === 'ustar\0' ? textAt(header, 345, 155) : '';
@@ -146,15 +147,15 @@ function numberAt(header: Buffer, at: number, length: number): number {
 
 function textAt(header: Buffer, at: number, length: number): string {
   const field = header.subarray(at, at + length);
-  return field.toString('utf8', 0, endOf(field));
+  return field.toString('utf8', 0, nulTerminatedLength(field));
 }
 
-function endOf(text: Buffer): number {
+function nulTerminatedLength(text: Buffer): number {
   const end = text.indexOf(0);
   return end < 0 ? text.length : end;
 }
 
-function checkSum(header: Buffer): void {
+function verifyChecksum(header: Buffer): void {
   // The checksum field itself counts as spaces.
   const sum = header.reduce((total, byte, i) => total + (i >= 148 && i < 156 ? 0x20 : byte), 0);
   if (sum !== numberAt(header, 148, 8)) throw new Error('it is not a tar archive, or it is damaged');

@@ -3,9 +3,9 @@ import { DOCKER_HUB, parseReference } from '../reference.ts';
 import { type Engine, runClient } from './engine.ts';
 
 /** The prefix of the label that containerd puts on content pulled from a registry. */
-const FROM_REGISTRY = 'containerd.io/distribution.source.';
+const REGISTRY_LABEL_PREFIX = 'containerd.io/distribution.source.';
 
-/** Plain containerd, through its client `ctr`, which cannot build images and needs fully qualified names. */
+/** Creates an engine that uses containerd's client `ctr`, which cannot build images and needs fully qualified names. */
 export function containerd(version: string): Engine {
   const run = (...args: readonly string[]) => runClient('ctr', args);
   return {
@@ -17,7 +17,9 @@ export function containerd(version: string): Engine {
       const [digest] = /sha256:[0-9a-f]{64}/.exec(lines) ?? [];
       if (digest === undefined) return undefined;
       const labels = await run('content', 'list', `digest==${digest}`);
-      const digests = labels.includes(FROM_REGISTRY) ? [`${parseReference(name).short}@${digest}`] : [];
+      const digests = labels.includes(REGISTRY_LABEL_PREFIX)
+        ? [`${parseReference(name).short}@${digest}`]
+        : [];
       return { name, id: digest.slice('sha256:'.length), digests };
     },
     pull: async (name) => void (await run('images', 'pull', qualifiedName(name))),

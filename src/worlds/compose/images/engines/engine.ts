@@ -7,15 +7,16 @@ export interface Engine {
   /** The version of the engine, not of its client. */
   readonly version: string;
   /** Looks up an image by name. Returns undefined if the engine does not have it. */
-  find(name: string): Promise<HeldImage | undefined>;
+  find(name: string): Promise<EngineImage | undefined>;
   pull(name: string): Promise<void>;
   /** Exports an image to an archive. */
-  save(image: HeldImage, file: string): Promise<void>;
+  save(image: EngineImage, file: string): Promise<void>;
   /** Builds an image from a Dockerfile, with the flags of `docker build`. Null if the engine cannot build. */
   readonly build: ((name: string, flags: readonly string[], input?: string) => Promise<void>) | null;
 }
 
-export interface HeldImage {
+/** An image in the engine's local store. */
+export interface EngineImage {
   /** The engine's image ID, without `sha256:`. */
   readonly id: string;
   /** The image's registry digests, such as `postgres@sha256:...`. */

@@ -7,35 +7,35 @@ import { engineOutside } from './outside.ts';
 /** Time allowed for an engine to report its version. */
 const VERSION_TIMEOUT_MS = 20_000;
 
-/** A kind of engine. `asks` holds the client arguments that print the engine's version, and `version` extracts it. */
-interface Kind {
+/** A kind of engine. `versionArgs` holds the client arguments that print the engine's version, and `version` extracts it. */
+interface EngineKind {
   readonly client: string;
-  readonly asks: readonly string[];
+  readonly versionArgs: readonly string[];
   readonly version: RegExp;
   open(version: string): Engine;
 }
 
 /** The supported engines, in the order in which they are tried. */
-const KINDS: readonly Kind[] = [
+const ENGINE_KINDS: readonly EngineKind[] = [
   {
     client: 'docker',
-    asks: ['version', '--format', '{{.Server.Version}}'],
+    versionArgs: ['version', '--format', '{{.Server.Version}}'],
     version: /^\S+$/m,
     open: (version) => dockerLike('docker', version),
   },
   {
     client: 'podman',
-    asks: ['version', '--format', '{{.Client.Version}}'],
+    versionArgs: ['version', '--format', '{{.Client.Version}}'],
     version: /^\S+$/m,
     open: (version) => dockerLike('podman', version),
   },
   {
     client: 'nerdctl',
-    asks: ['version'],
+    versionArgs: ['version'],
     version: /(?<=Server:[\s\S]*containerd:\s*Version:\s*)\S+/,
     open: (version) => dockerLike('nerdctl', version),
   },
-  { client: 'ctr', asks: ['version'], version: /(?<=Server:\s*Version:\s*)\S+/, open: containerd },
+  { client: 'ctr', versionArgs: ['version'], version: /(?<=Server:\s*Version:\s*)\S+/, open: containerd },
 ];
 
 /**
@@ -43,13 +43,13 @@ const KINDS: readonly Kind[] = [
  * usual (DOCKER_HOST, CONTAINER_HOST, CONTAINERD_ADDRESS, contexts).
  */
 export async function findEngine(): Promise<Engine | string> {
-  const outside = process.env.MOMUS_ENGINE_OUTSIDE;
-  if (outside) return engineOutside(outside);
+  const outerSocket = process.env.MOMUS_ENGINE_OUTSIDE;
+  if (outerSocket) return engineOutside(outerSocket);
   const reasons: string[] = [];
-  for (const { client, asks, version, open } of KINDS) {
+  for (const { client, versionArgs, version, open } of ENGINE_KINDS) {
     if (client === 'ctr' && !hasContainerd()) continue;
     try {
-      const text = await runClient(client, asks, { timeout: stretched(VERSION_TIMEOUT_MS) });
+      const text = await runClient(client, versionArgs, { timeout: stretched(VERSION_TIMEOUT_MS) });
       const [found] = version.exec(text) ?? [];
       if (found !== undefined) return open(found);
       reasons.push(`${client}: no answer`);

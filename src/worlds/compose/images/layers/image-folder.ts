@@ -25,8 +25,8 @@ const OPAQUE_WHITEOUT = '.wh..wh..opq';
 const AUFS_METADATA = /(^|\/)\.wh\.\.wh\.(?!\.opq$)/;
 
 /** The permissions that the unpacking user needs in order to read and delete the image. */
-const OWN_FILE = 0o600;
-const OWN_FOLDER = 0o700;
+const MIN_FILE_MODE = 0o600;
+const MIN_DIRECTORY_MODE = 0o700;
 
 /** Maximum number of entries in all layers of an image. */
 const MAX_ENTRIES = 5_000_000;
@@ -35,7 +35,7 @@ const MAX_ENTRIES = 5_000_000;
 export type SetAttribute = (file: string, name: string, value: Buffer) => void;
 
 /** The metadata of a directory that has no entry in any layer. */
-const PLAIN_FOLDER = {
+const DEFAULT_DIRECTORY = {
   type: 'folder',
   uid: 0,
   gid: 0,
@@ -59,21 +59,21 @@ export class ImageFolder {
   /** Directory mtimes, applied at the end because unpacking changes them. */
   private readonly folderTimes = new Map<string, number>();
   /** The paths that the current layer has added, and their ancestors. */
-  private fresh = new Set<string>();
+  private addedByLayer = new Set<string>();
   private entries = 0;
   /** Cache of resolved directory paths. Most entries share the directory of the previous one. */
-  private readonly folders = new Map<string, string>();
+  private readonly resolvedDirectories = new Map<string, string>();
 
   constructor(root: string, setAttribute: SetAttribute | null) {
     this.root = root;
     this.setAttribute = setAttribute;
     mkdirSync(root);
-    this.applyMetadata('/', PLAIN_FOLDER);
+    this.applyMetadata('/', DEFAULT_DIRECTORY);
   }
 
   /** Unpacks a layer. Throws an error that names the offending entry. */
   async apply(layer: AsyncIterable<Buffer>): Promise<void> {
-    this.fresh = new Set(['/']);
+    this.addedByLayer = new Set(['/']);
     for await (const entry of readTar(layer)) {
       if (++this.entries > MAX_ENTRIES) throw new Error(`it has more than ${MAX_ENTRIES} files`);
       await this.add(entry);
@@ -89,7 +89,7 @@ export class ImageFolder {
   /** Writes the owners and modes that the disk does not reflect, as JSON Lines. */
   writeOwners(file: string): void {
     const lines = [...this.owners]
-      .filter(([path]) => this.find(path) !== undefined)
+      .filter(([path]) => this.lstat(path) !== undefined)
       .map(([path, owner]) => `${JSON.stringify([path, ...owner])}\n`);
     writeFileSync(file, lines.join(''));
   }
@@ -108,7 +108,7 @@ export class ImageFolder {
     }
     if (entry.type === 'folder') this.makeFolder(path);
     else await this.makeFile(path, entry);
-    this.markFresh(path);
+    this.markAdded(path);
     this.applyMetadata(path, entry);
   }
 
@@ -119,7 +119,7 @@ export class ImageFolder {
       throw new Error(`${JSON.stringify(name)} leads out of the image`);
     if (path === '.') return '/';
     const folder = dirname(path);
-    let real = this.folders.get(folder);
+    let real = this.resolvedDirectories.get(folder);
     if (real === undefined) {
       real = resolveWithin(this.root, folder, () => {
         throw new Error(
@@ -127,7 +127,7 @@ export class ImageFolder {
         );
       });
       this.makeFolders(real);
-      this.folders.set(folder, real);
+      this.resolvedDirectories.set(folder, real);
     }
     return posix.join(real, basename(path));
   }
@@ -137,14 +137,14 @@ export class ImageFolder {
     if (this.isFolder(path)) return;
     this.makeFolders(dirname(path));
     this.makeFolder(path);
-    this.markFresh(path);
-    this.applyMetadata(path, PLAIN_FOLDER);
+    this.markAdded(path);
+    this.applyMetadata(path, DEFAULT_DIRECTORY);
   }
 
   private makeFolder(path: string): void {
     if (this.isFolder(path)) return;
     this.remove(path);
-    mkdirSync(join(this.root, path), { mode: OWN_FOLDER });
+    mkdirSync(join(this.root, path), { mode: MIN_DIRECTORY_MODE });
   }
 
   private async makeFile(path: string, entry: TarEntry): Promise<void> {
@@ -152,8 +152,8 @@ export class ImageFolder {
     if (entry.type === 'link') {
       const target = this.resolvePath(entry.target);
       if (target === path) return;
-      const found = this.find(target);
-      if (found === undefined || found.isDirectory())
+      const stats = this.lstat(target);
+      if (stats === undefined || stats.isDirectory())
         throw new Error(
           `${JSON.stringify(entry.name)} is a link to ${JSON.stringify(entry.target)}, which is not a file`,
         );
@@ -166,7 +166,7 @@ export class ImageFolder {
       symlinkSync(entry.target, file);
       return;
     }
-    const descriptor = openSync(file, 'wx', OWN_FILE);
+    const descriptor = openSync(file, 'wx', MIN_FILE_MODE);
     try {
       for await (const part of entry.content())
         for (let at = 0; at < part.length; ) at += writeSync(descriptor, part, at);
@@ -193,7 +193,7 @@ export class ImageFolder {
       if (type !== 'symlink') chmodSync(file, mode);
       for (const [name, value] of attributes) this.setAttribute(file, name, value);
     } else {
-      const onDisk = (mode & 0o777) | (type === 'folder' ? OWN_FOLDER : OWN_FILE);
+      const onDisk = (mode & 0o777) | (type === 'folder' ? MIN_DIRECTORY_MODE : MIN_FILE_MODE);
       if (type !== 'symlink') chmodSync(file, onDisk);
       const isAsOnDisk = type === 'symlink' || onDisk === mode;
       if (isAsOnDisk && uid === 0 && gid === 0) this.owners.delete(path);
@@ -203,48 +203,49 @@ export class ImageFolder {
     else lutimesSync(file, mtime, mtime);
   }
 
-  /** Applies a whiteout. */
-  private applyWhiteout(folder: string, mark: string): void {
-    if (mark === OPAQUE_WHITEOUT) {
-      this.removeOlder(folder);
+  /** Deletes the file that a whiteout names, or all contents for an opaque whiteout. Files of the current layer are kept. */
+  private applyWhiteout(folder: string, whiteout: string): void {
+    if (whiteout === OPAQUE_WHITEOUT) {
+      this.removeLowerLayers(folder);
       return;
     }
-    const name = mark.slice(WHITEOUT_PREFIX.length);
+    const name = whiteout.slice(WHITEOUT_PREFIX.length);
     if (['', '.', '..'].includes(name))
-      throw new Error(`${JSON.stringify(posix.join(folder, mark))} is a whiteout that names no file`);
+      throw new Error(`${JSON.stringify(posix.join(folder, whiteout))} is a whiteout that names no file`);
     const path = posix.join(folder, name);
-    if (this.fresh.has(path)) this.removeOlder(path);
+    if (this.addedByLayer.has(path)) this.removeLowerLayers(path);
     else this.remove(path);
   }
 
   /** Empties a directory, except for what the current layer has added. */
-  private removeOlder(folder: string): void {
+  private removeLowerLayers(folder: string): void {
     if (!this.isFolder(folder)) return;
     for (const name of readdirSync(join(this.root, folder))) {
       const path = posix.join(folder, name);
-      if (this.fresh.has(path)) this.removeOlder(path);
+      if (this.addedByLayer.has(path)) this.removeLowerLayers(path);
       else this.remove(path);
     }
   }
 
   private remove(path: string): void {
     if (path === '/') throw new Error('a layer replaces the root of the image');
-    const found = this.find(path);
-    if (found === undefined) return;
+    const stats = this.lstat(path);
+    if (stats === undefined) return;
     removeTree(join(this.root, path));
     // Removing a directory or symlink can change how paths resolve.
-    if (!found.isFile()) this.folders.clear();
+    if (!stats.isFile()) this.resolvedDirectories.clear();
   }
 
-  private markFresh(path: string): void {
-    for (let at = path; !this.fresh.has(at); at = dirname(at)) this.fresh.add(at);
+  private markAdded(path: string): void {
+    for (let ancestor = path; !this.addedByLayer.has(ancestor); ancestor = dirname(ancestor))
+      this.addedByLayer.add(ancestor);
   }
 
   private isFolder(path: string): boolean {
-    return this.find(path)?.isDirectory() ?? false;
+    return this.lstat(path)?.isDirectory() ?? false;
   }
 
-  private find(path: string) {
+  private lstat(path: string) {
     return lstatSync(join(this.root, path), { throwIfNoEntry: false });
   }
 }

@@ -27,7 +27,7 @@ export function addressesOf(
 ): readonly string[] {
   const host = registry === DOCKER_HUB ? 'registry-1.docker.io' : registry;
   const allowsHttp =
-    isLoopback(new URL(`https://${host}`).hostname) || insecure.some((one) => covers(one, host));
+    isLoopback(new URL(`https://${host}`).hostname) || insecure.some((entry) => covers(entry, host));
   return [`https://${host}`, ...(allowsHttp ? [`http://${host}`] : [])];
 }
 

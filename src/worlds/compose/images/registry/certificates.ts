@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { rootCertificates, type SecureContextOptions } from 'node:tls';
 import { configHome } from './addresses.ts';
 
-/** The TLS settings that Docker's and Podman's `certs.d` directories hold for a host: CAs in `*.crt`, a client certificate in `*.cert` and `*.key`. */
+/**
+ * Reads the TLS settings for a host from Docker's and Podman's `certs.d` directories: CAs from `*.crt`, and a client
+ * certificate from `*.cert` and `*.key`.
+ */
 export function certificatesFor(host: string): SecureContextOptions {
   const bases = [
     join(homedir(), '.docker'),
@@ -17,7 +20,7 @@ export function certificatesFor(host: string): SecureContextOptions {
   const authorities = files.filter((file) => file.endsWith('.crt'));
   const keyOf = (file: string) => file.replace(/\.cert$/, '.key');
   const client = files.find((file) => file.endsWith('.cert') && files.includes(keyOf(file)));
-  // `ca` replaces the default authorities, including those of this variable.
+  // `ca` replaces the default CAs, so add the built-in CAs and NODE_EXTRA_CA_CERTS back.
   const extra = [process.env.NODE_EXTRA_CA_CERTS ?? ''].filter((file) => existsSync(file));
   const read = (file: string) => readFileSync(file, 'utf8');
   return {

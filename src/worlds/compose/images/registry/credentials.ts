@@ -27,15 +27,18 @@ interface ClientSettings {
 }
 
 /** The key under which `docker login` stores Docker Hub's credentials. */
-const HUB = 'https://index.docker.io/v1/';
+const DOCKER_HUB_KEY = 'https://index.docker.io/v1/';
 
 /** The user name with which a credential helper marks an identity token. */
-const IS_TOKEN = '<token>';
+const TOKEN_USER_NAME = '<token>';
 
 /** Timeout for a credential helper, which may prompt the user for a password. */
 const HELPER_TIMEOUT_MS = 60_000;
 
-/** The credentials that `docker login` or `podman login` has stored for a repository, in a file or in a helper; undefined if there are none. */
+/**
+ * Looks up the credentials that `docker login` or `podman login` stored for a repository, in a file or a credential
+ * helper. Returns undefined if there are none.
+ */
 export async function credentialsFor(reference: ImageReference): Promise<Credentials | undefined> {
   const { REGISTRY_AUTH_FILE, DOCKER_CONFIG, XDG_RUNTIME_DIR } = process.env;
   const files = [
@@ -57,18 +60,18 @@ async function credentialsIn(
   { auths = {}, credHelpers = {}, credsStore }: ClientSettings,
   { registry, repository }: ImageReference,
 ): Promise<Credentials | undefined> {
-  const server = registry === DOCKER_HUB ? HUB : registry;
+  const server = registry === DOCKER_HUB ? DOCKER_HUB_KEY : registry;
   const helper =
     credHelpers[registry === DOCKER_HUB ? 'docker.io' : registry] ?? credHelpers[server] ?? credsStore;
-  const kept = helper ? await askHelper(helper, server) : undefined;
-  if (kept !== undefined) return kept;
+  const fromHelper = helper ? await queryHelper(helper, server) : undefined;
+  if (fromHelper !== undefined) return fromHelper;
   // Podman also stores logins for a namespace or a repository. The longest match wins.
   const [scoped] = Object.keys(auths)
     .filter((name) => `${registry}/${repository}/`.startsWith(`${name}/`))
     .sort((a, b) => b.length - a.length);
   const name =
     scoped ??
-    Object.keys(auths).find((one) => /^https?:|^[^/]+\/?$/.test(one) && hostOf(one) === hostOf(server));
+    Object.keys(auths).find((key) => /^https?:|^[^/]+\/?$/.test(key) && hostOf(key) === hostOf(server));
   const entry = name === undefined ? undefined : auths[name];
   if (entry?.identitytoken) return { identityToken: entry.identitytoken };
   if (!entry?.auth)
@@ -96,7 +99,7 @@ function hostOf(server: string): string {
   return server.replace(/^https?:\/\//, '').split('/')[0]!;
 }
 
-async function askHelper(helper: string, server: string): Promise<Credentials | undefined> {
+async function queryHelper(helper: string, server: string): Promise<Credentials | undefined> {
   const program = `docker-credential-${helper}`;
   const { stdout, failed, code } = await execa(program, ['get'], {
     input: server,
@@ -110,5 +113,5 @@ async function askHelper(helper: string, server: string): Promise<Credentials | 
   // The helper has no credentials for this registry.
   if (failed) return undefined;
   const { Username: user, Secret: secret } = JSON.parse(stdout) as { Username: string; Secret: string };
-  return user === IS_TOKEN ? { identityToken: secret } : { user, password: secret };
+  return user === TOKEN_USER_NAME ? { identityToken: secret } : { user, password: secret };
 }

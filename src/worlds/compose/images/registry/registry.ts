@@ -11,7 +11,7 @@ import { asRegistryError, ProxyError, RegistryError } from './registry-error.ts'
 import { headerOf, RegistryClient, type Reply } from './request.ts';
 import { authorize } from './tokens.ts';
 
-const MANIFESTS = [
+const MANIFEST_MEDIA_TYPES = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
@@ -21,23 +21,26 @@ const MANIFESTS = [
 /** Maximum number of redirects. Registries often serve layers from another host. */
 const MAX_REDIRECTS = 5;
 
-/** Attempts to download a layer from its start. A broken download is resumed first, but not every server supports ranges. */
+/**
+ * Maximum number of attempts per transfer. The HTTP client first tries to resume a broken download, but not every
+ * server supports range requests, so each attempt starts from the beginning.
+ */
 const ATTEMPTS = 3;
 
 /** A response, and the URL that sent it after any redirects. */
-type Reached = readonly [response: Reply, url: URL];
+type FinalResponse = readonly [response: Reply, url: URL];
 
 /** A client for one repository of a registry (OCI distribution specification, pull). */
 export class Repository {
   private readonly reference: ImageReference;
-  /** The base URLs to try. After one has responded, only that one remains. */
+  /** The base URLs to try. The first URL that responds is used for all later requests. */
   private addresses: readonly string[];
   /** The `Authorization` header for each origin that has required one. */
   private readonly authorizations = new Map<string, string>();
 
   private readonly client = new RegistryClient();
 
-  /** `mirror` is a server to use instead of the registry. It receives only its own credentials. */
+  /** `mirror` is a server to use instead of the registry. The registry's credentials are never sent to a mirror. */
   constructor(reference: ImageReference, mirror?: URL) {
     this.reference = mirror === undefined ? reference : { ...reference, registry: mirror.host };
     this.addresses =
@@ -49,15 +52,17 @@ export class Repository {
   }
 
   /** Gets a manifest by its tag or digest. Rejects with a `RegistryError`. */
-  async manifest(which: string): Promise<{ readonly text: Buffer; readonly digest: string }> {
+  async manifest(tagOrDigest: string): Promise<{ readonly text: Buffer; readonly digest: string }> {
     const [response, text] = await this.withRetries(async () => {
-      const reply = await this.get(`manifests/${which}`, { accept: MANIFESTS });
+      const reply = await this.get(`manifests/${tagOrDigest}`, { accept: MANIFEST_MEDIA_TYPES });
       return [reply, await readAll(reply)] as const;
     });
     const digest = digestOf(text);
-    const stated = which.includes(':') ? which : headerOf(response, 'docker-content-digest');
-    if (stated !== undefined && stated !== digest)
-      throw new RegistryError(`the registry sent a manifest that is not ${stated} but ${digest}`);
+    const expectedDigest = tagOrDigest.includes(':')
+      ? tagOrDigest
+      : headerOf(response, 'docker-content-digest');
+    if (expectedDigest !== undefined && expectedDigest !== digest)
+      throw new RegistryError(`the registry sent a manifest that is not ${expectedDigest} but ${digest}`);
     return { text, digest };
   }
 
@@ -110,30 +115,34 @@ export class Repository {
   /** Sends a request, and authenticates if the server requires it. */
   private async get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Reply> {
     const target = `/v2/${this.reference.repository}/${path}`;
-    const [first, { origin, host }] = await this.reach(target, headers);
+    const [first, { origin, host }] = await this.sendToAnyAddress(target, headers);
     let response = first;
     const challenge = headerOf(response, 'www-authenticate');
     if (response.statusCode === 401 && challenge !== undefined) {
       await response.body.dump();
       // The target of a redirect chooses its own token server, which must not get the registry's credentials.
-      const isOwn = this.addresses.some((address) => new URL(address).origin === origin);
-      const reference = isOwn ? this.reference : { ...this.reference, registry: host };
+      const isRegistryOrigin = this.addresses.some((address) => new URL(address).origin === origin);
+      const reference = isRegistryOrigin ? this.reference : { ...this.reference, registry: host };
       this.authorizations.set(origin, await authorize(challenge, reference, [origin], this.client));
-      [response] = await this.reach(target, headers);
+      [response] = await this.sendToAnyAddress(target, headers);
     }
     if (response.statusCode === 200) return response;
-    throw new RegistryError(await refusal(response, this.reference));
+    throw new RegistryError(await describeErrorResponse(response, this.reference));
   }
 
-  private async reach(target: string, headers: Readonly<Record<string, string>>): Promise<Reached> {
+  private async sendToAnyAddress(
+    target: string,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<FinalResponse> {
     const errors: unknown[] = [];
     for (const address of this.addresses) {
       try {
-        const reached = await this.follow(new URL(address + target), headers);
+        const result = await this.sendFollowingRedirects(new URL(address + target), headers);
         this.addresses = [address];
-        return reached;
+        return result;
       } catch (error) {
-        // A proxy usually cannot reach a local registry, but plain HTTP to this machine bypasses the proxy.
+        // Try the next address after a proxy error too: a proxy usually cannot reach a local registry, and plain HTTP
+        // to loopback bypasses it.
         if (error instanceof RegistryError && !(error instanceof ProxyError)) throw error;
         errors.push(error);
       }
@@ -142,7 +151,10 @@ export class Repository {
     throw asRegistryError(reason, this.reference.registry);
   }
 
-  private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Reached> {
+  private async sendFollowingRedirects(
+    first: URL,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<FinalResponse> {
     let url = first;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       const authorization = this.authorizations.get(url.origin);
@@ -179,7 +191,7 @@ async function readAll({ body }: Reply): Promise<Buffer> {
 }
 
 /** Formats a registry's error response, with advice. */
-async function refusal(response: Reply, { registry, short }: ImageReference): Promise<string> {
+async function describeErrorResponse(response: Reply, { registry, short }: ImageReference): Promise<string> {
   const text = (await readAll(response).catch(() => Buffer.alloc(0))).toString();
   let reason = STATUS_CODES[response.statusCode] ?? '';
   try {

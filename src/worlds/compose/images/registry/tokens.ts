@@ -4,7 +4,7 @@ import { asRegistryError, RegistryError } from './registry-error.ts';
 import type { RegistryClient, Reply } from './request.ts';
 
 /** The OAuth client ID that Momus sends. */
-const CLIENT = 'momus';
+const CLIENT_ID = 'momus';
 
 /** A parsed `WWW-Authenticate` header, such as `Bearer realm="https://...",service="...",scope="..."`. */
 interface Challenge {
@@ -61,7 +61,7 @@ function getToken(
     const refresh_token = credentials.identityToken;
     const body = new URLSearchParams({
       grant_type: 'refresh_token',
-      client_id: CLIENT,
+      client_id: CLIENT_ID,
       refresh_token,
       ...query,
     });

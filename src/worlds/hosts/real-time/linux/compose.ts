@@ -9,10 +9,10 @@ import { ANTITHESIS_LIBRARY } from '../../../../core/world/program-lines.ts';
 import { resolveWithin } from '../../../compose/host/image-files.ts';
 import {
   type LinuxStack,
-  placeOn,
   prepareForHosts,
   processOf,
   provision,
+  serviceSiteOn,
 } from '../../../compose/linux/stack-on-hosts.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { STARTS_WITHIN, startInOrder } from '../../../compose/stack.ts';
@@ -75,7 +75,7 @@ function programOf(service: string, stack: LinuxStack, hosts: Provider): HostPro
     name: service,
     command: (site) => processOf(service, site).command,
     prepare: async () => provision(stack, service, (host) => hosts.siteOf(host)),
-    ready: (site, run) => ready(placeOn(site, service), { run: (_, command) => run(command) }),
+    ready: (site, run) => ready(serviceSiteOn(site, service), { run: (_, command) => run(command) }),
     readyWithin: STARTS_WITHIN / 1e6,
   };
 }

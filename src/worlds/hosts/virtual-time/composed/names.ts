@@ -12,8 +12,8 @@ export function namesOf(
   // A service that shares another's network resolves the same names, so only hosts are considered.
   const hosts = [...services].filter(([name, { container }]) => container.service.host === name);
   const resolvers = new Map<string, Map<string, string[]>>();
-  for (const [service, { known: knownHosts }] of hosts)
-    for (const { to, names } of knownHosts) {
+  for (const [service, { hostsEntries }] of hosts)
+    for (const { to, names } of hostsEntries) {
       // Addresses outside the project are unreachable, so their names can be dropped.
       if (!('host' in to)) continue;
       for (const name of names) {

@@ -63,7 +63,7 @@ export async function startServices(
   const containers = new Map<string, NewContainer>();
   // A service that owns a host comes before the services that share its network, because they depend on it.
   for (const [name, planned] of services) {
-    const { container, apart, published } = planned;
+    const { container, unreachableHosts, published } = planned;
     const image = outside(() =>
       rootOf(container, {
         folder: join(folder, name),
@@ -75,7 +75,7 @@ export async function startServices(
     const surroundings = { env, user, folder: workingDir };
     const ownHost = serviceHosts.get(name);
     if (ownHost !== undefined) {
-      ownHost.network.apart = new Set(apart.map(addressOf));
+      ownHost.network.apart = new Set(unreachableHosts.map(addressOf));
       ownHost.network.published = new Map(
         published.map(({ port, host, target }) => [port, { address: addressOf(host), port: target }]),
       );
