@@ -18,26 +18,26 @@ function parseRows(text: string): readonly (readonly string[])[] {
 }
 
 /**
- * Looks up a user as `docker run --user` does. Returns an error message if the user or group does not exist. `given` is
+ * Looks up a user as `docker run --user` does. Returns an error message if the user or group does not exist. `userSpec` is
  * `user` or `user:group`, by name or ID; empty means root. With an explicit group, there are no supplementary groups.
  * `read` returns the text of a file in the image, or '' if it is missing.
  */
-export function accountBy(given: string, read: (path: string) => string): Account | string {
-  const [name = '', groupName = ''] = given.split(':');
-  const wanted = name || '0';
+export function accountBy(userSpec: string, read: (path: string) => string): Account | string {
+  const [name = '', groupName = ''] = userSpec.split(':');
+  const nameOrId = name || '0';
   const user = parseRows(read('/etc/passwd')).find(
-    ([known, , id]) => known === wanted || (NUMBER.test(wanted) && Number(id) === Number(wanted)),
+    ([userName, , id]) => userName === nameOrId || (NUMBER.test(nameOrId) && Number(id) === Number(nameOrId)),
   );
-  if (user === undefined && !NUMBER.test(wanted)) return `/etc/passwd has no user ${wanted}`;
-  const [known = '', , id = wanted, group = '0', , home] = user ?? [];
+  if (user === undefined && !NUMBER.test(nameOrId)) return `/etc/passwd has no user ${nameOrId}`;
+  const [userName = '', , id = nameOrId, group = '0', , home] = user ?? [];
   const account = { uid: Number(id), home: home || '/' };
   const groups = parseRows(read('/etc/group'));
   if (groupName === '') {
-    const others = groups.filter(([, , , members = '']) => members.split(',').includes(known));
-    const numbers = known === '' ? [] : others.map(([, , number]) => Number(number));
-    return { ...account, gid: Number(group), groups: numbers };
+    const memberships = groups.filter(([, , , members = '']) => members.split(',').includes(userName));
+    const groupIds = userName === '' ? [] : memberships.map(([, , gid]) => Number(gid));
+    return { ...account, gid: Number(group), groups: groupIds };
   }
-  const own = groups.find(([one, , number]) => one === groupName || number === groupName);
-  if (own === undefined && !NUMBER.test(groupName)) return `/etc/group has no group ${groupName}`;
-  return { ...account, gid: Number(own?.[2] ?? groupName), groups: [] };
+  const groupRow = groups.find(([rowName, , gid]) => rowName === groupName || gid === groupName);
+  if (groupRow === undefined && !NUMBER.test(groupName)) return `/etc/group has no group ${groupName}`;
+  return { ...account, gid: Number(groupRow?.[2] ?? groupName), groups: [] };
 }

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { cgroupOf, folderOf, hold, isDead, type Lease, leases, unlock } from './lease.ts';
+import { cgroupOf, folderOf, isDead, type Lease, leases, lockLease, unlock } from './lease.ts';
 import { loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
 import { entries, namespacesOf, undo } from './undo.ts';
 
 /** Lists the runs that left resources behind because their controller was killed. */
 export async function deadRuns(): Promise<Lease[]> {
-  const [known, nameless] = runsHere();
-  if (known.length + nameless.length === 0) return [];
+  const [leased, unleased] = listRuns();
+  if (leased.length + unleased.length === 0) return [];
   const libc = await loadLibc();
-  return [...known.filter((lease) => isDead(lease, libc)), ...nameless];
+  return [...leased.filter((lease) => isDead(lease, libc)), ...unleased];
 }
 
 /** Describes a dead run's leftover resources, for display. */
@@ -32,21 +32,25 @@ export interface Cleaning {
 
 /**
  * Removes the resources of dead runs, continuing after failures. Resources without a lease are recognized only by name
- * and may belong to a run in another container, so they are removed only if `nameless` is set.
+ * and may belong to a run in another container, so they are removed only if the option `nameless` is set.
  */
-export async function clean({ nameless: all }: { readonly nameless: boolean }): Promise<Cleaning> {
+export async function clean({
+  nameless: includesUnleased,
+}: {
+  readonly nameless: boolean;
+}): Promise<Cleaning> {
   if (process.getuid?.() !== 0) throw new UsageError('doctor --clean: needs root; run it with sudo');
-  const [known, nameless] = runsHere();
+  const [leased, unleased] = listRuns();
   const cleaned: Lease[] = [];
   const failures: string[] = [];
-  if (known.length + nameless.length === 0) return { cleaned, failures };
+  if (leased.length + unleased.length === 0) return { cleaned, failures };
   const libc = await loadLibc();
   // Locking the lease ensures that only one of several concurrent cleaners handles each run.
-  const taken = [
-    ...known.filter((lease) => hold(lease, 'r', libc)),
-    ...nameless.filter((lease) => all && hold(lease, 'wx', libc)),
+  const locked = [
+    ...leased.filter((lease) => lockLease(lease, 'r', libc)),
+    ...unleased.filter((lease) => includesUnleased && lockLease(lease, 'wx', libc)),
   ];
-  for (const lease of taken) {
+  for (const lease of locked) {
     try {
       undo(lease);
       cleaned.push(lease);
@@ -69,13 +73,13 @@ export async function cleanBefore(): Promise<void> {
 }
 
 /** Lists the runs that have a lease, and the runs known only from the names of their resources. */
-function runsHere(): [known: Lease[], nameless: Lease[]] {
+function listRuns(): [leased: Lease[], unleased: Lease[]] {
   // List the resources first: a run's lease is created before them and removed after them.
   const names = [...entries('/run/netns'), ...entries('/dev/shm'), ...groupNames()];
-  const known = leases();
+  const leased = leases();
   const ids = names.flatMap((name) => /^momus-(\d+)(-n\d+)?$/.exec(name)?.[1] ?? []).map(Number);
-  const nameless = [...new Set(ids)].filter((id) => !known.some((lease) => lease.id === id));
-  return [known, nameless.map((id) => ({ id, controller: { pid: 0, started: '' } }))];
+  const unleased = [...new Set(ids)].filter((id) => !leased.some((lease) => lease.id === id));
+  return [leased, unleased.map((id) => ({ id, controller: { pid: 0, started: '' } }))];
 }
 
 function groupNames(): string[] {

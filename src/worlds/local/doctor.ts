@@ -25,14 +25,17 @@ export async function examineMachine(): Promise<Finding[]> {
   const network = await networkSupport();
   const clocks = await clockSupport();
   const disks = diskSupport();
-  const groups = cgroupRoot();
-  const tools = ['ip', 'nsenter', 'setpriv', 'umount'].filter((tool) => findProgram(tool) === null);
+  const cgroups = cgroupRoot();
+  const missingTools = ['ip', 'nsenter', 'setpriv', 'umount'].filter((tool) => findProgram(tool) === null);
   return [
     finding('nodes and network', network, 'network namespaces and a switch over /dev/net/tun'),
     {
       what: 'tools',
-      ok: tools.length === 0,
-      detail: tools.length === 0 ? 'ip, nsenter, setpriv' : `missing: ${tools} (iproute2, util-linux)`,
+      ok: missingTools.length === 0,
+      detail:
+        missingTools.length === 0
+          ? 'ip, nsenter, setpriv'
+          : `missing: ${missingTools} (iproute2, util-linux)`,
     },
     finding('clocks', typeof clocks === 'string' ? clocks : true, 'each process has its own clock'),
     finding('disks', disks, 'FUSE'),
@@ -40,7 +43,9 @@ export async function examineMachine(): Promise<Finding[]> {
       what: 'processes',
       ok: true,
       detail:
-        groups === null ? 'with signals, because cgroup v2 is not available' : `control groups in ${groups}`,
+        cgroups === null
+          ? 'with signals, because cgroup v2 is not available'
+          : `control groups in ${cgroups}`,
     },
   ];
 }
@@ -77,8 +82,8 @@ export async function examineBinary(binary: ServerBinary, user?: string): Promis
   return { binary, path, version, trouble };
 }
 
-export function finding(what: string, support: true | string, how: string): Finding {
-  return { what, ok: support === true, detail: support === true ? how : support };
+export function finding(what: string, support: true | string, detailIfOk: string): Finding {
+  return { what, ok: support === true, detail: support === true ? detailIfOk : support };
 }
 
 async function versionOf([program, ...args]: readonly string[]): Promise<string | null> {

@@ -32,18 +32,18 @@ export interface Lease {
 }
 
 /** Descriptors of the lease files that this thread has locked, keyed by lease ID. */
-const held = new Map<number, number>();
+const heldLocks = new Map<number, number>();
 
 /** Claims the lowest free lease. */
 export async function claimLease(): Promise<Lease> {
   mkdirSync(LEASES, { recursive: true });
   const libc = await loadLibc();
   const used = new Set(
-    Object.values(networkInterfaces()).flatMap((all) => all?.map(({ address }) => address)),
+    Object.values(networkInterfaces()).flatMap((addresses) => addresses?.map(({ address }) => address)),
   );
   for (let id = 1; id < NETWORKS; id++) {
-    const lease: Lease = { id, controller: { pid: process.pid, started: startOf(process.pid)! } };
-    if (used.has(clientsAddress(lease)) || !hold(lease, 'wx', libc)) continue;
+    const lease: Lease = { id, controller: { pid: process.pid, started: startTimeOf(process.pid)! } };
+    if (used.has(clientsAddress(lease)) || !lockLease(lease, 'wx', libc)) continue;
     writeFileSync(leaseFile(lease), JSON.stringify(lease));
     return lease;
   }
@@ -56,30 +56,30 @@ export async function claimLease(): Promise<Lease> {
  * Locks a lease for this thread. `wx` creates the lease file, for a new run or a run whose file is missing. `r` takes
  * over the file of a dead controller. Returns false if a live run or another cleaner holds the lease.
  */
-export function hold(lease: Lease, flags: 'wx' | 'r', libc: Libc): boolean {
-  // A live controller cleans up at exit, even if the thread that held the lock has already ended.
+export function lockLease(lease: Lease, flags: 'wx' | 'r', libc: Libc): boolean {
+  // Do not take over from a live controller, even if the thread that held the lock has ended: the controller cleans up at exit.
   if (flags === 'r' && isControllerAlive(lease)) return false;
   const lock = lockFile(leaseFile(lease), flags, libc);
-  if (lock !== null) held.set(lease.id, lock);
+  if (lock !== null) heldLocks.set(lease.id, lock);
   return lock !== null;
 }
 
 /** Whether a run's controller is dead and no other process is cleaning up after it. */
 export function isDead(lease: Lease, libc: Libc): boolean {
-  const isFree = hold(lease, 'r', libc);
+  const isFree = lockLease(lease, 'r', libc);
   if (isFree) unlock(lease);
   return isFree;
 }
 
 /** Unlocks a lease without deleting its file. */
-export function unlock({ id }: Named): void {
-  const lock = held.get(id);
-  held.delete(id);
+export function unlock({ id }: LeaseRef): void {
+  const lock = heldLocks.get(id);
+  heldLocks.delete(id);
   if (lock !== undefined) closeSync(lock);
 }
 
 /** Deletes a lease. Call it after all of the run's resources are removed. */
-export function release(lease: Named): void {
+export function release(lease: LeaseRef): void {
   removeFile(leaseFile(lease));
   unlock(lease);
 }
@@ -109,62 +109,62 @@ export function isOwn(lease: Lease): boolean {
 }
 
 function isControllerAlive({ controller }: Lease): boolean {
-  return startOf(controller.pid) === controller.started;
+  return startTimeOf(controller.pid) === controller.started;
 }
 
-type Named = Pick<Lease, 'id'>;
+type LeaseRef = Pick<Lease, 'id'>;
 
-export function leaseFile({ id }: Named): string {
+export function leaseFile({ id }: LeaseRef): string {
   return join(LEASES, `${id}.json`);
 }
 
 /** Returns the name prefix of a run's resources. */
-export function prefix({ id }: Named): string {
+export function prefix({ id }: LeaseRef): string {
   return `momus-${id}`;
 }
 
 /** The network namespace of the node with this number (1, 2 ...). */
-export function namespaceOf(lease: Named, number: number): string {
+export function namespaceOf(lease: LeaseRef, number: number): string {
   return `${prefix(lease)}-n${number}`;
 }
 
-/** The TUN device of a node; number 0 is that of the clients. */
-export function deviceOf({ id }: Named, number: number): string {
+/** Returns the name of a node's TUN device. Number 0 is the clients' device. */
+export function deviceOf({ id }: LeaseRef, number: number): string {
   return `momus${id}-${number}`;
 }
 
-/** `198.18.7.1` is the first node of run 7. */
-export function addressOf({ id }: Named, number: number): string {
+/** Returns a node's IP address. For example, node 1 of run 7 has `198.18.7.1`. */
+export function addressOf({ id }: LeaseRef, number: number): string {
   return `198.${18 + (id >> 8)}.${id & 255}.${number}`;
 }
 
-export function clientsAddress(lease: Named): string {
+export function clientsAddress(lease: LeaseRef): string {
   return addressOf(lease, CLIENTS);
 }
 
 /** Returns a run's data directory. It is in memory, because a slow disk causes spurious leader elections. */
-export function folderOf(lease: Named): string {
+export function folderOf(lease: LeaseRef): string {
   return join('/dev/shm', prefix(lease));
 }
 
 /** Returns a run's cgroup, or null without cgroup v2. */
-export function cgroupOf(lease: Named): string | null {
+export function cgroupOf(lease: LeaseRef): string | null {
   const root = cgroupRoot();
   return root === null ? null : join(root, prefix(lease));
 }
 
 /** Returns the `NAME=value` environment entry that marks every process of a run. */
-export function markOf({ id }: Named): string {
+export function markOf({ id }: LeaseRef): string {
   return `${RUN_MARK}=${runMark(String(id))}`;
 }
 
 /** Returns the run's mark as an environment object. */
-export function marksOf({ id }: Named): Record<string, string> {
+export function marksOf({ id }: LeaseRef): Record<string, string> {
   return { [RUN_MARK]: runMark(String(id)) };
 }
 
 /** Returns a process's start time in ticks since boot, or undefined if it does not exist or is a zombie. */
-function startOf(pid: number): string | undefined {
+function startTimeOf(pid: number): string | undefined {
   const stat = processStat(pid);
   return stat?.state === 'Z' ? undefined : stat?.started;
 }

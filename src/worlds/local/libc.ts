@@ -87,7 +87,7 @@ export async function loadLibc(): Promise<Libc> {
 }
 
 /** Ignored errors: the file system has no extended attributes, or the user may not set them. */
-const NO_ATTRIBUTES = ['EOPNOTSUPP', 'EPERM'];
+const IGNORED_XATTR_ERRORS = ['EOPNOTSUPP', 'EPERM'];
 
 /** Loads a wrapper of lsetxattr(2), which sets an extended attribute if the file system and permissions allow it. */
 export function loadSetAttribute(): (file: string, name: string, value: Uint8Array) => void {
@@ -98,7 +98,7 @@ export function loadSetAttribute(): (file: string, name: string, value: Uint8Arr
   return (file, name, value) => {
     if (set(file, name, value, value.length, 0) === 0) return;
     const errno = koffi.errno();
-    if (!NO_ATTRIBUTES.some((code) => koffi.os.errno[code] === errno))
+    if (!IGNORED_XATTR_ERRORS.some((code) => koffi.os.errno[code] === errno))
       throw new Error(`${file} can't have the attribute ${name}: errno ${errno}`);
   };
 }

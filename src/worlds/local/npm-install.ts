@@ -25,7 +25,7 @@ export async function installBeside(packages: readonly NpmPackage[]): Promise<vo
   const npm = join(dirname(process.execPath), 'npm');
   const names = packages.map(({ name, version }) => `${name}@${version}`);
   const { uid, gid } = statSync(project);
-  const done = await execa(
+  const result = await execa(
     existsSync(npm) ? npm : 'npm',
     ['install', '--no-audit', '--no-fund', ...(isGlobal ? ['--global'] : []), ...names],
     {
@@ -38,13 +38,16 @@ export async function installBeside(packages: readonly NpmPackage[]): Promise<vo
       reject: false,
     },
   );
-  if (done.exitCode !== 0)
+  if (result.exitCode !== 0)
     throw new UsageError(
       `doctor --install: npm could not install ${names.join(', ')}, see above; ${manualHint}`,
     );
 }
 
-/** Returns this process's environment with the owner's npm settings and cache, instead of root's, which npx has set. */
+/**
+ * Returns the environment for npm. It drops the settings that npx exported for root, so that npm uses the project
+ * owner's configuration and cache.
+ */
 function environmentOf(uid: number, project: string): NodeJS.ProcessEnv {
   const inherited = Object.entries(process.env).filter(([name]) => !ROOT_NPM_SETTINGS.test(name));
   const users = readFileSync('/etc/passwd', 'utf8').split('\n');

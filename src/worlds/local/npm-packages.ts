@@ -10,7 +10,7 @@ export interface FoundPackage {
   readonly version: string | null;
 }
 
-/** The test runner. Versions before `oldest` do not accept a test's options before its function. */
+/** The test runner. Versions older than `oldest` do not support the signature `test(name, options, fn)`. */
 export const VITEST: NpmPackage = { name: 'vitest', version: '4.1.12', oldest: '1.3.0' };
 
 export function examinePackage(npmPackage: NpmPackage): FoundPackage {
@@ -59,15 +59,15 @@ export function refuseMissing(system: string, packages: readonly NpmPackage[] = 
   refuseOld(system, packages);
 }
 
-/** Throws a `UsageError` if an installed package is older than `what` needs. */
-export function refuseOld(what: string, packages: readonly NpmPackage[]): void {
+/** Throws a `UsageError` if an installed package is older than `dependent` needs. */
+export function refuseOld(dependent: string, packages: readonly NpmPackage[]): void {
   const old = packages.map(examinePackage).filter(isTooOld);
   if (old.length === 0) return;
   const list = old.map(
     ({ package: { name, oldest }, version }) => `${name} ${oldest} or newer, and ${version} is installed`,
   );
   throw new UsageError(
-    `${what} needs ${list.join('; ')}: ${npmInstall(old.map((npmPackage) => npmPackage.package))}`,
+    `${dependent} needs ${list.join('; ')}: ${npmInstall(old.map((npmPackage) => npmPackage.package))}`,
   );
 }
 
@@ -79,7 +79,7 @@ export function isTooOld({ package: { oldest }, version }: FoundPackage): boolea
   return version !== null && oldest !== undefined && isOlder(version, oldest);
 }
 
-/** Whether `version` is older than `than`. */
-export function isOlder(version: string, than: string): boolean {
-  return version.localeCompare(than, 'en', { numeric: true }) < 0;
+/** Whether `version` is older than `minimum`. */
+export function isOlder(version: string, minimum: string): boolean {
+  return version.localeCompare(minimum, 'en', { numeric: true }) < 0;
 }

@@ -7,7 +7,7 @@ import { writable } from './writable.ts';
  * (user_namespaces(7)), where it can create private networks, mounts and processes. The kernel removes them all when
  * the last process exits.
  */
-const NAMESPACES = [
+const UNSHARE_COMMAND = [
   ...['unshare', '--user', '--map-root-user', '--net', '--mount', '--propagation', 'private'],
   // When PID 1 of the namespace exits, all other processes are killed. `sh` reaps orphans.
   ...['--pid', '--fork', '--kill-child', '--mount-proc', '--', 'sh', '-ec'],
@@ -22,7 +22,7 @@ ip link set lo up
 `;
 
 /** The sysctls that can forbid unprivileged user namespaces, each with the value that allows them. */
-const SETTINGS = {
+const USERNS_SYSCTLS = {
   // Ubuntu 23.10 and later.
   'kernel.apparmor_restrict_unprivileged_userns': '0',
   // Debian.
@@ -33,21 +33,25 @@ const SETTINGS = {
 export function namespacesSupport(): true | string {
   if (!writable('/dev/net/tun'))
     return 'only root may open /dev/net/tun here: sudo chmod 666 /dev/net/tun, or run it with sudo';
-  const { status, stderr, error } = spawnSync(NAMESPACES[0]!, [...NAMESPACES.slice(1), SETUP_SCRIPT], {
-    encoding: 'utf8',
-  });
+  const { status, stderr, error } = spawnSync(
+    UNSHARE_COMMAND[0]!,
+    [...UNSHARE_COMMAND.slice(1), SETUP_SCRIPT],
+    {
+      encoding: 'utf8',
+    },
+  );
   if (status === 0) return true;
-  for (const [name, permits] of Object.entries(SETTINGS)) {
-    const value = settingOf(name);
-    if (value !== null && value !== permits)
-      return `this machine allows only root to create namespaces: sudo sysctl -w ${name}=${permits}, or run it with sudo`;
+  for (const [name, allowingValue] of Object.entries(USERNS_SYSCTLS)) {
+    const value = readSysctl(name);
+    if (value !== null && value !== allowingValue)
+      return `this machine allows only root to create namespaces: sudo sysctl -w ${name}=${allowingValue}, or run it with sudo`;
   }
   const why = error?.message ?? stderr.trim().split('\n').at(-1);
   return `needs root or user namespaces, which this machine does not allow (${why}); run it with sudo`;
 }
 
 /** Reads a sysctl. Returns null if it does not exist. */
-function settingOf(name: string): string | null {
+function readSysctl(name: string): string | null {
   try {
     return readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8').trim();
   } catch {
@@ -58,11 +62,12 @@ function settingOf(name: string): string | null {
 /** Reruns this process's command line as root in new namespaces, and returns its exit code. */
 export function runAgainAsRoot(): Promise<number> {
   const commandLine = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  const command = [...NAMESPACES, `${SETUP_SCRIPT}"$@"`, 'sh', ...commandLine];
+  const command = [...UNSHARE_COMMAND, `${SETUP_SCRIPT}"$@"`, 'sh', ...commandLine];
   // --pdeathsig kills the child, and so its namespace, if this process is killed.
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], { stdio: 'inherit' });
   // A terminal sends SIGINT to the whole process group, so it needs no forwarding. SIGTERM reaches only this process.
   const ignore = () => {};
+  // The child is `unshare`, its child is the shell that runs as PID 1, and the shell's child is Momus.
   const forward = () => void process.kill(childOf(childOf(child.pid!)), 'SIGTERM');
   process.on('SIGINT', ignore).on('SIGTERM', forward);
   return new Promise((resolve, reject) => {

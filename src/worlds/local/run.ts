@@ -64,7 +64,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
   readonly testbed: Testbed;
   private readonly options: LinuxOptions;
   private readonly folder: string;
-  private readonly liars = new Set<NodeId>();
+  private readonly byzantineNodes = new Set<NodeId>();
   private setup: Promise<void> | null = null;
 
   constructor(lease: Lease, options: LinuxOptions) {
@@ -114,13 +114,13 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
   async lie(node: NodeId, policy: LiePolicy | null): Promise<void> {
     const { lie } = this.options.deployment;
     if (lie === undefined) throw new Error(HONEST_PROGRAMS);
-    if (policy === null) this.liars.delete(node);
-    else this.liars.add(node);
+    if (policy === null) this.byzantineNodes.delete(node);
+    else this.byzantineNodes.add(node);
     await lie(this.cluster.node(node).site, policy);
   }
 
   async stopLies(): Promise<void> {
-    for (const node of [...this.liars]) await this.lie(node, null);
+    for (const node of [...this.byzantineNodes]) await this.lie(node, null);
   }
 
   async start(): Promise<void> {
@@ -157,7 +157,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     await this.setup?.catch(() => {});
     await this.testbed.tearDown({
       kill: () => this.cluster.all().map(({ processes }) => processes.kill()),
-      beforeUnmount: () => this.keepLogs(),
+      beforeUnmount: () => this.copyLogs(),
       pcap: capture ? join(this.folder, 'packets.pcap') : undefined,
     });
     return { counts: this.testbed.counts, images: deployment.images?.() };
@@ -204,7 +204,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     );
   }
 
-  private keepLogs(): void {
+  private copyLogs(): void {
     const { deployment } = this.options;
     for (const site of this.cluster.nodes) {
       for (const log of deployment.logs?.(site) ?? []) {

@@ -5,8 +5,10 @@ import { writable } from './writable.ts';
 export function linuxSupport(): true | string {
   if (process.platform !== 'linux') return `needs Linux; this is ${process.platform}`;
   if (process.getuid?.() !== 0) {
-    const own = namespacesSupport();
-    return own === true ? 'needs root; the momus command gets it by running in a user namespace' : own;
+    const namespaces = namespacesSupport();
+    return namespaces === true
+      ? 'needs root; the momus command gets it by running in a user namespace'
+      : namespaces;
   }
   if (!writable('/dev/net/tun'))
     return 'needs /dev/net/tun; load the module (modprobe tun), or give the container that device';

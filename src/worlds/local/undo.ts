@@ -21,7 +21,7 @@ const RETRY_DELAY_MS = 20;
  * thread may still be cleaning up or writing logs.
  */
 export function undo(lease: Lease): void {
-  for (const deadline = new Deadline(TIMEOUT_MS); ; pause(RETRY_DELAY_MS)) {
+  for (const deadline = new Deadline(TIMEOUT_MS); ; sleepSync(RETRY_DELAY_MS)) {
     try {
       removeResources(lease);
       return;
@@ -58,17 +58,17 @@ export function undoOwn(): void {
  */
 function killAll(lease: Lease): void {
   const group = cgroupOf(lease);
-  for (const deadline = new Deadline(TIMEOUT_MS); ; pause()) {
-    const grouped = group !== null && existsSync(group);
-    if (grouped) writeFileSync(join(group, 'cgroup.kill'), '1');
+  for (const deadline = new Deadline(TIMEOUT_MS); ; sleepSync()) {
+    const hasCgroup = group !== null && existsSync(group);
+    if (hasCgroup) writeFileSync(join(group, 'cgroup.kill'), '1');
     // Also kill helper processes outside the cgroups. Without cgroups, this finds all processes.
-    const left = processesOf(lease);
-    for (const pid of left) kill(pid);
+    const remaining = processesOf(lease);
+    for (const pid of remaining) kill(pid);
     unmountAll(folderOf(lease));
-    const populated = grouped && readFileSync(join(group, 'cgroup.events'), 'utf8').includes('populated 1');
-    if (left.length === 0 && !populated) return;
+    const populated = hasCgroup && readFileSync(join(group, 'cgroup.events'), 'utf8').includes('populated 1');
+    if (remaining.length === 0 && !populated) return;
     if (deadline.isOver) {
-      const names = left.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
+      const names = remaining.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
       throw new Error(`these processes did not exit: ${names || `some in ${group}`}`);
     }
   }
@@ -112,8 +112,8 @@ function unmountAll(folder: string): void {
 function removeGroups(lease: Lease): void {
   const group = cgroupOf(lease);
   if (group === null || !existsSync(group)) return;
-  const below = readdirSync(group, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  for (const { name } of below) rmdirSync(join(group, name));
+  const children = readdirSync(group, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  for (const { name } of children) rmdirSync(join(group, name));
   rmdirSync(group);
 }
 
@@ -133,6 +133,6 @@ function run(command: string, ...args: string[]): void {
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}: ${error?.message ?? stderr.trim()}`);
 }
 
-function pause(milliseconds = 2): void {
+function sleepSync(milliseconds = 2): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }

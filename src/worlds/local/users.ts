@@ -24,11 +24,11 @@ export function chownTo(path: string, { uid, gid }: Owner): void {
 
 /** Wraps a command so that it runs as the given user. */
 export function asUser({ uid, gid }: Owner, command: readonly string[]): string[] {
-  const become = isRootOnlyUser()
+  const switchUser = isRootOnlyUser()
     ? // Maps the only user to another ID, which satisfies servers that refuse to run as root.
       ['unshare', '--user', `--map-user=${uid}`, `--map-group=${gid}`]
     : ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups'];
-  return [...become, '--', ...command];
+  return [...switchUser, '--', ...command];
 }
 
 /** Whether root is the only mapped user, as in a user namespace created by a non-root user. */

@@ -19,9 +19,9 @@ export function sampleNodes(
   return every(1_000, () => {
     const leading = leaders();
     const lines = cluster.all().map(({ site, processes }) => {
-      const used = processes.pids().map(usageOf);
-      const cpu = used.reduce((sum, one) => sum + (one?.cpu ?? 0), 0);
-      const memory = used.reduce((sum, one) => sum + (one?.memory ?? 0), 0);
+      const usages = processes.pids().map(usageOf);
+      const cpu = usages.reduce((sum, usage) => sum + (usage?.cpu ?? 0), 0);
+      const memory = usages.reduce((sum, usage) => sum + (usage?.memory ?? 0), 0);
       const leads = leading.includes(site.id);
       return `${JSON.stringify({ time: now(), node: site.id, cpu, memory, leads })}\n`;
     });

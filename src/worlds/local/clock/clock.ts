@@ -50,7 +50,7 @@ export class NodeClock {
   private readonly ptrace: Ptrace | null;
   private readonly monotonic: MonotonicClock;
   private readonly skewed = new Map<number, SkewedProcess>();
-  private readonly reported = new Set<number>();
+  private readonly reportedFailures = new Set<number>();
   private state: ClockState = trueClock(0);
   private timer: NodeJS.Timeout | null = null;
 
@@ -72,24 +72,24 @@ export class NodeClock {
     return new NodeClock(options, support.ptrace);
   }
 
-  /** The wall clock jumps by `by` ns. */
+  /** Steps the wall clock by `by` ns. */
   step(by: Nanos): ClockReading {
-    return this.change(stepClock(this.state, this.options.now(), by));
+    return this.setState(stepClock(this.state, this.options.now(), by));
   }
 
   /** Makes the clock run fast by `ppm` parts per million. */
   drift(ppm: number): ClockReading {
-    return this.change(driftClock(this.state, this.options.now(), ppm));
+    return this.setState(driftClock(this.state, this.options.now(), ppm));
   }
 
-  /** For `lasts` ns, makes the wall clock jump back and forth by `by` every `period` ns. */
-  strobe(by: Nanos, period: Nanos, lasts: Nanos): ClockReading {
-    return this.change(strobeClock(this.state, this.options.now(), by, period, lasts));
+  /** For `duration` ns, makes the wall clock jump back and forth by `by` every `period` ns. */
+  strobe(by: Nanos, period: Nanos, duration: Nanos): ClockReading {
+    return this.setState(strobeClock(this.state, this.options.now(), by, period, duration));
   }
 
   /** Restores real time and rate. A drifted CLOCK_MONOTONIC keeps its accumulated offset. */
   reset(): ClockReading {
-    return this.change(resetClock(this.state, this.options.now(), 0));
+    return this.setState(resetClock(this.state, this.options.now(), 0));
   }
 
   /** Returns the current expected offsets. */
@@ -110,7 +110,7 @@ export class NodeClock {
     if (this.timer === null) return;
     const pids = new Set(this.options.processes());
     for (const [pid, skewed] of this.skewed) {
-      if (pids.has(pid) && skewed.lives()) continue;
+      if (pids.has(pid) && skewed.isAlive()) continue;
       skewed.close();
       this.skewed.delete(pid);
     }
@@ -128,28 +128,28 @@ export class NodeClock {
     this.skewed.clear();
   }
 
-  private change(state: ClockState): ClockReading {
+  private setState(state: ClockState): ClockReading {
     this.state = state;
     this.timer ??= setInterval(() => this.apply(), SCAN_INTERVAL_MS).unref();
-    const block = this.block();
-    for (const skewed of this.skewed.values()) skewed.give(block);
+    const block = this.encodeParameters();
+    for (const skewed of this.skewed.values()) skewed.update(block);
     this.apply();
     return this.reading();
   }
 
   private patch(pid: number, frozen: boolean): void {
     try {
-      const result = patchProcess(pid, this.block(), { frozen, ptrace: this.ptrace });
+      const result = patchProcess(pid, this.encodeParameters(), { frozen, ptrace: this.ptrace });
       if (typeof result !== 'string') this.skewed.set(pid, result);
     } catch (error) {
       // Every scan retries, because the process may execute another program. The failure is reported only once.
-      if (this.reported.has(pid)) return;
-      this.reported.add(pid);
+      if (this.reportedFailures.has(pid)) return;
+      this.reportedFailures.add(pid);
       this.options.onRefusal?.(pid, (error as Error).message);
     }
   }
 
-  private block(): Uint8Array {
+  private encodeParameters(): Uint8Array {
     return encodeSkew(this.state, this.origin, this.monotonic);
   }
 }

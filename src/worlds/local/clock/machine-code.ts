@@ -10,13 +10,13 @@ export interface SkewCode {
   /** The vDSO functions that the routine replaces. The routine has a label for each. */
   readonly functions: readonly string[];
   /**
-   * Assembles the routine. `head` is the code of the original `clock_gettime`. `places` holds offsets from the start of
+   * Assembles the routine. `head` is the code of the original `clock_gettime`. `offsets` holds offsets from the start of
    * the routine: to that function, to the index of the active parameter block, and to the blocks. In the result,
    * `moved` is the number of prologue bytes that were relocated into the routine.
    */
   routine(
     head: Uint8Array,
-    places: { readonly head: number; readonly active: number; readonly blocks: number },
+    offsets: { readonly head: number; readonly active: number; readonly blocks: number },
   ): MachineCode & { readonly moved: number };
   /** Encodes a jump of `distance` bytes that overwrites the start of a function, whose code is `head`. */
   jump(head: Uint8Array, distance: number): Uint8Array;

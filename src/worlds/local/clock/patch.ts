@@ -8,9 +8,9 @@ import { parseVdso, type Vdso } from './vdso.ts';
 /** A process whose vDSO is patched. It sees skewed clocks until it exits or calls `execve`. */
 export interface SkewedProcess {
   /** Replaces the skew parameters, without stopping the process. Returns false if it has exited. */
-  give(block: Uint8Array): boolean;
+  update(block: Uint8Array): boolean;
   /** Whether the patched program is still running. */
-  lives(): boolean;
+  isAlive(): boolean;
   close(): void;
 }
 
@@ -32,7 +32,7 @@ export function patchProcess(
   } catch {
     return 'gone';
   }
-  let kept = false;
+  let keepOpen = false;
   try {
     const mapping = findVdso(pid);
     const image = mapping === null ? null : memory.read(mapping);
@@ -44,10 +44,10 @@ export function patchProcess(
       requireRoom(image, vdso);
       const patch = patchFor(image, vdso, block);
       let written = false;
-      const stopped = whileStopped(pid, frozen, (counters) => {
-        const isInReplacedCode = counters.some((counter) =>
+      const stopped = whileStopped(pid, frozen, (programCounters) => {
+        const isInReplacedCode = programCounters.some((programCounter) =>
           patch.replaced.some(({ from, to }) => {
-            const at = counter - mapping.address;
+            const at = programCounter - mapping.address;
             return at > from && at < to;
           }),
         );
@@ -56,27 +56,28 @@ export function patchProcess(
         for (const { at, bytes } of patch.heads) written &&= memory.write(mapping.address + at, bytes);
       });
       if (!stopped || !written) return 'busy';
-    } else if (!skewed.give(block)) return 'gone';
-    kept = true;
+    } else if (!skewed.update(block)) return 'gone';
+    keepOpen = true;
     return skewed;
   } finally {
-    if (!kept) memory.close();
+    if (!keepOpen) memory.close();
   }
 }
 
 function skewedProcess(memory: ProcessMemory, { address }: Mapping, tail: number): SkewedProcess {
-  const places = parametersOf(tail);
+  const offsets = parametersOf(tail);
   return {
-    give(block) {
-      const now = memory.read({ address: address + places.active, length: 1 });
-      if (now === null) return false;
-      const next = (now[0]! + 1) % BLOCKS;
+    update(block) {
+      const activeIndex = memory.read({ address: address + offsets.active, length: 1 });
+      if (activeIndex === null) return false;
+      // Fill the next block first and then switch the index, so that readers never see a half-written block.
+      const next = (activeIndex[0]! + 1) % BLOCKS;
       return (
-        memory.write(address + places.blocks + next * BLOCK_BYTES, block) &&
-        memory.write(address + places.active, Uint8Array.of(next))
+        memory.write(address + offsets.blocks + next * BLOCK_BYTES, block) &&
+        memory.write(address + offsets.active, Uint8Array.of(next))
       );
     },
-    lives: () => memory.read({ address: address + places.active, length: 1 }) !== null,
+    isAlive: () => memory.read({ address: address + offsets.active, length: 1 }) !== null,
     close: () => memory.close(),
   };
 }

@@ -15,17 +15,17 @@ export interface ClockProbe {
 }
 
 /**
- * Measures a server's clock offset. `ask` returns its wall clock in ns since the epoch, precise to `granularity` ns.
+ * Measures a server's clock offset. `readServerClock` returns its wall clock in ns since the epoch, precise to `granularity` ns.
  */
 export async function probeClock(
   clock: NodeClock,
-  ask: () => Promise<number>,
+  readServerClock: () => Promise<number>,
   granularity: Nanos,
 ): Promise<ClockProbe> {
   const before = Date.now() * 1e6;
-  const answered = await ask();
+  const serverTime = await readServerClock();
   const after = Date.now() * 1e6;
-  const seen = Math.round(answered - (before + after) / 2);
+  const seen = Math.round(serverTime - (before + after) / 2);
   const expected = clock.reading().wall;
   const within = (after - before) / 2 + granularity + 1e6;
   return { sees: Math.abs(seen - expected) <= within, seen, expected, within };
@@ -41,20 +41,20 @@ const POLL_INTERVAL_MS = 50;
  */
 export async function proveSkew(
   clock: NodeClock,
-  ask: () => Promise<number>,
+  readServerClock: () => Promise<number>,
   granularity: Nanos,
   by: Nanos,
 ): Promise<readonly [skewed: ClockProbe, restored: ClockProbe]> {
   clock.step(by);
   try {
     const deadline = Date.now() + TIMEOUT_MS;
-    let skewed = await probeClock(clock, ask, granularity);
+    let skewed = await probeClock(clock, readServerClock, granularity);
     while (!skewed.sees && Date.now() < deadline) {
       await sleep(POLL_INTERVAL_MS);
-      skewed = await probeClock(clock, ask, granularity);
+      skewed = await probeClock(clock, readServerClock, granularity);
     }
     clock.reset();
-    return [skewed, await probeClock(clock, ask, granularity)];
+    return [skewed, await probeClock(clock, readServerClock, granularity)];
   } finally {
     clock.reset();
   }

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { loadPtrace, type Ptrace } from '../libc.ts';
 
-/** A range of a process's memory, such as its vDSO, the kernel's code for reading clocks. */
+/** An address range of a process, such as its vDSO. */
 export interface Mapping {
   readonly address: number;
   readonly length: number;
@@ -67,13 +67,13 @@ export function findVdso(pid: number | 'self'): Mapping | null {
  * otherwise (CONFIG_PROC_MEM_ALWAYS_FORCE off). The test writes to `unusedByte`, an address in this process.
  */
 export async function detectWriteMethod(unusedByte: number): Promise<Ptrace | null> {
-  const own = new ProcessMemory(process.pid, null);
+  const ownMemory = new ProcessMemory(process.pid, null);
   try {
-    own.write(unusedByte, new Uint8Array(1));
+    ownMemory.write(unusedByte, new Uint8Array(1));
     return null;
   } catch {
     return await loadPtrace();
   } finally {
-    own.close();
+    ownMemory.close();
   }
 }

@@ -32,7 +32,7 @@ export function parametersOf(tail: number): {
   readonly active: number;
   readonly blocks: number;
 } {
-  const magic = tail + CODE_ROOM;
+  const magic = tail + CODE_BYTES;
   return { magic, active: magic + 8, blocks: magic + 16 };
 }
 
@@ -40,10 +40,10 @@ export function parametersOf(tail: number): {
  * Bytes reserved for code. The parameters start on a separate cache line, so updates do not force an instruction
  * refetch.
  */
-const CODE_ROOM = 448;
+const CODE_BYTES = 448;
 
 /** Total size of a patch. */
-export const PATCH_BYTES = CODE_ROOM + 16 + BLOCKS * BLOCK_BYTES;
+export const PATCH_BYTES = CODE_BYTES + 16 + BLOCKS * BLOCK_BYTES;
 
 /** Builds the patch for the vDSO `image`, whose first free byte is `tail`. Throws if a clock function is missing. */
 export function patchFor(
@@ -56,9 +56,9 @@ export function patchFor(
   if (missing !== undefined) throw new Error(`its vDSO has no ${missing}`);
   const { magic, active, blocks } = parametersOf(tail);
   const head = offsets.clock_gettime!;
-  const places = { head: head - tail, active: active - tail, blocks: blocks - tail };
-  const { code, labels, moved } = routine(image.subarray(head), places);
-  if (code.length > CODE_ROOM) throw new RangeError(`the routine takes ${code.length} bytes`);
+  const relativeOffsets = { head: head - tail, active: active - tail, blocks: blocks - tail };
+  const { code, labels, moved } = routine(image.subarray(head), relativeOffsets);
+  if (code.length > CODE_BYTES) throw new RangeError(`the routine takes ${code.length} bytes`);
   const bytes = new Uint8Array(PATCH_BYTES);
   bytes.set(code);
   bytes.set(MAGIC, magic - tail);

@@ -3,7 +3,7 @@ import { type ClockState, monotonicAt, wallAt } from '../../../core/faults/clock
 /** Whether drift also affects a node's CLOCK_MONOTONIC (`drifts`) or only its wall clock (`true`). */
 export type MonotonicClock = 'true' | 'drifts';
 
-/** When the run began, on the machine's own clocks, ns. */
+/** The readings of the machine's real clocks at the start of the run, in ns. */
 export interface Origin {
   /** CLOCK_REALTIME. */
   readonly wall: bigint;

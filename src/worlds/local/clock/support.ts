@@ -13,9 +13,9 @@ export async function clockSupport(): Promise<{ readonly ptrace: Ptrace | null }
   const mapping = findVdso('self');
   if (mapping === null) return 'this kernel gives processes no vDSO (vdso=0 on its command line?)';
   try {
-    const own = new ProcessMemory(process.pid, null);
-    const image = own.read(mapping)!;
-    own.close();
+    const selfMemory = new ProcessMemory(process.pid, null);
+    const image = selfMemory.read(mapping)!;
+    selfMemory.close();
     const vdso = parseVdso(image);
     if (vdso.room < PATCH_BYTES) return `the vDSO has ${vdso.room} free bytes, and ${PATCH_BYTES} are needed`;
     patchFor(image, vdso, new Uint8Array(0));

@@ -4,7 +4,7 @@ import { processStat } from '../../../core/runtime/process-stat.ts';
 /** Time to wait for a process to stop. After a timeout, the next scan retries. */
 const STOP_TIMEOUT_MS = 100;
 
-const STOPPED = 'TtXZ';
+const STOPPED_STATES = 'TtXZ';
 
 /** The bit of SIGSTOP (19) in a signal mask. */
 const SIGSTOP_BIT = 1n << 18n;
@@ -22,15 +22,15 @@ export function whileStopped(
   frozen: boolean,
   body: (programCounters: readonly number[]) => void,
 ): boolean {
-  if (frozen) return withCounters(pid, body);
-  if (isBeingStopped(pid)) return waitUntilStopped(pid) && withCounters(pid, body);
+  if (frozen) return withProgramCounters(pid, body);
+  if (isBeingStopped(pid)) return waitUntilStopped(pid) && withProgramCounters(pid, body);
   try {
     process.kill(pid, 'SIGSTOP');
   } catch {
     return false;
   }
   try {
-    return waitUntilStopped(pid) && withCounters(pid, body);
+    return waitUntilStopped(pid) && withProgramCounters(pid, body);
   } finally {
     try {
       process.kill(pid, 'SIGCONT');
@@ -43,7 +43,7 @@ export function whileStopped(
 /** Waits until all threads have stopped. Returns false on timeout. */
 function waitUntilStopped(pid: number): boolean {
   const deadline = Date.now() + STOP_TIMEOUT_MS;
-  while (!statesOf(pid).every((state) => STOPPED.includes(state))) {
+  while (!statesOf(pid).every((state) => STOPPED_STATES.includes(state))) {
     if (Date.now() > deadline) return false;
     Atomics.wait(sleepCell, 0, 0, 0.2);
   }
@@ -52,14 +52,14 @@ function waitUntilStopped(pid: number): boolean {
 
 /** Whether the process is already stopped or has a pending SIGSTOP. */
 function isBeingStopped(pid: number): boolean {
-  const pending = /^ShdPnd:\s*([0-9a-f]+)$/m.exec(textOf(`/proc/${pid}/status`) ?? '');
+  const pending = /^ShdPnd:\s*([0-9a-f]+)$/m.exec(readIfExists(`/proc/${pid}/status`) ?? '');
   return (
     (pending !== null && (BigInt(`0x${pending[1]}`) & SIGSTOP_BIT) !== 0n) ||
     statesOf(pid).some((state) => 'Tt'.includes(state))
   );
 }
 
-function withCounters(pid: number, body: (programCounters: readonly number[]) => void): boolean {
+function withProgramCounters(pid: number, body: (programCounters: readonly number[]) => void): boolean {
   const counters = threadsOf(pid).map((thread) => programCounter(pid, thread));
   if (counters.length === 0 || counters.includes(null)) return false;
   body(counters as number[]);
@@ -81,12 +81,12 @@ function statesOf(pid: number): string[] {
 
 /** Reads a thread's program counter, the last field of its `syscall` file (proc(5)). Returns null if it is running. */
 function programCounter(pid: number, thread: string): number | null {
-  const text = textOf(`/proc/${pid}/task/${thread}/syscall`);
+  const text = readIfExists(`/proc/${pid}/task/${thread}/syscall`);
   if (text === null) return 0;
   return text.startsWith('running') ? null : Number(text.trim().split(' ').at(-1));
 }
 
-function textOf(path: string): string | null {
+function readIfExists(path: string): string | null {
   try {
     return readFileSync(path, 'latin1');
   } catch {

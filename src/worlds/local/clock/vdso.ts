@@ -1,4 +1,4 @@
-/** The library that the kernel maps into each process, so that it reads clocks without a system call. */
+/** The layout of a vDSO: the library that the kernel maps into each process so that it can read clocks without a system call. */
 export interface Vdso {
   /** Function offsets, keyed by system call name, such as `getcpu`. */
   readonly offsets: Readonly<Record<string, number>>;

@@ -16,17 +16,19 @@ export async function install(packages: readonly string[], signal: AbortSignal):
     throw new UsageError(
       `doctor --install: there is no apt-get here; install these by hand: ${packages.join(', ')}`,
     );
-  const before = new Set(await installedPackages());
+  const installedBefore = new Set(await installedPackages());
   const running = await runningServices();
-  const permitStarts = forbidStarts();
-  process.once('exit', permitStarts);
+  const restorePolicy = forbidStarts();
+  process.once('exit', restorePolicy);
   let disabled: readonly string[] = [];
   try {
     await getPackages(packages, running, signal);
   } finally {
-    process.off('exit', permitStarts);
-    permitStarts();
-    disabled = await disableServices((await installedPackages()).filter((name) => !before.has(name)));
+    process.off('exit', restorePolicy);
+    restorePolicy();
+    disabled = await disableServices(
+      (await installedPackages()).filter((name) => !installedBefore.has(name)),
+    );
   }
   return disabled;
 }
@@ -37,10 +39,11 @@ async function getPackages(
   signal: AbortSignal,
 ): Promise<void> {
   // --no-remove: never uninstall a package for the sake of a test.
-  const wanted = ['install', '-y', '--no-install-recommends', '--no-remove', ...packages];
-  for (const args of [wanted, ['update'], wanted]) {
-    const done = await aptGet(args, running, signal);
-    if (signal.aborted || (done && args === wanted)) return;
+  const installArgs = ['install', '-y', '--no-install-recommends', '--no-remove', ...packages];
+  // Update the package lists only if the first attempt fails.
+  for (const args of [installArgs, ['update'], installArgs]) {
+    const succeeded = await aptGet(args, running, signal);
+    if (signal.aborted || (succeeded && args === installArgs)) return;
   }
   throw new UsageError(`doctor --install: apt-get could not install ${packages.join(', ')}; see above`);
 }
@@ -59,11 +62,11 @@ async function aptGet(
   });
   // apt-get ignores SIGINT while dpkg is running, as intended.
   const stopListening = onAbort(signal, () => apt.kill('SIGINT'));
-  const end = () => process.kill(-apt.pid!, 'SIGTERM');
+  const killApt = () => process.kill(-apt.pid!, 'SIGTERM');
   // Prepended, so that it runs before the exit handler that restores the start policy.
-  process.prependOnceListener('exit', end);
+  process.prependOnceListener('exit', killApt);
   const { exitCode } = await apt;
   stopListening();
-  process.off('exit', end);
+  process.off('exit', killApt);
   return exitCode === 0;
 }

@@ -1,9 +1,9 @@
 import { execa } from 'execa';
 import { findProgram } from '../programs/search-path.ts';
 
-/** The Debian packages that are installed here. */
+/** Lists the installed Debian packages. */
 export async function installedPackages(): Promise<string[]> {
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is dpkg that fills it in
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: dpkg expands this format
   const format = '${db:Status-Status} ${binary:Package}\n';
   const lines = await linesOf('dpkg-query', '--show', `--showformat=${format}`);
   return lines.flatMap((line) => /^installed (.*)/.exec(line)?.[1] ?? []);
@@ -23,8 +23,8 @@ export async function runningServices(): Promise<string[]> {
 }
 
 /**
- * Keeps the services of these packages from starting at boot, and returns the ones that were enabled. Debian enables a
- * service only on first installation, so upgrades do not undo this.
+ * Prevents the services of these packages from starting at boot, and returns the services that had been enabled. Debian
+ * enables a service only on first installation, so upgrades do not undo this.
  */
 export async function disableServices(packages: readonly string[]): Promise<string[]> {
   if (packages.length === 0) return [];

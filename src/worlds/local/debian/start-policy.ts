@@ -1,12 +1,12 @@
 import { linkSync, lstatSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { removeFile } from '../../../core/runtime/remove.ts';
 
-/** The program that `invoke-rc.d` and `deb-systemd-invoke` ask whether a service may be started while a package is installed. */
+/** During a package installation, `invoke-rc.d` and `deb-systemd-invoke` run this script to decide whether a service may start. */
 const POLICY = '/usr/sbin/policy-rc.d';
 
 /**
- * Environment variable that marks an installation by Momus for the policy. Its value names the services that may still
- * be started and stopped.
+ * Momus sets this environment variable during its own installations. Its value lists the services that may still be
+ * started and stopped.
  */
 export const INSTALLING = 'MOMUS_INSTALLING';
 
@@ -16,27 +16,27 @@ export const INSTALLING = 'MOMUS_INSTALLING';
  * the file remains. Returns a function that restores the previous policy.
  */
 export function forbidStarts(policy = POLICY): () => void {
-  const former = `${policy}.before-momus`;
+  const backup = `${policy}.before-momus`;
   const text = `#!/bin/sh
 # Put here by "momus doctor --install" while it runs: servers that it installs are not started. Others are answered as before.
 if [ -n "\${${INSTALLING}+set}" ]; then
   case " $${INSTALLING} " in *" \${1%.service} "*) ;; *) exit 101 ;; esac
 fi
-[ -x ${former} ] && exec ${former} "$@"
+[ -x ${backup} ] && exec ${backup} "$@"
 exit 104
 `;
   // If a killed process left this policy in place, the previous policy is already saved.
   if (read(policy) !== text) {
-    removeFile(former);
-    if (exists(policy)) linkSync(policy, former);
-    const fresh = `${policy}.momus`;
-    writeFileSync(fresh, text, { mode: 0o755 });
-    renameSync(fresh, policy);
+    removeFile(backup);
+    if (exists(policy)) linkSync(policy, backup);
+    const temporary = `${policy}.momus`;
+    writeFileSync(temporary, text, { mode: 0o755 });
+    renameSync(temporary, policy);
   }
   return () => {
     // If the file has changed, a package installed its own policy, which stays.
-    if (read(policy) !== text) removeFile(former);
-    else if (exists(former)) renameSync(former, policy);
+    if (read(policy) !== text) removeFile(backup);
+    else if (exists(backup)) renameSync(backup, policy);
     else removeFile(policy);
   };
 }

@@ -13,7 +13,7 @@ const SHUTDOWN_TIMEOUT_MS = 5_000;
 
 const objects = join(backing, 'objects');
 let trouble: DiskTrouble = { eio: 0, full: false, slow: 0 };
-let ending: Promise<void> | null = null;
+let shutdown: Promise<void> | null = null;
 /** Tail of the command queue. Commands run one at a time. */
 let lastCommand: Promise<unknown> = Promise.resolve();
 
@@ -27,7 +27,7 @@ const session = new Session(mountPoint, source, { backing, objects, seed, fileSy
 const mounted = session.mount();
 process.once('disconnect', () => {
   // A mount in progress cannot be aborted, so wait for it first.
-  void Promise.allSettled([mounted, lastCommand]).then(end);
+  void Promise.allSettled([mounted, lastCommand]).then(shutDown);
   // If shutdown hangs, use SIGKILL: `process.exit` would wait for the thread that is blocked on /dev/fuse.
   setTimeout(() => process.kill(process.pid, 'SIGKILL'), SHUTDOWN_TIMEOUT_MS).unref();
 });
@@ -51,7 +51,7 @@ try {
   send({ ready: true });
 } catch (error) {
   send({ failed: (error as Error).message });
-  await end();
+  await shutDown();
 }
 
 async function perform(command: DiskCommand) {
@@ -68,13 +68,13 @@ async function perform(command: DiskCommand) {
       await session.sync();
       return null;
     case 'unmount':
-      await end();
+      await shutDown();
       return null;
   }
 }
 
-function end(): Promise<void> {
-  ending ??= (async () => {
+function shutDown(): Promise<void> {
+  shutdown ??= (async () => {
     await session.abort();
     await session.close();
     removeTree(objects);
@@ -83,7 +83,7 @@ function end(): Promise<void> {
       if (process.connected) process.disconnect();
     });
   })();
-  return ending;
+  return shutdown;
 }
 
 function send(message: FromDisk): void {

@@ -46,8 +46,11 @@ export class NodeDisk {
   private readonly process: ChildProcess;
   /** Resolves when the disk's process has exited. */
   readonly ended: Promise<void>;
-  private readonly waiting = new Map<number, { resolve(answer: never): void; reject(error: Error): void }>();
-  private commands = 0;
+  private readonly pendingCommands = new Map<
+    number,
+    { resolve(answer: never): void; reject(error: Error): void }
+  >();
+  private lastCommandId = 0;
 
   private constructor(path: string, process: ChildProcess) {
     this.path = path;
@@ -118,14 +121,14 @@ export class NodeDisk {
 
   /** Ends the disk's process and removes any mount that it left behind. */
   private async remove(): Promise<void> {
-    const ending = within(EXIT_TIMEOUT_MS, this.ended, () => this.timeoutMessage('end'));
+    const exit = within(EXIT_TIMEOUT_MS, this.ended, () => this.timeoutMessage('end'));
     try {
       // The process exits on its own after unmounting.
-      await ending;
+      await exit;
     } catch {
       this.process.kill('SIGKILL');
     }
-    for (const left of mountedDisks()) if (left.path === this.path) await removeDisk(left);
+    for (const mounted of mountedDisks()) if (mounted.path === this.path) await removeDisk(mounted);
     // A process blocked on its own mount can exit only now.
     await within(EXIT_TIMEOUT_MS, this.ended, () => this.timeoutMessage('end'));
   }
@@ -146,30 +149,30 @@ export class NodeDisk {
       this.process.once('exit', (code, signal) => {
         const error = new Error(`the process of the disk ${this.path} ended (${signal ?? code})`);
         reject(error);
-        for (const { reject: rejectOne } of this.waiting.values()) rejectOne(error);
-        this.waiting.clear();
+        for (const { reject: rejectCommand } of this.pendingCommands.values()) rejectCommand(error);
+        this.pendingCommands.clear();
       });
     });
   }
 
   private settle({ id, answer, error }: Extract<FromDisk, { readonly id: number }>): void {
-    const waiting = this.waiting.get(id);
-    this.waiting.delete(id);
-    if (error !== undefined) waiting?.reject(new Error(`the disk ${this.path}: ${error}`));
-    else waiting?.resolve(answer as never);
+    const pending = this.pendingCommands.get(id);
+    this.pendingCommands.delete(id);
+    if (error !== undefined) pending?.reject(new Error(`the disk ${this.path}: ${error}`));
+    else pending?.resolve(answer as never);
   }
 
   private request<K extends DiskCommand['do']>(
     _: K,
     command: Extract<DiskCommand, { readonly do: K }>,
   ): Promise<DiskAnswers[K]> {
-    const id = ++this.commands;
+    const id = ++this.lastCommandId;
     const answer = new Promise<DiskAnswers[K]>((resolve, reject) => {
-      this.waiting.set(id, { resolve, reject });
+      this.pendingCommands.set(id, { resolve, reject });
       const message: ToDisk = { id, ...(command as DiskCommand) };
       this.process.send(message, (error) => {
         if (error === null) return;
-        this.waiting.delete(id);
+        this.pendingCommands.delete(id);
         reject(new Error(`the disk ${this.path} has no process any more`, { cause: error }));
       });
     });

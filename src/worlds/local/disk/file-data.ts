@@ -13,8 +13,8 @@ export class FileData implements FileBytes {
   handles = 0;
   private path: string;
   private fd: number | null = null;
-  private reader: number | null = null;
-  private written = false;
+  private readOnlyFd: number | null = null;
+  private hasBackingFile = false;
   private readonly isShared: boolean;
 
   /**
@@ -26,16 +26,16 @@ export class FileData implements FileBytes {
     this.isShared = size !== null;
     if (size === null) return;
     this.size = size;
-    this.written = true;
+    this.hasBackingFile = true;
   }
 
   /** Reads into `out` and returns the number of bytes read, which is less than `length` at the end of the file. */
   read(out: Buffer, at: number, length: number, from: number): number {
     const wanted = Math.min(length, this.size - from);
     if (wanted <= 0) return 0;
-    const got = this.written ? readSync(this.open(), out, at, wanted, from) : 0;
+    const bytesRead = this.hasBackingFile ? readSync(this.open(), out, at, wanted, from) : 0;
     // The rest was never written: a hole.
-    if (got < wanted) out.fill(0, at + got, at + wanted);
+    if (bytesRead < wanted) out.fill(0, at + bytesRead, at + wanted);
     return wanted;
   }
 
@@ -55,15 +55,16 @@ export class FileData implements FileBytes {
     this.size = Math.max(this.size, at + bytes.length);
   }
 
+  /** Changes the file's size, and returns a function that undoes the change. */
   resize(size: number): () => void {
     const { size: sizeBefore } = this;
-    const cut = this.dataRanges(size, sizeBefore).map(
+    const truncated = this.dataRanges(size, sizeBefore).map(
       ([from, to]) => [from, this.copy(from, to - from)] as const,
     );
     this.setSize(size);
     return () => {
       this.setSize(sizeBefore);
-      for (const [at, bytes] of cut) this.write(bytes, at);
+      for (const [at, bytes] of truncated) this.write(bytes, at);
     };
   }
 
@@ -78,40 +79,40 @@ export class FileData implements FileBytes {
    */
   letRun(): void {
     if (this.fd === null) return;
-    this.reader ??= openAnyway(`/proc/self/fd/${this.fd}`, 'r');
+    this.readOnlyFd ??= openAnyway(`/proc/self/fd/${this.fd}`, 'r');
     closeSync(this.fd);
     this.fd = null;
-    this.path = `/proc/self/fd/${this.reader}`;
+    this.path = `/proc/self/fd/${this.readOnlyFd}`;
   }
 
   /** Closes the backing file. Call it when no program has the file open. */
   close(): void {
-    for (const fd of [this.fd, this.reader]) if (fd !== null) closeSync(fd);
+    for (const fd of [this.fd, this.readOnlyFd]) if (fd !== null) closeSync(fd);
     this.fd = null;
-    this.reader = null;
+    this.readOnlyFd = null;
   }
 
   /** Deletes the backing file. Call it when nothing refers to the file. */
   remove(): void {
     this.close();
-    if (this.written) removeFile(this.path);
+    if (this.hasBackingFile) removeFile(this.path);
   }
 
   /** Returns a readable descriptor of the backing file. */
   descriptor(): number {
-    return this.fd ?? this.reader ?? this.open();
+    return this.fd ?? this.readOnlyFd ?? this.open();
   }
 
   private setSize(size: number): void {
     // A private backing file may be shorter than the visible size, but never longer: stale bytes would reappear when
     // the file grows.
-    if (this.isShared || (size < this.size && this.written)) ftruncateSync(this.open(), size);
+    if (this.isShared || (size < this.size && this.hasBackingFile)) ftruncateSync(this.open(), size);
     this.size = size;
   }
 
   private open(): number {
-    this.fd ??= openAnyway(this.path, this.written ? 'r+' : 'w+');
-    this.written = true;
+    this.fd ??= openAnyway(this.path, this.hasBackingFile ? 'r+' : 'w+');
+    this.hasBackingFile = true;
     return this.fd;
   }
 }

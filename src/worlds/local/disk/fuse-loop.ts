@@ -19,7 +19,7 @@ import {
 } from './fuse.ts';
 import type { Inode } from './inode.ts';
 import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
-import { decodeSync, HANDLERS, type Service, SILENT, type SyncRequest } from './requests.ts';
+import { decodeSync, HANDLERS, type Service, type SyncRequest, WITHOUT_REPLY } from './requests.ts';
 import { VolatileDisk } from './volatile-disk.ts';
 
 const { backing, objects, seed, fileSystem }: LoopSetup = workerData;
@@ -38,8 +38,8 @@ interface SlowSync extends SyncRequest {
 const slowSyncs = new Map<number, SlowSync>();
 /** The latest failed sync of each file. Linux reports it once to every handle that was open then. */
 const syncErrors = new WeakMap<Inode, { readonly openedBefore: number; readonly reported: Set<number> }>();
-let slow = 0;
-let syncs = 0;
+let syncDelay = 0;
+let lastSyncId = 0;
 let fd = -1;
 
 port.on('message', perform);
@@ -58,7 +58,7 @@ function perform(message: ToLoop): void {
       break;
     case 'change':
       disk.faults = message.faults;
-      slow = message.slow;
+      syncDelay = message.slow;
       post({ did: 'change' });
       break;
     case 'corrupt': {
@@ -99,11 +99,11 @@ function serve(): void {
       if (code === 'ENODEV' || code === 'ECONNABORTED') return;
       throw error;
     }
-    answer(decodeRequest(requestBuffer.subarray(0, length)));
+    handleRequest(decodeRequest(requestBuffer.subarray(0, length)));
   }
 }
 
-function answer(request: Request): void {
+function handleRequest(request: Request): void {
   const { opcode, unique } = request;
   // A statfs request may be a knock from `Session`.
   if (opcode === OPCODE.FUSE_STATFS)
@@ -116,21 +116,21 @@ function answer(request: Request): void {
     else if (handler === undefined) send(encodeError(unique, 'ENOSYS'));
     else {
       const length = handler(service, request, out, OUT_HEADER);
-      if (!SILENT.has(opcode)) send(encodeHeader(out, unique, length));
+      if (!WITHOUT_REPLY.has(opcode)) send(encodeHeader(out, unique, length));
     }
   } catch (error) {
     if (!(error instanceof FileSystemError) && !isSystemError(error)) throw error;
-    if (!SILENT.has(opcode)) send(encodeError(unique, errorName(error)));
+    if (!WITHOUT_REPLY.has(opcode)) send(encodeError(unique, errorName(error)));
   }
 }
 
 /** Starts a sync. On completion, it makes durable only the changes that existed when it began. */
 function beginSync(unique: bigint, request: SyncRequest): void {
   const sync: SlowSync = { ...request, unique, began: disk.now };
-  if (slow === 0) finishSync(sync);
+  if (syncDelay === 0) finishSync(sync);
   else {
-    slowSyncs.set(++syncs, sync);
-    post({ did: 'begin-sync', sync: syncs, delay: slow });
+    slowSyncs.set(++lastSyncId, sync);
+    post({ did: 'begin-sync', sync: lastSyncId, delay: syncDelay });
   }
 }
 

@@ -97,18 +97,18 @@ export function decodeRequest(bytes: Buffer): Request {
 }
 
 /** Fills in the header of a reply that is followed by `length` bytes of payload. */
-export function encodeHeader(answer: Buffer, unique: bigint, length: number): Buffer {
-  answer.writeUInt32LE(OUT_HEADER + length, 0);
-  answer.writeInt32LE(0, 4);
-  answer.writeBigUInt64LE(unique, 8);
-  return answer.subarray(0, OUT_HEADER + length);
+export function encodeHeader(reply: Buffer, unique: bigint, length: number): Buffer {
+  reply.writeUInt32LE(OUT_HEADER + length, 0);
+  reply.writeInt32LE(0, 4);
+  reply.writeBigUInt64LE(unique, 8);
+  return reply.subarray(0, OUT_HEADER + length);
 }
 
 export function encodeError(unique: bigint, error: ErrorName): Buffer {
-  const answer = Buffer.alloc(OUT_HEADER);
-  encodeHeader(answer, unique, 0);
-  answer.writeInt32LE(-ERRNO[error], 4);
-  return answer;
+  const reply = Buffer.alloc(OUT_HEADER);
+  encodeHeader(reply, unique, 0);
+  reply.writeInt32LE(-ERRNO[error], 4);
+  return reply;
 }
 
 /** Encodes a notification that invalidates a file's cached data. */
@@ -225,13 +225,13 @@ export interface Entry {
 }
 
 /**
- * Writes as many entries (struct fuse_dirent) as fit in `room` bytes, starting at index `from`. Returns the bytes
+ * Writes as many entries (struct fuse_dirent) as fit in `maxBytes` bytes, starting at index `from`. Returns the bytes
  * written.
  */
 export function putEntries(
   out: Buffer,
   at: number,
-  room: number,
+  maxBytes: number,
   entries: readonly Entry[],
   from: number,
 ): number {
@@ -240,14 +240,14 @@ export function putEntries(
     const { name, node, mode } = entries[i]!;
     const length = Buffer.byteLength(name);
     const size = Math.ceil((24 + length) / 8) * 8;
-    if (used + size > room) break;
-    const here = at + used;
-    putU64(out, here, node);
-    putU64(out, here + 8, i + 1); // off: where the next call resumes
-    out.writeUInt32LE(length, here + 16);
-    out.writeUInt32LE((mode & 0o170000) >> 12, here + 20);
-    out.write(name, here + 24, 'utf8');
-    out.fill(0, here + 24 + length, here + size);
+    if (used + size > maxBytes) break;
+    const offset = at + used;
+    putU64(out, offset, node);
+    putU64(out, offset + 8, i + 1); // off: where the next call resumes
+    out.writeUInt32LE(length, offset + 16);
+    out.writeUInt32LE((mode & 0o170000) >> 12, offset + 20);
+    out.write(name, offset + 24, 'utf8');
+    out.fill(0, offset + 24 + length, offset + size);
     used += size;
   }
   return used;

@@ -12,8 +12,8 @@ export interface LoopSetup {
 }
 
 /**
- * A message to the FUSE thread. All but `serve` and `lose-power` may arrive while it is serving, and must then be
- * followed by a knock (see `Session`).
+ * A message to the FUSE thread. All messages except `serve` and `lose-power` may arrive while the thread is blocked on
+ * /dev/fuse, so the sender must then wake it (see `Session.knock`).
  */
 export type ToLoop =
   /** Serves requests on this descriptor until the file system is unmounted. */

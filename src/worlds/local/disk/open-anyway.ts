@@ -4,17 +4,17 @@ import { chmodSync, openSync, statSync } from 'node:fs';
 const OWNER_READ_WRITE = 0o600;
 
 /**
- * Runs `act` with the owner's read and write permissions temporarily added to a file. A program can keep using an open
+ * Runs `action` with the owner's read and write permissions temporarily added to a file. A program can keep using an open
  * file after its mode has changed to forbid that.
  */
-export function withPermission<T>(path: string, act: () => T): T {
+export function withPermission<T>(path: string, action: () => T): T {
   const { mode, uid } = statSync(path);
-  const isMissing = (mode & OWNER_READ_WRITE) !== OWNER_READ_WRITE && uid === process.getuid!();
-  if (isMissing) chmodSync(path, mode | OWNER_READ_WRITE);
+  const lacksPermission = (mode & OWNER_READ_WRITE) !== OWNER_READ_WRITE && uid === process.getuid!();
+  if (lacksPermission) chmodSync(path, mode | OWNER_READ_WRITE);
   try {
-    return act();
+    return action();
   } finally {
-    if (isMissing) chmodSync(path, mode);
+    if (lacksPermission) chmodSync(path, mode);
   }
 }
 

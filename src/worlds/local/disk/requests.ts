@@ -15,7 +15,7 @@ import {
   u64,
 } from './fuse.ts';
 import { attributesOf, type Inode, isDirectory, S_IFDIR, S_IFLNK, S_IFREG, timeNow } from './inode.ts';
-import type { Owned, VolatileDisk } from './volatile-disk.ts';
+import type { SettableAttributes, VolatileDisk } from './volatile-disk.ts';
 
 /** State shared by the request handlers. */
 export interface Service {
@@ -34,16 +34,16 @@ export interface Service {
 type Handler = (service: Service, request: Request, out: Buffer, at: number) => number;
 
 /** Requests that have no reply. */
-export const SILENT: ReadonlySet<number> = new Set([
+export const WITHOUT_REPLY: ReadonlySet<number> = new Set([
   OPCODE.FUSE_FORGET,
   OPCODE.FUSE_BATCH_FORGET,
   OPCODE.FUSE_INTERRUPT,
 ]);
 
 /**
- * Handlers of the requests that are answered immediately (all but syncs). Unlisted requests get ENOSYS, and the kernel
- * falls back: it handles locks itself, reports extended attributes as unsupported, finds no holes for SEEK_HOLE, and
- * skips flush.
+ * Handlers for all requests except syncs, which may be delayed (see fuse-loop.ts). Unlisted requests get ENOSYS, and
+ * the kernel falls back: it handles locks itself, reports extended attributes as unsupported, finds no holes for
+ * SEEK_HOLE, and skips flush.
  */
 export const HANDLERS: Readonly<Record<number, Handler>> = {
   [OPCODE.FUSE_INIT]: (_, { body }, out, at) => putInit(out, at, body),
@@ -51,7 +51,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
   [OPCODE.FUSE_INTERRUPT]: () => 0,
   [OPCODE.FUSE_LOOKUP]({ disk }, { node, body }, out, at) {
     const found = directory(disk, node).entries!.get(strings(body, 0)[0]!);
-    return found === undefined ? putEntry(out, at, null) : answerEntry(found, out, at);
+    return found === undefined ? putEntry(out, at, null) : replyWithEntry(found, out, at);
   },
   [OPCODE.FUSE_FORGET]({ disk }, { node, body }) {
     forget(disk, node, u64(body, 0));
@@ -69,23 +69,27 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     out.write(inodeById(disk, node).target ?? '', at, 'utf8'),
   [OPCODE.FUSE_SYMLINK](service, request, out, at) {
     const [name, target] = strings(request.body, 0);
-    return answerEntry(create(service, request, name!, S_IFLNK | 0o777, 0, target), out, at);
+    return replyWithEntry(create(service, request, name!, S_IFLNK | 0o777, 0, target), out, at);
   },
   [OPCODE.FUSE_MKNOD](service, request, out, at) {
     const { body } = request;
     const [name] = strings(body, 16);
-    return answerEntry(create(service, request, name!, body.readUInt32LE(0), body.readUInt32LE(4)), out, at);
+    return replyWithEntry(
+      create(service, request, name!, body.readUInt32LE(0), body.readUInt32LE(4)),
+      out,
+      at,
+    );
   },
   [OPCODE.FUSE_MKDIR](service, request, out, at) {
     const [name] = strings(request.body, 8);
-    return answerEntry(create(service, request, name!, S_IFDIR | request.body.readUInt32LE(0)), out, at);
+    return replyWithEntry(create(service, request, name!, S_IFDIR | request.body.readUInt32LE(0)), out, at);
   },
   [OPCODE.FUSE_CREATE](service, request, out, at) {
     const [name] = strings(request.body, 16);
     const mode = S_IFREG | (request.body.readUInt32LE(4) & 0o7777);
     const inode = create(service, request, name!, mode);
     inode.data!.handles++;
-    const length = answerEntry(inode, out, at);
+    const length = replyWithEntry(inode, out, at);
     return length + putOpen(out, at + length, service.nextHandle++);
   },
   [OPCODE.FUSE_UNLINK]({ disk }, { node, body }) {
@@ -116,9 +120,9 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     const [name] = strings(body, 8);
     const inode = inodeById(disk, u64(body, 0));
     const parent = directory(disk, node);
-    requireFree(parent, name!);
+    requireUnusedName(parent, name!);
     disk.rename([{ kind: 'add', directory: parent, name: name!, inode }]);
-    return answerEntry(inode, out, at);
+    return replyWithEntry(inode, out, at);
   },
   [OPCODE.FUSE_OPEN](service, { node }, out, at) {
     const { data } = inodeById(service.disk, node);
@@ -205,7 +209,7 @@ function setAttributes({ disk }: Service, { node, body }: Request, out: Buffer, 
   const inode = inodeById(disk, node);
   const valid = body.readUInt32LE(0);
   if (valid & FATTR.SIZE) disk.resize(file(disk, node), u64(body, 16));
-  const change: { -readonly [name in keyof Owned]?: Owned[name] } = {};
+  const change: { -readonly [name in keyof SettableAttributes]?: SettableAttributes[name] } = {};
   if (valid & FATTR.MODE) change.mode = (inode.mode & ~0o7777) | (body.readUInt32LE(68) & 0o7777);
   if (valid & FATTR.UID) change.uid = body.readUInt32LE(76);
   if (valid & FATTR.GID) change.gid = body.readUInt32LE(80);
@@ -293,7 +297,7 @@ function create(
   target: string | null = null,
 ): Inode {
   const parent = directory(disk, node);
-  requireFree(parent, name);
+  requireUnusedName(parent, name);
   // New files inherit the group of a set-group-ID directory, and new subdirectories also inherit the bit.
   const inherits = (parent.mode & S_ISGID) !== 0;
   const inheritedBit = inherits && (mode & S_IFDIR) === S_IFDIR ? S_ISGID : 0;
@@ -303,15 +307,15 @@ function create(
 }
 
 /** Writes a struct fuse_entry_out, which gives the kernel a reference to the inode until FUSE_FORGET. */
-function answerEntry(inode: Inode, out: Buffer, at: number): number {
+function replyWithEntry(inode: Inode, out: Buffer, at: number): number {
   inode.lookups++;
   return putEntry(out, at, attributesOf(inode));
 }
 
-function forget(disk: VolatileDisk, node: number, times: number): void {
+function forget(disk: VolatileDisk, node: number, count: number): void {
   const inode = disk.inodes.get(node);
   if (inode === undefined || inode === disk.root) return;
-  inode.lookups = Math.max(0, inode.lookups - times);
+  inode.lookups = Math.max(0, inode.lookups - count);
   disk.forgetUnreachable(inode);
 }
 
@@ -339,6 +343,6 @@ function entry(parent: Inode, name: string): Inode {
   return inode;
 }
 
-function requireFree(parent: Inode, name: string): void {
+function requireUnusedName(parent: Inode, name: string): void {
   if (parent.entries!.has(name)) throw new FileSystemError('EEXIST');
 }

@@ -12,7 +12,7 @@ import type { DiskPowerLoss } from './volatile-disk.ts';
 
 const LOOP = new URL('./fuse-loop.js', import.meta.url);
 
-type Answer<K extends FromLoop['did']> = Extract<FromLoop, { readonly did: K }>;
+type Reply<K extends FromLoop['did']> = Extract<FromLoop, { readonly did: K }>;
 
 /** A FUSE mount and the thread that serves it. */
 export class Session {
@@ -22,8 +22,8 @@ export class Session {
   /** Rejects if the thread throws, after which no request is served. */
   readonly failed: Promise<never>;
   private fd = -1;
-  private served: Promise<unknown> = Promise.resolve();
-  private readonly waiting = new Map<FromLoop['did'], (answer: FromLoop) => void>();
+  private servingEnded: Promise<unknown> = Promise.resolve();
+  private readonly pendingReplies = new Map<FromLoop['did'], (reply: FromLoop) => void>();
   /** Timers that complete delayed syncs, keyed by sync number. */
   private readonly slowSyncs = new Map<number, NodeJS.Timeout>();
 
@@ -38,10 +38,10 @@ export class Session {
   /** Mounts the file system. Throws with the output of mount(8) on failure. */
   async mount(): Promise<void> {
     this.fd = openSync('/dev/fuse', 'r+');
-    const how = 'fd=3,rootmode=040000,user_id=0,group_id=0,allow_other,default_permissions,noatime';
-    const args = ['-i', '-t', 'fuse.momus', '-o', how, this.source, this.mountPoint];
+    const mountOptions = 'fd=3,rootmode=040000,user_id=0,group_id=0,allow_other,default_permissions,noatime';
+    const args = ['-i', '-t', 'fuse.momus', '-o', mountOptions, this.source, this.mountPoint];
     await run('mount', args, this.fd);
-    this.served = this.ask('serve', { do: 'serve', fd: this.fd });
+    this.servingEnded = this.request('serve', { do: 'serve', fd: this.fd });
   }
 
   /**
@@ -54,26 +54,26 @@ export class Session {
     if (this.fd === -1) return;
     // -f aborts the connection, which unblocks waiting processes; -l detaches the mount even if it is in use.
     await run('umount', ['-i', '-f', '-l', this.mountPoint]);
-    await this.served;
+    await this.servingEnded;
     closeSync(this.fd);
     this.fd = -1;
   }
 
   async change({ eio, full, slow }: DiskTrouble): Promise<void> {
-    await this.askServing('change', { do: 'change', faults: { eio, full }, slow });
+    await this.requestWhileServing('change', { do: 'change', faults: { eio, full }, slow });
     // When the slowdown ends, delayed syncs complete immediately.
     if (slow === 0) for (const sync of [...this.slowSyncs.keys()]) this.finishSync(sync);
   }
 
   async losePower(fate: UnsyncedFate): Promise<DiskPowerLoss> {
     await this.abort();
-    const { loss } = await this.ask('lose-power', { do: 'lose-power', fate });
+    const { loss } = await this.request('lose-power', { do: 'lose-power', fate });
     await this.mount();
     return loss;
   }
 
   async corrupt(how: Corruption | 'bit-flip', file: string): Promise<Damage | null> {
-    const { damaged } = await this.askServing('corrupt', { do: 'corrupt', how, file });
+    const { damaged } = await this.requestWhileServing('corrupt', { do: 'corrupt', how, file });
     if (damaged === null) return null;
     // Invalidate the kernel's cache of the file. The write is asynchronous because the kernel may first wait for a page
     // that the FUSE thread has yet to deliver. It fails, harmlessly, if nothing is cached.
@@ -82,7 +82,7 @@ export class Session {
   }
 
   async sync(): Promise<void> {
-    await this.askServing('sync', { do: 'sync' });
+    await this.requestWhileServing('sync', { do: 'sync' });
   }
 
   /** Terminates the thread. Call it after `abort`. */
@@ -99,8 +99,8 @@ export class Session {
       );
       return;
     }
-    const resolve = this.waiting.get(message.did);
-    this.waiting.delete(message.did);
+    const resolve = this.pendingReplies.get(message.did);
+    this.pendingReplies.delete(message.did);
     resolve?.(message);
   }
 
@@ -112,17 +112,20 @@ export class Session {
   }
 
   /** Sends a request to the thread while it is serving. */
-  private askServing<K extends ToLoop['do'] & FromLoop['did']>(did: K, message: ToLoop): Promise<Answer<K>> {
-    const answer = this.ask(did, message);
+  private requestWhileServing<K extends ToLoop['do'] & FromLoop['did']>(
+    did: K,
+    message: ToLoop,
+  ): Promise<Reply<K>> {
+    const reply = this.request(did, message);
     this.knock();
-    return answer;
+    return reply;
   }
 
   /** Sends a request to the thread. At most one request of each kind may be pending. */
-  private ask<K extends ToLoop['do'] & FromLoop['did']>(did: K, message: ToLoop): Promise<Answer<K>> {
-    const answer = new Promise<FromLoop>((resolve) => this.waiting.set(did, resolve));
+  private request<K extends ToLoop['do'] & FromLoop['did']>(did: K, message: ToLoop): Promise<Reply<K>> {
+    const reply = new Promise<FromLoop>((resolve) => this.pendingReplies.set(did, resolve));
     this.loop.postMessage(message);
-    return Promise.race([answer as Promise<Answer<K>>, this.failed]);
+    return Promise.race([reply as Promise<Reply<K>>, this.failed]);
   }
 
   /**
@@ -145,9 +148,9 @@ async function run(program: string, args: readonly string[], fd?: number): Promi
   child.stderr!.on('data', (text) => {
     errorOutput += text;
   });
-  const how = await new Promise((resolve, reject) => {
+  const outcome = await new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => resolve(signal ?? `code ${code}`));
   });
-  if (how !== 'code 0') throw new Error(errorOutput.trim() || `${program} ended with ${how}`);
+  if (outcome !== 'code 0') throw new Error(errorOutput.trim() || `${program} ended with ${outcome}`);
 }

@@ -31,7 +31,7 @@ interface EntryChange {
 }
 
 /** Attributes that programs can set and a power loss can revert. */
-export type Owned = Pick<Inode, 'mode' | 'uid' | 'gid' | 'atime' | 'mtime'>;
+export type SettableAttributes = Pick<Inode, 'mode' | 'uid' | 'gid' | 'atime' | 'mtime'>;
 
 /**
  * A disk whose unsynced changes a power loss can undo (see `UnsyncedChanges`). Changes never become durable with time
@@ -53,7 +53,8 @@ export class VolatileDisk {
 
   /** `objects` is an empty directory for the files' contents. */
   constructor(objects: string, random: RandomStream, fileSystem: FileSystemKind = 'ext4') {
-    // The real kernel keeps its cached pages after a failed sync, so old data reappears only after a power loss.
+    // `revertsOnError` is off because the real kernel keeps its cached pages after a failed sync. Old data reappears
+    // only after a power loss.
     const rules = {
       ...DURABILITY[fileSystem],
       journalEvery: Infinity,
@@ -140,20 +141,23 @@ export class VolatileDisk {
     }
   }
 
-  setAttributes(inode: Inode, change: Partial<Owned>): void {
+  setAttributes(inode: Inode, change: Partial<SettableAttributes>): void {
     const { mode, uid, gid, atime, mtime } = inode;
     const undo = () => Object.assign(inode, { mode, uid, gid, atime, mtime });
     this.addName(this.unsynced.stamp(), inode, { folder: null, undo });
     Object.assign(inode, change, { ctime: timeNow() });
   }
 
-  /** Returns the number of bytes that fit. Throws a `FileSystemError` when the disk is full or fails. */
+  /**
+   * Writes as many bytes as fit, and returns their number. Throws a `FileSystemError` if the disk is full or an I/O
+   * error is injected.
+   */
   write(inode: Inode, bytes: Buffer, at: number): number {
-    const fitting = this.space.admit(inode, inode.data!.size, at, bytes.length);
-    if (this.space.fails(bytes.length, fitting)) throw new FileSystemError('ENOSPC');
+    const fittingBytes = this.space.admit(inode, inode.data!.size, at, bytes.length);
+    if (this.space.fails(bytes.length, fittingBytes)) throw new FileSystemError('ENOSPC');
     if (this.fails()) throw new FileSystemError('EIO');
-    this.addData(inode, writeBytes(inode.data!, bytes.subarray(0, fitting), at));
-    return fitting;
+    this.addData(inode, writeBytes(inode.data!, bytes.subarray(0, fittingBytes), at));
+    return fittingBytes;
   }
 
   /** Reserves blocks, as `fallocate` does. Throws a `FileSystemError` if the disk is full. */
@@ -240,15 +244,15 @@ export class VolatileDisk {
 
   /** Lists the regular files, sorted by path. */
   files(): { readonly file: string; readonly inode: Inode }[] {
-    const found: { file: string; inode: Inode }[] = [];
+    const files: { file: string; inode: Inode }[] = [];
     const walk = (directory: Inode, path: string): void => {
       for (const [name, inode] of directory.entries!) {
         if (isDirectory(inode)) walk(inode, `${path}${name}/`);
-        else if (inode.data !== null) found.push({ file: path + name, inode });
+        else if (inode.data !== null) files.push({ file: path + name, inode });
       }
     };
     walk(this.root, '');
-    return found.sort((a, b) => (a.file < b.file ? -1 : 1));
+    return files.sort((a, b) => (a.file < b.file ? -1 : 1));
   }
 
   private addData(inode: Inode, change: DataChange): void {

@@ -15,7 +15,7 @@ import type { NodeClock } from '../clock/clock.ts';
 import type { NodeDisk } from '../disk/disk.ts';
 import type { Testbed } from '../testbed.ts';
 
-/** A run that faults can hit: the cluster of a spec test, or the hosts of a function test. */
+/** The target of fault injection: the cluster of a spec test, or the hosts of a function test. */
 export interface FaultTarget {
   readonly testbed: Testbed;
   readonly cluster: FaultyProcesses;
@@ -26,7 +26,7 @@ export interface FaultTarget {
   readonly maintainer?: Maintainer | undefined;
   clock(node: NodeId): NodeClock;
   disk(node: NodeId): NodeDisk;
-  /** Absent if no node can lie. */
+  /** Makes a node Byzantine, or honest again if `policy` is null. Absent if the deployment does not support that. */
   lie?(node: NodeId, policy: LiePolicy | null): Promise<void>;
   stopLies?(): Promise<void>;
   resumeAll(): Promise<unknown>;

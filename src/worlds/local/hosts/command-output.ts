@@ -20,7 +20,7 @@ export class CommandOutput {
 
   /** Returns the command's result and appends its output to `log`. `exit` is null if a fault killed the command. */
   end(name: string, host: string, exit: UnexpectedExit | null, log: string): CommandEnd {
-    const [stdout = '', stderr = ''] = this.files.map(textOf);
+    const [stdout = '', stderr = ''] = this.files.map(readIfExists);
     appendFileSync(log, stdout + stderr);
     if (exit === null) return { error: `${name} ${KILLED_WITH} ${host}`, exitCode: null, stdout, stderr };
     const { code, signal } = exit;
@@ -31,7 +31,7 @@ export class CommandOutput {
   }
 }
 
-function textOf(file: string): string {
+function readIfExists(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

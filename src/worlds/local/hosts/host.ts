@@ -29,11 +29,11 @@ export class LocalHost {
   clock: NodeClock | null = null;
   disk: NodeDisk | null = null;
   readonly instances: ProcessInstance[] = [];
-  /** The target of process faults, which hit all of the host's programs together. */
+  /** Process faults apply to all of a host's programs together, so the host is its own process group. */
   readonly processes = this;
   private readonly options: LocalHostOptions;
   private provisioned: Promise<void> | null = null;
-  private readonly projects = new Map<string, Promise<readonly Mount[]>>();
+  private readonly projectMounts = new Map<string, Promise<readonly Mount[]>>();
 
   constructor(options: LocalHostOptions) {
     this.options = options;
@@ -51,14 +51,14 @@ export class LocalHost {
 
   /** The combined output of the host's programs. */
   get output(): string {
-    return lastByName(this.instances)
-      .map(({ log }) => textOf(log.file))
+    return latestByName(this.instances)
+      .map(({ log }) => readIfExists(log.file))
       .join('');
   }
 
   /** The last lines of output of each program since its latest start. */
   get lastLines(): string[] {
-    return lastByName(this.instances).flatMap(({ processes, name }) => processes.lastLines(name));
+    return latestByName(this.instances).flatMap(({ processes, name }) => processes.lastLines(name));
   }
 
   /** Creates the host's disk and clock on the first call. */
@@ -87,10 +87,10 @@ export class LocalHost {
 
   /** Copies a project to the host, once. Returns the mounts that put the copy at the project's original path. */
   projectAt(root: string): Promise<readonly Mount[]> {
-    let mounts = this.projects.get(root);
+    let mounts = this.projectMounts.get(root);
     if (mounts === undefined) {
-      mounts = this.copy(root, join(this.site.data, `project-${this.projects.size + 1}`));
-      this.projects.set(root, mounts);
+      mounts = this.copy(root, join(this.site.data, `project-${this.projectMounts.size + 1}`));
+      this.projectMounts.set(root, mounts);
     }
     return mounts;
   }
@@ -135,7 +135,7 @@ export class LocalHost {
 
   /** Like `ready`, but rejects if a program has already been killed or has exited with an error. */
   async stillReady(): Promise<void> {
-    for (const { whyOver } of lastByName(this.instances.filter(({ isCommand }) => !isCommand)))
+    for (const { whyOver } of latestByName(this.instances.filter(({ isCommand }) => !isCommand)))
       if (whyOver !== null) throw new Error(`${this.id} is ${NOT_READY}: ${whyOver}`);
     await this.ready();
   }
@@ -151,11 +151,11 @@ export class LocalHost {
 }
 
 /** Returns the latest instance of each name. Instances with the same name share a log. */
-function lastByName(instances: readonly ProcessInstance[]): ProcessInstance[] {
+function latestByName(instances: readonly ProcessInstance[]): ProcessInstance[] {
   return [...new Map(instances.map((instance) => [instance.name, instance])).values()];
 }
 
-function textOf(file: string): string {
+function readIfExists(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

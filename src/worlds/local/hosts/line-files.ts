@@ -8,21 +8,21 @@ import { OverwrittenFile } from './overwritten-file.ts';
 
 const BUFFER_BYTES = 64 * 1024;
 
-/** The files through which one program sends lines to its test. */
+/** The files through which one program sends messages to its test, one JSON object per line. */
 interface ProgramFiles {
   /** A named pipe. Unlike a regular file, it loses nothing when a process reopens it without O_APPEND. */
   readonly pipe: number;
   /** Reads the pipe as soon as something is written. */
   readonly socket: Socket;
   /** Lines that `socket` has read and `take` has not yet returned. */
-  readonly read: string[];
+  readonly buffered: string[];
   readonly lines: JsonLines;
   readonly antithesis: OverwrittenFile;
 }
 
 /**
- * Collects the lines that programs in any language write for their test. Each program has its own files, which identify
- * the sender.
+ * Collects the JSON lines that programs in any language write to report to their test. Each program has its own files,
+ * which identify the sender.
  */
 export class LineFiles {
   private readonly folder: string;
@@ -46,29 +46,35 @@ export class LineFiles {
 
   /** Creates a program's files, and returns the environment variables that name them. */
   add(program: string): Readonly<Record<string, string>> {
-    const [path, other] = [join(this.folder, program), join(this.folder, `${program}-antithesis`)];
+    const [path, antithesisPath] = [join(this.folder, program), join(this.folder, `${program}-antithesis`)];
     if (this.libc.mkfifo(path, 0o666) !== 0) throw new Error(`no named pipe can be made at ${path}`);
     // Programs may run as different users.
     chmodSync(path, 0o666);
     // With O_RDWR, the open does not block and the pipe always has a reader.
     const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
     const lines = new JsonLines();
-    const read: string[] = [];
+    const buffered: string[] = [];
     const socket = new Socket({ fd: pipe, readable: true, writable: false });
-    socket.on('data', (piece) => {
-      read.push(...lines.add(piece));
+    socket.on('data', (chunk) => {
+      buffered.push(...lines.add(chunk));
       this.onChange();
     });
     socket.unref();
-    this.programs.set(program, { pipe, socket, read, lines, antithesis: new OverwrittenFile(other) });
-    return { [LINES_TO]: path, [ANTITHESIS_LINES_TO]: other };
+    this.programs.set(program, {
+      pipe,
+      socket,
+      buffered,
+      lines,
+      antithesis: new OverwrittenFile(antithesisPath),
+    });
+    return { [LINES_TO]: path, [ANTITHESIS_LINES_TO]: antithesisPath };
   }
 
   /** Returns the lines written since the last call. */
   take(): { readonly program: string; readonly line: string }[] {
-    return [...this.programs].flatMap(([program, { pipe, read, lines, antithesis }]) => {
-      const written = read.splice(0);
-      for (const piece of this.read(pipe)) written.push(...lines.add(piece));
+    return [...this.programs].flatMap(([program, { pipe, buffered, lines, antithesis }]) => {
+      const written = buffered.splice(0);
+      for (const chunk of this.drain(pipe)) written.push(...lines.add(chunk));
       if (this.exited.delete(program)) written.push(...lines.end());
       return [...written, ...antithesis.take()].map((line) => ({ program, line }));
     });
@@ -91,7 +97,7 @@ export class LineFiles {
   }
 
   /** Drains a pipe. Each chunk is valid only until the next is read. */
-  private *read(pipe: number): Iterable<Uint8Array> {
+  private *drain(pipe: number): Iterable<Uint8Array> {
     for (;;) {
       try {
         yield this.bytes.subarray(0, readSync(pipe, this.bytes));

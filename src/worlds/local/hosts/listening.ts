@@ -3,14 +3,14 @@ import { isAtWork, processStat } from '../../../core/runtime/process-stat.ts';
 import { usageOf } from '../process/process-table.ts';
 
 /** Socket states in /proc/net: TCP LISTEN, and UDP without a peer. */
-const LISTENS = { tcp: '0A', tcp6: '0A', udp: '07', udp6: '07' } as const;
+const LISTENING_STATES = { tcp: '0A', tcp6: '0A', udp: '07', udp6: '07' } as const;
 
 /** Whether any of these processes, which share a network namespace, has a listening TCP or unconnected UDP socket. */
 export function isListening(pids: readonly number[]): boolean {
   const [first] = pids;
   if (first === undefined) return false;
-  const waiting = new Set(
-    Object.entries(LISTENS).flatMap(([protocol, state]) =>
+  const listeningSockets = new Set(
+    Object.entries(LISTENING_STATES).flatMap(([protocol, state]) =>
       read(`/proc/${first}/net/${protocol}`)
         .split('\n')
         .slice(1)
@@ -19,7 +19,10 @@ export function isListening(pids: readonly number[]): boolean {
         .map((fields) => `socket:[${fields[9]}]`),
     ),
   );
-  return waiting.size > 0 && pids.some((pid) => filesOf(pid).some((file) => waiting.has(file)));
+  return (
+    listeningSockets.size > 0 &&
+    pids.some((pid) => openFilesOf(pid).some((file) => listeningSockets.has(file)))
+  );
 }
 
 /** A sample of process activity, taken at `at` ms. */
@@ -42,21 +45,22 @@ export class IdleDetector {
    * Takes another sample. Returns true if the processes were idle for one second, or nearly idle for five, like workers
    * that poll for jobs.
    */
-  has(pids: readonly number[]): boolean {
+  sample(pids: readonly number[]): boolean {
     const cpu = pids.reduce((sum, pid) => sum + (usageOf(pid)?.cpu ?? 0), 0);
     this.samples.push({ at: Date.now(), cpu, isBusy: pids.some(isBusy) });
-    return this.wasFor(1_000, { busy: 0, cpu: 0 }) || this.wasFor(5_000, { busy: 0.5, cpu: 0.1 });
+    return this.stayedWithin(1_000, { busy: 0, cpu: 0 }) || this.stayedWithin(5_000, { busy: 0.5, cpu: 0.1 });
   }
 
   /** Whether, over the last `ms`, the fraction of busy samples and the CPU utilization stayed within `limits`. */
-  private wasFor(ms: number, limits: { readonly busy: number; readonly cpu: number }): boolean {
+  private stayedWithin(ms: number, limits: { readonly busy: number; readonly cpu: number }): boolean {
     const last = this.samples.at(-1)!;
     const first = this.samples.findLastIndex(({ at }) => at <= last.at - ms);
     if (first < 0) return false;
     const samples = this.samples.slice(first);
-    const used = Math.abs(last.cpu - samples[0]!.cpu) / ((last.at - samples[0]!.at) / 1e3);
+    const utilization = Math.abs(last.cpu - samples[0]!.cpu) / ((last.at - samples[0]!.at) / 1e3);
     return (
-      used <= limits.cpu && samples.filter((sample) => sample.isBusy).length <= limits.busy * samples.length
+      utilization <= limits.cpu &&
+      samples.filter((sample) => sample.isBusy).length <= limits.busy * samples.length
     );
   }
 }
@@ -65,7 +69,7 @@ function isBusy(pid: number): boolean {
   return isAtWork(processStat(pid));
 }
 
-function filesOf(pid: number): string[] {
+function openFilesOf(pid: number): string[] {
   try {
     return readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
       try {

@@ -20,8 +20,8 @@ export class MessageFile {
   readonly file: string;
   private readonly descriptor: number;
   private readonly bytes = Buffer.alloc(BUFFER_BYTES);
-  private at = 0;
-  private rest = '';
+  private offset = 0;
+  private partialLine = '';
 
   constructor(file: string) {
     this.file = file;
@@ -32,17 +32,17 @@ export class MessageFile {
 
   /** Returns the messages written since the last call. */
   take(): MessageLine[] {
-    let text = this.rest;
+    let text = this.partialLine;
     for (;;) {
-      const length = readSync(this.descriptor, this.bytes, 0, BUFFER_BYTES, this.at);
+      const length = readSync(this.descriptor, this.bytes, 0, BUFFER_BYTES, this.offset);
       if (length === 0) break;
-      this.at += length;
+      this.offset += length;
       text += this.bytes.toString('latin1', 0, length);
     }
-    if (text === this.rest) return [];
+    if (text === this.partialLine) return [];
     const lines = text.split('\n');
-    this.rest = lines.pop()!;
-    return lines.flatMap((line) => parsed(Buffer.from(line, 'latin1').toString()));
+    this.partialLine = lines.pop()!;
+    return lines.flatMap((line) => parseLine(Buffer.from(line, 'latin1').toString()));
   }
 
   close(): void {
@@ -50,7 +50,7 @@ export class MessageFile {
   }
 }
 
-function parsed(line: string): MessageLine[] {
+function parseLine(line: string): MessageLine[] {
   try {
     return [JSON.parse(line)];
   } catch {

@@ -13,7 +13,7 @@ export class OverwrittenFile {
   private readonly path: string;
   private readonly seen = new Set<string>();
   /** The mtime at the last read, if it was old enough that any later write must change it; otherwise null. */
-  private settled: number | null = null;
+  private stableMtime: number | null = null;
 
   constructor(path: string) {
     this.path = path;
@@ -25,8 +25,8 @@ export class OverwrittenFile {
   take(): string[] {
     const mtimeMs = statSync(this.path, { throwIfNoEntry: false })?.mtimeMs;
     // A program may have removed it.
-    if (mtimeMs === undefined || mtimeMs === this.settled) return [];
-    this.settled = Date.now() - mtimeMs > MTIME_GRANULARITY_MS ? mtimeMs : null;
+    if (mtimeMs === undefined || mtimeMs === this.stableMtime) return [];
+    this.stableMtime = Date.now() - mtimeMs > MTIME_GRANULARITY_MS ? mtimeMs : null;
     // A process that keeps writing after the file was truncated leaves NUL bytes before its text.
     const lines = readFileSync(this.path, 'utf8').replaceAll('\0', '').split('\n');
     // Drop the last line, which is unterminated.
@@ -39,7 +39,7 @@ export class OverwrittenFile {
   private isNew(line: string): boolean {
     if (line === '' || this.seen.has(line)) return false;
     // Skip the tail of a known line whose start was overwritten.
-    if (!isJson(line) && [...this.seen].some((known) => known.endsWith(line))) return false;
+    if (!isJson(line) && [...this.seen].some((seenLine) => seenLine.endsWith(line))) return false;
     this.seen.add(line);
     return true;
   }

@@ -50,7 +50,7 @@ export class ProcessInstance {
   /** Resolves with the result, if the program is a command. */
   readonly ended: Promise<CommandEnd>;
   private end!: (exit: UnexpectedExit | null) => void;
-  private waiting = 0;
+  private readyWaiters = 0;
 
   constructor(options: ProcessInstanceOptions) {
     this.options = options;
@@ -73,7 +73,7 @@ export class ProcessInstance {
       onExit: (exit) => {
         this.exit = exit;
         this.end(exit);
-        options.onEnd(exit, this.waiting > 0 || this.isCommand);
+        options.onEnd(exit, this.readyWaiters > 0 || this.isCommand);
       },
     });
   }
@@ -86,7 +86,7 @@ export class ProcessInstance {
     return this.options.program.name;
   }
 
-  /** Why the program stopped abnormally. Null if it is running or exited with status 0. */
+  /** Describes why the program stopped abnormally. Null if it is running or exited with status 0. */
   get whyOver(): string | null {
     if (this.isKilled) return `${this.name} was killed`;
     return this.exit === null || this.exit.code === 0 ? null : describeExit(this.exit);
@@ -95,14 +95,14 @@ export class ProcessInstance {
   start(): void {
     const { site, program, mounts } = this.options;
     const { name, env = {}, project, user } = program;
-    const own = program.command(site);
-    const command = this.output?.of(own) ?? own;
+    const programCommand = program.command(site);
+    const command = this.output?.of(programCommand) ?? programCommand;
     this.exit = null;
     this.isKilled = false;
     this.log.markStart();
     const folder = project?.folder ?? (program.runsInData ? site.data : site.home);
-    const whole = user === undefined ? inOwnNamespaces(command, site, mounts, folder) : command;
-    this.processes.start([{ name, env, command: whole }]);
+    const wrapped = user === undefined ? inOwnNamespaces(command, site, mounts, folder) : command;
+    this.processes.start([{ name, env, command: wrapped }]);
   }
 
   async kill(): Promise<boolean> {
@@ -115,11 +115,11 @@ export class ProcessInstance {
 
   /** Resolves when the program is ready or has been killed. Rejects if it fails first. */
   async ready(): Promise<void> {
-    this.waiting++;
+    this.readyWaiters++;
     try {
       await this.untilReady();
     } finally {
-      this.waiting--;
+      this.readyWaiters--;
     }
   }
 
@@ -132,7 +132,7 @@ export class ProcessInstance {
     const { site, program } = this.options;
     const { ready, readyWithin = READY_TIMEOUT_MS } = program;
     const deadline = new Deadline(readyWithin);
-    let answer = '';
+    let lastResult = '';
     const idle = new IdleDetector();
     while (!this.isKilled) {
       if (this.exit !== null) {
@@ -140,21 +140,21 @@ export class ProcessInstance {
         throw new Error(`${site.id}: ${describeExit(this.exit, BEFORE_READY)}`);
       }
       if (typeof ready === 'function') {
-        answer = await ready(site, (command) => this.processes.run(command)).then(
+        lastResult = await ready(site, (command) => this.processes.run(command)).then(
           String,
           (error: Error) => error.message,
         );
-        if (answer === 'true') return;
+        if (lastResult === 'true') return;
       } else if (ready !== undefined) {
         if (this.log.sinceStart().includes(ready)) return;
       } else {
         // Find the processes by their mark, because the cgroup may be shared by the whole host.
         const pids = processesMarked(`${PROGRAM_MARK}=${this.options.mark}`);
-        if (isListening(pids) || idle.has(pids)) return;
+        if (isListening(pids) || idle.sample(pids)) return;
       }
       if (deadline.isOver)
         throw new Error(
-          `${program.name} on ${site.id} was ${NOT_READY} within ${readyWithin / 1e3} s${answer === '' ? '' : `: ${answer}`}`,
+          `${program.name} on ${site.id} was ${NOT_READY} within ${readyWithin / 1e3} s${lastResult === '' ? '' : `: ${lastResult}`}`,
         );
       await sleep(POLL_INTERVAL_MS);
     }

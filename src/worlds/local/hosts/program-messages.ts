@@ -47,7 +47,7 @@ export class ProgramMessages {
   /** Keyed by mark. */
   private readonly programs = new Map<string, StartedProgram>();
   /** Time of the last poll for lines. */
-  private looked: Nanos = 0;
+  private lastPollAt: Nanos = 0;
 
   constructor(options: Options) {
     const { folder, libc, onLines } = options;
@@ -68,11 +68,11 @@ export class ProgramMessages {
 
   /** Returns the messages, then the lines, that arrived since the last call, each in order. */
   take(): (ProgramMessage | ProgramLine)[] {
-    const { options, looked: since } = this;
+    const { options, lastPollAt: since } = this;
     const messages = this.file.take().map(({ program, at, what }) => {
       return { program: this.programs.get(program)!, at: at - options.began, message: what };
     });
-    this.looked = options.now();
+    this.lastPollAt = options.now();
     const lines = this.lines.take();
     const at = options.now();
     return [
@@ -84,8 +84,8 @@ export class ProgramMessages {
   /**
    * Marks one program, or all programs of a host, as exited, which flushes unterminated lines. Returns those programs.
    */
-  end(of: NodeId | StartedProgram): StartedProgram[] {
-    const ended = [...this.programs].filter(([, program]) => program === of || program.host === of);
+  end(target: NodeId | StartedProgram): StartedProgram[] {
+    const ended = [...this.programs].filter(([, program]) => program === target || program.host === target);
     for (const [mark] of ended) this.lines.end(mark);
     return ended.map(([, program]) => program);
   }

@@ -2,10 +2,10 @@ import { copyFile, mkdir, readdir, readlink, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** This directory is large and programs do not modify it, so it is shared instead of copied. */
-const SHARED = 'node_modules';
+const SHARED_DIRECTORY = 'node_modules';
 
 /** Tool directories that programs do not need. */
-const LEFT_OUT = ['.git', '.momus'];
+const EXCLUDED = ['.git', '.momus'];
 
 /**
  * Copies a project to a host's disk, where programs can safely write. Returns the relative paths of the shared
@@ -22,8 +22,8 @@ async function copyFolder(from: string, to: string, subpath: string, shared: str
   for (const entry of await readdir(join(from, subpath), { withFileTypes: true })) {
     const path = join(subpath, entry.name);
     const [source, target] = [join(from, path), join(to, path)];
-    if (LEFT_OUT.includes(entry.name)) continue;
-    if (entry.name === SHARED) {
+    if (EXCLUDED.includes(entry.name)) continue;
+    if (entry.name === SHARED_DIRECTORY) {
       await mkdir(target);
       shared.push(path);
     } else if (entry.isDirectory()) await copyFolder(from, to, path, shared);

@@ -5,21 +5,21 @@ import type { Observation } from '../../../core/world/world.ts';
 import type { HostProgram } from './program.ts';
 import type { StartedProgram } from './program-messages.ts';
 
-/** Options of the Linux host provider. `Asked` is the type with which a test describes a program to start. */
-export interface LinuxProviderOptions<Asked> {
+/** Options of the Linux host provider. `ProgramSpec` is the type with which a test describes a program to start. */
+export interface LinuxProviderOptions<ProgramSpec> {
   readonly random: RandomStream;
   readonly fileSystem?: FileSystemKind | undefined;
   /** The host that represents this process. */
   readonly self: NodeId;
   /**
-   * Returns the host on whose behalf the current code runs, or undefined for `self`. A test's functions run in this
-   * process for several hosts.
+   * Returns the host that the currently running code belongs to, or undefined for `self`. A test can run functions for
+   * several hosts in this one process.
    */
   here(): NodeId | undefined;
   /** Directory for logs, or null to discard them. */
   readonly folder: string | null;
   /** Resolves a program description. Throws a `UsageError` if the program does not exist. */
-  programFor(asked: Asked): HostProgram;
+  programFor(spec: ProgramSpec): HostProgram;
   /** Called when a fault kills a host's programs. */
   onKilled(host: NodeId): void;
   /** Called when programs have written lines, which the provider's `messages` returns. */

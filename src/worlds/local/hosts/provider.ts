@@ -29,7 +29,7 @@ import { ProcessInstance } from './process-instance.ts';
 import type { HostProgram } from './program.ts';
 import { type ProgramLine, type ProgramMessage, ProgramMessages } from './program-messages.ts';
 import type { LinuxProviderOptions } from './provider-options.ts';
-import { closeSockets, leave, networkAt, openSocketsIn } from './sockets.ts';
+import { closeNetwork, closeSockets, networkAt, openSocketsIn } from './sockets.ts';
 import { hostsFileOf } from './surroundings.ts';
 
 /** Maximum number of hosts in a run. */
@@ -40,9 +40,9 @@ const MAX_HOSTS = 64;
  * clock with its first program. Throws a `UsageError` if the machine lacks support. `stop` releases the run's
  * resources; after a crash, `undo` does.
  */
-export async function linuxProvider<Asked>(
-  options: LinuxProviderOptions<Asked>,
-): Promise<LinuxProvider<Asked>> {
+export async function linuxProvider<ProgramSpec>(
+  options: LinuxProviderOptions<ProgramSpec>,
+): Promise<LinuxProvider<ProgramSpec>> {
   const support = linuxSupport();
   if (support !== true) throw new UsageError(`the linux world: ${support}`);
   const [lease, libc, clocks] = [await beginRun(), await loadLibc(), await clockSupport()];
@@ -50,7 +50,7 @@ export async function linuxProvider<Asked>(
   return new LinuxProvider(lease, { libc, clocks, devices }, options);
 }
 
-/** Parts of this machine that the hosts use. */
+/** The machine resources that the hosts use. */
 interface Resources {
   readonly libc: Libc;
   readonly clocks: Awaited<ReturnType<typeof clockSupport>>;
@@ -58,7 +58,7 @@ interface Resources {
 }
 
 /** Manages the hosts of one run, their programs and their faults. Create it with `linuxProvider`. */
-export class LinuxProvider<Asked> implements FaultTarget {
+export class LinuxProvider<ProgramSpec> implements FaultTarget {
   readonly kind = 'linux';
   readonly names: NodeId[] = [];
   readonly testbed: Testbed;
@@ -69,7 +69,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     start: async (node) => this.restart(this.host(node)),
   };
   private readonly lease: Lease;
-  private readonly options: LinuxProviderOptions<Asked>;
+  private readonly options: LinuxProviderOptions<ProgramSpec>;
   private readonly clocks: true | string;
   private readonly hosts = new Map<NodeId, LocalHost>();
   private readonly logs: string;
@@ -77,7 +77,11 @@ export class LinuxProvider<Asked> implements FaultTarget {
   private readonly programs: ProgramMessages;
   private stopping: Promise<Readonly<Record<string, number>>> | null = null;
 
-  constructor(lease: Lease, { libc, clocks, devices }: Resources, options: LinuxProviderOptions<Asked>) {
+  constructor(
+    lease: Lease,
+    { libc, clocks, devices }: Resources,
+    options: LinuxProviderOptions<ProgramSpec>,
+  ) {
     this.lease = lease;
     this.options = options;
     this.clocks = typeof clocks === 'string' ? clocks : true;
@@ -152,8 +156,8 @@ export class LinuxProvider<Asked> implements FaultTarget {
   }
 
   lastLines(): Readonly<Record<NodeId, readonly string[]>> {
-    const all = [...this.hosts].map(([name, host]) => [name, host.lastLines] as const);
-    return Object.fromEntries(all.filter(([, lines]) => lines.length > 0));
+    const entries = [...this.hosts].map(([name, host]) => [name, host.lastLines] as const);
+    return Object.fromEntries(entries.filter(([, lines]) => lines.length > 0));
   }
 
   /** Returns the messages and lines that programs have sent since the last call. */
@@ -161,44 +165,45 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return this.programs.take();
   }
 
-  start(name: NodeId, asked: Asked): Promise<void> {
-    return this.run(name, this.options.programFor(asked));
+  start(name: NodeId, spec: ProgramSpec): Promise<void> {
+    return this.run(name, this.options.programFor(spec));
   }
 
   /** Starts a program and resolves when it is ready. */
   async run(name: NodeId, program: HostProgram): Promise<void> {
-    const instance = await this.begin(name, program);
+    const instance = await this.launch(name, program);
     await instance.ready();
   }
 
   /** Runs a command to completion, alongside the host's other programs. */
   async runToEnd(name: NodeId, program: HostProgram): Promise<CommandEnd> {
-    const instance = await this.begin(name, { ...program, isCommand: true });
+    const instance = await this.launch(name, { ...program, isCommand: true });
     return instance.ended;
   }
 
-  private async begin(name: NodeId, program: HostProgram): Promise<ProcessInstance> {
+  private async launch(name: NodeId, program: HostProgram): Promise<ProcessInstance> {
     const host = this.host(name);
     await host.provision();
     const project = program.project === undefined ? [] : await host.projectAt(program.project.root);
-    const key = `${slotOf(host.site.number)}-${this.programs.count + 1}`;
+    const mark = `${slotOf(host.site.number)}-${this.programs.count + 1}`;
     const started = { host: name, name: program.name };
-    const messages = this.programs.add(key, started);
+    const messages = this.programs.add(mark, started);
     const instance = new ProcessInstance({
       site: host.site,
       program,
       logs: join(this.logs, name),
       mounts: [{ from: hostsFileOf(folderOf(this.lease)), at: '/etc/hosts' }, ...project],
-      group: groupOf(this.lease, key, host.site.number),
+      group: groupOf(this.lease, mark, host.site.number),
       namespace: namespaceOf(this.lease, host.site.number),
       environment: { ...marksOf(this.lease), ...messages },
-      mark: key,
+      mark,
       onEnd: (exit, isAwaited) => {
         this.programs.end(started);
         this.options.onProgramOver(started, 'its program has ended');
         // A command may leave child processes behind that still write.
-        if (instance.isCommand && instance.processes.pids().length === 0) this.programs.remove(key);
+        if (instance.isCommand && instance.processes.pids().length === 0) this.programs.remove(mark);
         this.reportExit(name, exit, isAwaited);
+        // A program that crashed under a disk fault counts as killed, so that healing restarts it.
         instance.isKilled ||= exit.code !== 0 && !isAwaited && this.diskFaults.of(name) !== undefined;
       },
     });
@@ -228,7 +233,10 @@ export class LinuxProvider<Asked> implements FaultTarget {
     this.options.observe({ f: 'note', value: text });
   }
 
-  /** Records that programs on a host, or on all hosts, find Antithesis's stub library. Only the tracer can replace it. */
+  /**
+   * Records that programs on `node`, or on all hosts, load Antithesis's stub library. This world cannot replace that
+   * library; only the tracer can.
+   */
   noteSdkStub(node?: NodeId): void {
     this.options.observe({ f: SDK_STUB, node, value: ANTITHESIS_LIBRARY });
   }
@@ -303,14 +311,14 @@ export class LinuxProvider<Asked> implements FaultTarget {
         return hosts.map((host) => host.kill());
       },
       beforeRelease: () => {
-        for (const { network } of hosts) leave(network);
+        for (const { network } of hosts) closeNetwork(network);
         this.programs.close();
       },
     });
     return counts;
   }
 
-  /** The switch's name for a host. The switch starts before the test has named its hosts. */
+  /** Returns the switch's name for a host. The switch starts before the test names its hosts, so it uses numbered slots. */
   private slotOf(name: NodeId): NodeId {
     return name === this.options.self ? CLIENTS : slotOf(this.host(name).site.number);
   }
@@ -320,10 +328,10 @@ export class LinuxProvider<Asked> implements FaultTarget {
     host.start();
   }
 
-  private deviceOf<K extends 'clock' | 'disk'>(name: NodeId, what: K): NonNullable<LocalHost[K]> {
-    const part = this.host(name)[what];
-    if (part === null) throw new Error(`${name} has no ${what}: nothing was started there`);
-    return part as NonNullable<LocalHost[K]>;
+  private deviceOf<K extends 'clock' | 'disk'>(name: NodeId, kind: K): NonNullable<LocalHost[K]> {
+    const device = this.host(name)[kind];
+    if (device === null) throw new Error(`${name} has no ${kind}: nothing was started there`);
+    return device as NonNullable<LocalHost[K]>;
   }
 
   private host(name: NodeId): LocalHost {

@@ -24,31 +24,31 @@ export interface Network {
 
 /** Returns the network of the currently running code, or undefined for this process's own. */
 let currentNetwork: () => Network | undefined = () => undefined;
-let arePatched = false;
+let isPatched = false;
 
 /**
- * Patches this thread's sockets so that each is created in the network that `now` returns. The thread enters that
+ * Patches this thread's sockets so that each is created in the network that `getNetwork` returns. The thread enters that
  * namespace briefly with setns(2), and the socket stays there regardless of which code uses it later.
  */
-export function openSocketsIn(now: typeof currentNetwork, libc: Libc): void {
-  currentNetwork = now;
-  if (arePatched) return;
-  arePatched = true;
-  const home = openSync('/proc/thread-self/ns/net', 'r');
+export function openSocketsIn(getNetwork: typeof currentNetwork, libc: Libc): void {
+  currentNetwork = getNetwork;
+  if (isPatched) return;
+  isPatched = true;
+  const originalNamespace = openSync('/proc/thread-self/ns/net', 'r');
   for (const prototype of [tcpHandle(), udpHandle()])
     for (const name of SOCKET_CREATORS) {
-      const make = prototype[name];
-      if (make === undefined) continue;
+      const original = prototype[name];
+      if (original === undefined) continue;
       prototype[name] = function (...args) {
         const network = currentNetwork();
-        if (network === undefined) return make.apply(this, args);
+        if (network === undefined) return original.apply(this, args);
         network.sockets.add(new WeakRef(this));
         if (libc.setns(network.descriptor, CLONE_NEWNET) !== 0)
           throw new Error('this process may not enter the network of a host');
         try {
-          return make.apply(this, args);
+          return original.apply(this, args);
         } finally {
-          libc.setns(home, CLONE_NEWNET);
+          libc.setns(originalNamespace, CLONE_NEWNET);
         }
       };
     }
@@ -64,7 +64,7 @@ export function closeSockets({ sockets }: Network): void {
   sockets.clear();
 }
 
-/** The socket or server of a handle. */
+/** Returns the `Socket` or `Server` object that owns a handle. */
 function ownerOf(handle: object = {}): { destroy?(): void; close?(): void } | undefined {
   const key = Object.getOwnPropertySymbols(handle).find(({ description }) => description === 'owner_symbol');
   return key && (handle as Record<symbol, object>)[key];
@@ -74,7 +74,7 @@ export function networkAt(path: string): Network {
   return { descriptor: openSync(path, 'r'), sockets: new Set() };
 }
 
-export function leave({ descriptor }: Network): void {
+export function closeNetwork({ descriptor }: Network): void {
   closeSync(descriptor);
 }
 

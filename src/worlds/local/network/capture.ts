@@ -21,11 +21,11 @@ export class CaptureRing {
    * Positions of the oldest record and of the next one to write. Both only grow; the offset is the position modulo the
    * capacity.
    */
-  private readonly ends: Float64Array;
+  private readonly positions: Float64Array;
 
   constructor(memory = new SharedArrayBuffer(16 + CAPACITY)) {
     this.memory = memory;
-    this.ends = new Float64Array(memory, 0, 2);
+    this.positions = new Float64Array(memory, 0, 2);
     this.bytes = new Uint8Array(memory, 16);
     this.view = new DataView(memory, 16);
   }
@@ -36,9 +36,10 @@ export class CaptureRing {
     const length = Math.min(packet.length, SNAP_LENGTH);
     // Records are aligned to 4 bytes and never wrap around the end of the ring.
     const size = recordSize(length);
-    let at = this.ends[1]!;
+    let at = this.positions[1]!;
     if ((at % capacity) + size > capacity) at += capacity - (at % capacity);
-    while (at + size - this.ends[0]! > capacity) this.ends[0] = this.after(this.ends[0]!);
+    while (at + size - this.positions[0]! > capacity)
+      this.positions[0] = this.nextPosition(this.positions[0]!);
     const offset = at % capacity;
     const seconds = Math.floor(time / 1e9);
     this.view.setUint32(offset, seconds, true);
@@ -46,10 +47,10 @@ export class CaptureRing {
     this.view.setUint32(offset + 8, length, true);
     this.view.setUint32(offset + 12, packet.length, true);
     this.bytes.set(packet.subarray(0, length), offset + 16);
-    this.ends[1] = at + size;
+    this.positions[1] = at + size;
     // A zero length marks the rest of the ring as unused, in case the next record does not fit.
-    const rest = capacity - ((at + size) % capacity);
-    if (rest >= 16 && rest < recordSize(SNAP_LENGTH))
+    const remaining = capacity - ((at + size) % capacity);
+    if (remaining >= 16 && remaining < recordSize(SNAP_LENGTH))
       this.view.setUint32(((at + size) % capacity) + 8, 0, true);
   }
 
@@ -59,7 +60,7 @@ export class CaptureRing {
     try {
       writeSync(file, fileHeader());
       let packets = 0;
-      for (let at = this.ends[0]!; at < this.ends[1]!; at = this.after(at)) {
+      for (let at = this.positions[0]!; at < this.positions[1]!; at = this.nextPosition(at)) {
         const length = this.lengthAt(at);
         if (length === 0) continue;
         const offset = at % this.bytes.length;
@@ -73,7 +74,7 @@ export class CaptureRing {
   }
 
   /** Returns the position of the next record. */
-  private after(at: number): number {
+  private nextPosition(at: number): number {
     const capacity = this.bytes.length;
     const length = this.lengthAt(at);
     return length === 0 ? at + capacity - (at % capacity) : at + recordSize(length);

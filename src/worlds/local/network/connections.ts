@@ -27,7 +27,7 @@ export interface Reset {
 export class Connections {
   private readonly addresses: readonly number[];
   /** Keyed by sender, receiver and ports. */
-  private readonly ends = new Map<number, Endpoint>();
+  private readonly endpoints = new Map<number, Endpoint>();
   private readonly broken = new Set<number>();
 
   constructor(addresses: readonly number[]) {
@@ -40,28 +40,28 @@ export class Connections {
     if (segment === null) return false;
     const { fromPort, toPort, begins, expects, ends } = segment;
     const key = this.key(from, to, fromPort, toPort);
-    const other = this.key(to, from, toPort, fromPort);
+    const reverseKey = this.key(to, from, toPort, fromPort);
     if (begins && expects === null) {
       // A SYN starts a new connection on these ports.
-      this.forget(key, other);
+      this.forget(key, reverseKey);
       this.broken.delete(key);
-      this.broken.delete(other);
+      this.broken.delete(reverseKey);
     }
     if (this.broken.has(key)) return true;
-    if (begins || this.ends.has(key)) this.track(key, from, segment);
-    const isOver = ends === 'finished' && this.ends.get(other)?.finished === true;
-    if (ends === 'reset' || isOver) this.forget(key, other);
+    if (begins || this.endpoints.has(key)) this.track(key, from, segment);
+    const isOver = ends === 'finished' && this.endpoints.get(reverseKey)?.finished === true;
+    if (ends === 'reset' || isOver) this.forget(key, reverseKey);
     return false;
   }
 
-  /** Breaks all connections on the links that `isHit` selects, and returns the resets for both endpoints. */
-  break(isHit: (from: number, to: number) => boolean): Reset[] {
+  /** Breaks all connections on the links for which `shouldBreak` is true, and returns the resets for both endpoints. */
+  break(shouldBreak: (from: number, to: number) => boolean): Reset[] {
     const resets: Reset[] = [];
-    for (const [key, end] of [...this.ends]) {
-      const otherKey = this.opposite(key);
-      const other = this.ends.get(otherKey);
+    for (const [key, end] of [...this.endpoints]) {
+      const otherKey = this.reverseKeyOf(key);
+      const other = this.endpoints.get(otherKey);
       // Skip connections whose handshake is incomplete.
-      if (other === undefined || !isHit(end.host, other.host)) continue;
+      if (other === undefined || !shouldBreak(end.host, other.host)) continue;
       resets.push(...this.resetsFor(end, other), ...this.resetsFor(other, end));
       this.forget(key, otherKey);
       this.broken.add(key).add(otherKey);
@@ -70,8 +70,8 @@ export class Connections {
   }
 
   /**
-   * Builds the resets for `end`. It expects either the number that it last acknowledged, or the number after all data
-   * sent to it since.
+   * Builds the resets for the endpoint `end`. It may expect either the sequence number that it last acknowledged or the
+   * number after all data sent to it since, so this returns an RST for each.
    */
   private resetsFor(end: Endpoint, other: Endpoint): Reset[] {
     const from = { address: this.addresses[other.host]!, port: other.port };
@@ -81,26 +81,26 @@ export class Connections {
   }
 
   private track(key: number, host: number, { fromPort, end, expects, ends }: Segment): void {
-    const known = this.ends.get(key);
-    if (known === undefined) {
-      this.ends.set(key, { host, port: fromPort, sent: end, expects, finished: false });
+    const endpoint = this.endpoints.get(key);
+    if (endpoint === undefined) {
+      this.endpoints.set(key, { host, port: fromPort, sent: end, expects, finished: false });
       return;
     }
     // Ignore retransmissions. The comparison is modulo 2^32.
-    if (((end - known.sent) | 0) > 0) known.sent = end;
-    known.expects = expects ?? known.expects;
-    known.finished ||= ends === 'finished';
+    if (((end - endpoint.sent) | 0) > 0) endpoint.sent = end;
+    endpoint.expects = expects ?? endpoint.expects;
+    endpoint.finished ||= ends === 'finished';
   }
 
   private forget(...keys: readonly number[]): void {
-    for (const key of keys) this.ends.delete(key);
+    for (const key of keys) this.endpoints.delete(key);
   }
 
   private key(from: number, to: number, fromPort: number, toPort: number): number {
     return ((from * this.addresses.length + to) * 0x1_0000 + fromPort) * 0x1_0000 + toPort;
   }
 
-  private opposite(key: number): number {
+  private reverseKeyOf(key: number): number {
     const toPort = key % 0x1_0000;
     const rest = Math.floor(key / 0x1_0000);
     const link = Math.floor(rest / 0x1_0000);

@@ -14,7 +14,7 @@ type Entry = DuePacket & { readonly order: number };
 /** A min-heap of packets in flight, ordered by arrival time and then by insertion order. */
 export class DuePackets {
   private readonly heap: Entry[] = [];
-  private added = 0;
+  private nextOrder = 0;
 
   get size(): number {
     return this.heap.length;
@@ -26,16 +26,16 @@ export class DuePackets {
   }
 
   add(packet: DuePacket): void {
-    this.insert({ ...packet, order: this.added++ });
+    this.insert({ ...packet, order: this.nextOrder++ });
   }
 
   /**
-   * Caps the arrival times on some links. `by` maps a link to its latest arrival time. Capped packets arrive in
+   * Caps the arrival times on some links. `deadlines` maps a link to its latest arrival time. Capped packets arrive in
    * insertion order.
    */
-  hasten(by: ReadonlyMap<number, number>): void {
+  hasten(deadlines: ReadonlyMap<number, number>): void {
     for (const entry of this.heap.splice(0)) {
-      const at = by.get(entry.link);
+      const at = deadlines.get(entry.link);
       this.insert(at !== undefined && entry.at > at ? { ...entry, at } : entry);
     }
   }
@@ -51,7 +51,7 @@ export class DuePackets {
     heap.push(entry);
     while (i > 0) {
       const parent = (i - 1) >> 1;
-      if (!before(entry, heap[parent]!)) break;
+      if (!isEarlier(entry, heap[parent]!)) break;
       heap[i] = heap[parent]!;
       i = parent;
     }
@@ -68,8 +68,8 @@ export class DuePackets {
     for (;;) {
       let child = 2 * i + 1;
       if (child >= heap.length) break;
-      if (child + 1 < heap.length && before(heap[child + 1]!, heap[child]!)) child++;
-      if (!before(heap[child]!, last)) break;
+      if (child + 1 < heap.length && isEarlier(heap[child + 1]!, heap[child]!)) child++;
+      if (!isEarlier(heap[child]!, last)) break;
       heap[i] = heap[child]!;
       i = child;
     }
@@ -78,6 +78,6 @@ export class DuePackets {
   }
 }
 
-function before(a: Entry, b: Entry): boolean {
+function isEarlier(a: Entry, b: Entry): boolean {
   return a.at < b.at || (a.at === b.at && a.order < b.order);
 }

@@ -25,8 +25,8 @@ export interface Devices {
  */
 export async function makeNamespaces(lease: Lease, nodes: number, libc: Libc, spare = 0): Promise<Devices> {
   const numbers = Array.from({ length: nodes }, (_, i) => i + 1);
-  const later = Array.from({ length: spare }, (_, i) => nodes + i + 1);
-  const opened = [...numbers, ...later, 0].map((number) => openTun(deviceOf(lease, number), libc));
+  const spareNumbers = Array.from({ length: spare }, (_, i) => nodes + i + 1);
+  const opened = [...numbers, ...spareNumbers, 0].map((number) => openTun(deviceOf(lease, number), libc));
   const close = () => opened.forEach(closeSync);
   const clients = deviceOf(lease, 0);
   const script = [

@@ -28,6 +28,7 @@ export interface Segment {
   readonly end: number;
   /** The acknowledgement number; null without the ACK flag, as in an initial SYN. */
   readonly expects: number | null;
+  /** Whether the SYN flag is set. */
   readonly begins: boolean;
   /** `reset` for an RST, `finished` for a FIN. */
   readonly ends: 'reset' | 'finished' | null;
@@ -35,13 +36,13 @@ export interface Segment {
 
 /** Parses a TCP segment. Returns null for other packets. */
 export function segmentIn(packet: Uint8Array): Segment | null {
-  const at = segmentOf(packet, IPPROTO_TCP, 20);
+  const at = transportOffset(packet, IPPROTO_TCP, 20);
   if (at === null) return null;
   const flags = packet[at + 13]!;
   return {
     fromPort: u16(packet, at),
     toPort: u16(packet, at + 2),
-    end: (u32(packet, at + 4) + lengthOf(packet, at)) >>> 0,
+    end: (u32(packet, at + 4) + sequenceLength(packet, at)) >>> 0,
     expects: (flags & TH_ACK) === 0 ? null : u32(packet, at + 8),
     begins: (flags & TH_SYN) !== 0,
     ends: (flags & TH_RST) !== 0 ? 'reset' : (flags & TH_FIN) !== 0 ? 'finished' : null,
@@ -67,26 +68,26 @@ export function resetWith(
 export function resets(
   packet: Uint8Array,
 ): { readonly toSender: Uint8Array; readonly toReceiver: Uint8Array | null } | null {
-  const segment = segmentOf(packet, IPPROTO_TCP, 20);
+  const segment = transportOffset(packet, IPPROTO_TCP, 20);
   if (segment === null) return null;
   const flags = packet[segment + 13]!;
   if ((flags & TH_RST) !== 0) return null;
   const [from, to] = [source(packet), destination(packet)];
   const [fromPort, toPort] = [u16(packet, segment), u16(packet, segment + 2)];
   const sequence = u32(packet, segment + 4);
-  const length = lengthOf(packet, segment);
+  const length = sequenceLength(packet, segment);
   // RFC 9293, 3.10.7.1: if the segment has an ACK, the RST uses that as its sequence number. Otherwise it acknowledges
   // the segment.
-  const acknowledges = (flags & TH_ACK) !== 0;
+  const hasAck = (flags & TH_ACK) !== 0;
   const toSender = tcpSegment(to, from, toPort, fromPort, {
-    sequence: acknowledges ? u32(packet, segment + 8) : 0,
-    acknowledgement: acknowledges ? 0 : sequence + length,
-    flags: acknowledges ? TH_RST : TH_RST | TH_ACK,
+    sequence: hasAck ? u32(packet, segment + 8) : 0,
+    acknowledgement: hasAck ? 0 : sequence + length,
+    flags: hasAck ? TH_RST : TH_RST | TH_ACK,
   });
   // The receiver accepts this RST because it has the sequence number of the dropped packet.
-  const begins = (flags & TH_SYN) !== 0 && !acknowledges;
+  const isInitialSyn = (flags & TH_SYN) !== 0 && !hasAck;
   const reset = { sequence, acknowledgement: 0, flags: TH_RST };
-  return { toSender, toReceiver: begins ? null : tcpSegment(from, to, fromPort, toPort, reset) };
+  return { toSender, toReceiver: isInitialSyn ? null : tcpSegment(from, to, fromPort, toPort, reset) };
 }
 
 /**
@@ -94,30 +95,30 @@ export function resets(
  * header bit amounts to packet loss.
  */
 export function payloadOf(packet: Uint8Array): Uint8Array {
-  const tcp = segmentOf(packet, IPPROTO_TCP, 20);
+  const tcp = transportOffset(packet, IPPROTO_TCP, 20);
   if (tcp !== null) return packet.subarray(tcp + (packet[tcp + 12]! >> 4) * 4);
-  const udp = segmentOf(packet, IPPROTO_UDP, 8);
+  const udp = transportOffset(packet, IPPROTO_UDP, 8);
   return packet.subarray(udp === null ? packet.length : udp + 8);
 }
 
 /** Recomputes the TCP or UDP checksum, to model corruption that the checksum fails to detect. */
 export function fixChecksum(packet: Uint8Array): void {
-  const tcp = segmentOf(packet, IPPROTO_TCP, 20);
-  const udp = segmentOf(packet, IPPROTO_UDP, 8);
+  const tcp = transportOffset(packet, IPPROTO_TCP, 20);
+  const udp = transportOffset(packet, IPPROTO_UDP, 8);
   if (tcp !== null) putChecksum(packet, tcp, IPPROTO_TCP, tcp + 16);
   // In UDP, 0 means no checksum.
   else if (udp !== null && u16(packet, udp + 6) !== 0) putChecksum(packet, udp, IPPROTO_UDP, udp + 6);
 }
 
 /** Returns a segment's length in sequence numbers: one per payload byte, and one each for SYN and FIN. */
-function lengthOf(packet: Uint8Array, segment: number): number {
+function sequenceLength(packet: Uint8Array, segment: number): number {
   const flags = packet[segment + 13]!;
   const payload = packet.length - segment - (packet[segment + 12]! >> 4) * 4;
   return payload + ((flags & TH_SYN) === 0 ? 0 : 1) + ((flags & TH_FIN) === 0 ? 0 : 1);
 }
 
 /** Returns the offset of the transport header. Null for another protocol, a fragment, or a truncated packet. */
-function segmentOf(packet: Uint8Array, protocol: number, minHeaderBytes: number): number | null {
+function transportOffset(packet: Uint8Array, protocol: number, minHeaderBytes: number): number | null {
   const header = (packet[0]! & 15) * 4;
   const fragment = u16(packet, 6) & 0x3fff;
   if (packet[9] !== protocol || fragment !== 0 || packet.length < header + minHeaderBytes) return null;

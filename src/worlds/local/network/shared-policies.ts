@@ -16,8 +16,11 @@ export interface SharedMemory {
   /** Per link, the numbers of packets sent and of packets lost. */
   readonly sent: Int32Array<SharedArrayBuffer>;
   readonly lost: Int32Array<SharedArrayBuffer>;
-  /** Per link, the number of requests to flush delayed packets after unshaping. Written by `signalLinks`. */
-  readonly lifts: Int32Array<SharedArrayBuffer>;
+  /**
+   * Per link, the number of requests to deliver its delayed packets at once, because its shaping was removed. Written
+   * by `signalLinks`.
+   */
+  readonly flushes: Int32Array<SharedArrayBuffer>;
   /** Per link, the number of requests to reset its connections. Written by `signalLinks`. */
   readonly resets: Int32Array<SharedArrayBuffer>;
   /** A single flag that is set to 1 to stop the switch. */
@@ -32,7 +35,7 @@ export function newSharedMemory(links: number): SharedMemory {
     versions: integers(links),
     sent: integers(links),
     lost: integers(links),
-    lifts: integers(links + 1),
+    flushes: integers(links + 1),
     resets: integers(links + 1),
     stop: integers(1),
   };
@@ -57,7 +60,7 @@ export function writePolicy({ policies, versions }: SharedMemory, link: number, 
 }
 
 /**
- * Signals a request (`lifts` or `resets`) to the switch. Increments the counter of each link, and then the last
+ * Signals a request (`flushes` or `resets`) to the switch. Increments the counter of each link, and then the last
  * element, which lets the switch detect any change with one read.
  */
 export function signalLinks(counts: Int32Array, links: readonly number[]): void {
@@ -75,7 +78,7 @@ export class LinkSignalReader {
     this.seen = new Int32Array(counts.length);
   }
 
-  called(): number[] {
+  takeSignalled(): number[] {
     const { counts, seen } = this;
     const last = counts.length - 1;
     if (Atomics.load(counts, last) === seen[last]) return [];
@@ -93,25 +96,25 @@ export class LinkSignalReader {
 /** The switch's cached view of the policies. A policy is decoded again only when its version changes. */
 export class PolicyReader {
   private readonly memory: SharedMemory;
-  private readonly seen: Int32Array;
-  private readonly read: LinkPolicy[];
+  private readonly cachedVersions: Int32Array;
+  private readonly cached: LinkPolicy[];
 
   constructor(memory: SharedMemory) {
     this.memory = memory;
-    this.seen = new Int32Array(memory.versions.length).fill(-1);
-    this.read = new Array(memory.versions.length);
+    this.cachedVersions = new Int32Array(memory.versions.length).fill(-1);
+    this.cached = new Array(memory.versions.length);
   }
 
   policy(link: number): LinkPolicy {
     const { versions } = this.memory;
     for (;;) {
       const version = Atomics.load(versions, link);
-      if (version === this.seen[link]) return this.read[link]!;
+      if (version === this.cachedVersions[link]) return this.cached[link]!;
       if (version % 2 !== 0) continue;
       const policy = this.parse(link);
       if (Atomics.load(versions, link) !== version) continue;
-      this.seen[link] = version;
-      this.read[link] = policy;
+      this.cachedVersions[link] = version;
+      this.cached[link] = policy;
       return policy;
     }
   }

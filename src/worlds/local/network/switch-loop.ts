@@ -32,7 +32,7 @@ export interface SwitchTask {
 const MAX_SLEEP_NS = 20e6;
 
 /** Maximum packets read from one host per loop iteration, for fairness. */
-const PACKETS_PER_TURN = 32;
+const PACKETS_PER_ITERATION = 32;
 
 /** Delayed packets beyond this number are dropped, as by a real switch with full buffers. */
 const MAX_IN_FLIGHT = 50_000;
@@ -43,7 +43,7 @@ const POLLIN = 1;
 /** Forwards packets between hosts according to the link policies. Blocks its thread until the stop flag is set. */
 export async function runSwitch(task: SwitchTask): Promise<void> {
   const loop = new SwitchLoop(task, await loadLibc());
-  while (Atomics.load(task.memory.stop, 0) === 0) loop.turn();
+  while (Atomics.load(task.memory.stop, 0) === 0) loop.iterate();
 }
 
 class SwitchLoop {
@@ -51,7 +51,7 @@ class SwitchLoop {
   private readonly libc: Libc;
   private readonly hostOf: ReadonlyMap<number, number>;
   private readonly policies: PolicyReader;
-  private readonly lifts: LinkSignalReader;
+  private readonly flushes: LinkSignalReader;
   private readonly resets: LinkSignalReader;
   /** Null if connections are not tracked. */
   private readonly connections: Connections | null;
@@ -59,7 +59,7 @@ class SwitchLoop {
   private readonly due = new DuePackets();
   private readonly random: RandomStream;
   private readonly ring: CaptureRing | null;
-  private readonly polled: Uint8Array;
+  private readonly pollFds: Uint8Array;
   private readonly events: DataView;
   private readonly timeout = new Uint8Array(16);
   private readonly buffer = new Uint8Array(LARGEST_PACKET);
@@ -69,14 +69,14 @@ class SwitchLoop {
     this.libc = libc;
     this.hostOf = new Map(task.addresses.map((address, host) => [address, host]));
     this.policies = new PolicyReader(task.memory);
-    this.lifts = new LinkSignalReader(task.memory.lifts);
+    this.flushes = new LinkSignalReader(task.memory.flushes);
     this.resets = new LinkSignalReader(task.memory.resets);
     this.connections = task.breaks ? new Connections(task.addresses) : null;
     this.states = Array.from(task.memory.versions, () => ({ lastArrival: 0, busyUntil: 0 }));
     this.random = randomOf(task.seed);
     this.ring = task.capture && new CaptureRing(task.capture);
-    this.polled = new Uint8Array(task.devices.length * 8);
-    this.events = new DataView(this.polled.buffer);
+    this.pollFds = new Uint8Array(task.devices.length * 8);
+    this.events = new DataView(this.pollFds.buffer);
     for (const [host, device] of task.devices.entries()) {
       this.events.setInt32(host * 8, device, true);
       this.events.setInt16(host * 8 + 4, POLLIN, true);
@@ -84,14 +84,14 @@ class SwitchLoop {
   }
 
   /** Runs one iteration: waits for input or for the next delayed packet, then forwards what is ready. */
-  turn(): void {
+  iterate(): void {
     const sleep = Math.max(0, Math.min(MAX_SLEEP_NS, this.due.next - now()));
     new DataView(this.timeout.buffer).setBigInt64(8, BigInt(Math.ceil(sleep)), true);
-    const ready = this.libc.ppoll(this.polled, this.task.devices.length, this.timeout, null);
+    const ready = this.libc.ppoll(this.pollFds, this.task.devices.length, this.timeout, null);
     // Handle requests before reading packets, which may have been sent under the new policy.
-    const lifted = this.lifts.called();
-    if (lifted.length > 0) this.flushLinks(lifted);
-    const reset = this.resets.called();
+    const flushed = this.flushes.takeSignalled();
+    if (flushed.length > 0) this.flushLinks(flushed);
+    const reset = this.resets.takeSignalled();
     if (reset.length > 0) this.breakConnections(new Set(reset));
     if (ready > 0) {
       for (let host = 0; host < this.task.devices.length; host++) {
@@ -124,15 +124,15 @@ class SwitchLoop {
   }
 
   private readFrom(host: number): void {
-    for (let i = 0; i < PACKETS_PER_TURN; i++) {
+    for (let i = 0; i < PACKETS_PER_ITERATION; i++) {
       const length = this.libc.read(this.task.devices[host]!, this.buffer, LARGEST_PACKET);
       if (length <= 0) return;
-      this.carry(host, this.buffer.subarray(0, length));
+      this.forward(host, this.buffer.subarray(0, length));
     }
   }
 
   /** Forwards a packet. `packet` points into a reused buffer, so it must be copied to be kept. */
-  private carry(from: number, packet: Uint8Array): void {
+  private forward(from: number, packet: Uint8Array): void {
     if (!isIpv4(packet)) return;
     const to = this.hostOf.get(destination(packet));
     if (to === undefined) return;
@@ -161,8 +161,8 @@ class SwitchLoop {
     }
     if (at <= time) this.write(to, packet);
     else this.delay(link, at, to, packet);
-    const again = secondArrival(policy, time, this.random);
-    if (again !== LOST) this.delay(link, again, to, packet);
+    const duplicateAt = secondArrival(policy, time, this.random);
+    if (duplicateAt !== LOST) this.delay(link, duplicateAt, to, packet);
   }
 
   private delay(link: number, at: number, to: number, packet: Uint8Array): void {
@@ -171,10 +171,10 @@ class SwitchLoop {
   }
 
   private reset(from: number, to: number, packet: Uint8Array): void {
-    const both = resets(packet);
-    if (both === null) return;
-    this.write(from, both.toSender);
-    if (both.toReceiver !== null) this.write(to, both.toReceiver);
+    const rstPackets = resets(packet);
+    if (rstPackets === null) return;
+    this.write(from, rstPackets.toSender);
+    if (rstPackets.toReceiver !== null) this.write(to, rstPackets.toReceiver);
   }
 
   private write(host: number, packet: Uint8Array): void {

@@ -38,7 +38,7 @@ export class Switch {
   private readonly ring: CaptureRing | null;
   private readonly ended: Promise<unknown>;
   /** For each cut link, its count of lost packets when the cut began. */
-  private readonly cuts = new Map<number, number>();
+  private readonly lostAtCutStart = new Map<number, number>();
   /** Rejects when the switch fails; never resolves. */
   readonly failure: Promise<never>;
 
@@ -63,14 +63,14 @@ export class Switch {
 
   /** Total numbers of packets sent and lost. */
   get counts(): { readonly sent: number; readonly lost: number } {
-    const total = (of: Int32Array) => of.reduce((sum, count) => sum + count, 0);
+    const total = (perLink: Int32Array) => perLink.reduce((sum, count) => sum + count, 0);
     return { sent: total(this.memory.sent), lost: total(this.memory.lost) };
   }
 
   /** Counts the packets lost on the links that were just healed. Zero means that the cut had no effect. */
-  private healed(): Healed | null {
-    const healed = [...this.cuts].filter(([link]) => this.table.policies[link]!.cut === 'none');
-    for (const [link] of healed) this.cuts.delete(link);
+  private takeHealed(): Healed | null {
+    const healed = [...this.lostAtCutStart].filter(([link]) => this.table.policies[link]!.cut === 'none');
+    for (const [link] of healed) this.lostAtCutStart.delete(link);
     if (healed.length === 0) return null;
     return {
       lostToCuts: healed.reduce((sum, [link, before]) => sum + this.memory.lost[link]! - before, 0),
@@ -86,30 +86,30 @@ export class Switch {
     }
     if (fault.kind === 'network/reset') {
       if (!this.options.breaks) throw new Error("connections can't be broken in this run");
-      const back = fault.links.map(([from, to]): Link => [to, from]);
-      signalLinks(memory.resets, this.withClientLinks(table.numbers([...fault.links, ...back])));
+      const reversed = fault.links.map(([from, to]): Link => [to, from]);
+      signalLinks(memory.resets, this.withClientLinks(table.numbers([...fault.links, ...reversed])));
       return null;
     }
     if (fault.kind === 'network/cut') table.cut(fault.grudge, fault.mode);
     else if (fault.kind === 'network/heal') table.heal(fault.grudge);
     else table.shape(fault.links, fault.policy);
     this.publish();
-    return this.healed();
+    return this.takeHealed();
   }
 
   heal(): Healed | null {
     this.table.heal();
     this.unshape();
-    return this.healed();
+    return this.takeHealed();
   }
 
   /**
    * Restores the initial policy of `links`, or of all links, and delivers their delayed packets immediately, in order.
    */
   private unshape(links?: readonly Link[]): void {
-    const lifted = this.table.unshape(links);
+    const unshaped = this.table.unshape(links);
     this.publish();
-    signalLinks(this.memory.lifts, this.withClientLinks(lifted));
+    signalLinks(this.memory.flushes, this.withClientLinks(unshaped));
   }
 
   /** Stops the switch, and resolves when it no longer uses the devices. Writes captured packets to the file `pcap`. */
@@ -121,7 +121,8 @@ export class Switch {
 
   private publish(): void {
     for (const [link, { cut }] of this.table.policies.entries()) {
-      if (cut !== 'none' && !this.cuts.has(link)) this.cuts.set(link, this.memory.lost[link]!);
+      if (cut !== 'none' && !this.lostAtCutStart.has(link))
+        this.lostAtCutStart.set(link, this.memory.lost[link]!);
       writePolicy(this.memory, link, this.policyOf(link));
     }
   }

@@ -6,9 +6,9 @@ import { type Answer, CLIENT_PORT, type NodeAddress, type Question } from './tas
 /** Timeout for establishing a connection. */
 const CONNECT_TIMEOUT_MS = 2_000;
 
-type Unnumbered<T> = T extends unknown ? Omit<T, 'id'> : never;
+type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
-interface Waiting {
+interface PendingRequest {
   resolve(answer: unknown): void;
   reject(error: ConnectionError): void;
 }
@@ -20,10 +20,10 @@ interface Waiting {
 export class Connection {
   private readonly node: NodeAddress;
   private readonly onTrace: (event: unknown) => void;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly pendingRequests = new Map<number, PendingRequest>();
   private socket: Socket | null = null;
   private connected = false;
-  private asked = 0;
+  private lastRequestId = 0;
 
   constructor(node: NodeAddress, onTrace: (event: unknown) => void = () => {}) {
     this.node = node;
@@ -31,17 +31,17 @@ export class Connection {
   }
 
   /** Sends a request. The response may never come. Rejects with a `ConnectionError` if the process is dead or dies. */
-  ask(question: Unnumbered<Question>): Promise<unknown> {
-    const id = ++this.asked;
+  ask(question: WithoutId<Question>): Promise<unknown> {
+    const id = ++this.lastRequestId;
     const socket = this.socket ?? this.open();
     // Node buffers the write until the socket connects.
     socket.write(encodeFrame({ kind: 'json', content: { ...question, id } }));
-    return new Promise((resolve, reject) => this.waiting.set(id, { resolve, reject }));
+    return new Promise((resolve, reject) => this.pendingRequests.set(id, { resolve, reject }));
   }
 
   /** Closes the connection. Pending requests never settle. */
   close(): void {
-    this.waiting.clear();
+    this.pendingRequests.clear();
     this.socket?.destroy();
   }
 
@@ -66,9 +66,9 @@ export class Connection {
       clearTimeout(connectTimer);
       this.socket = null;
       const code = this.connected ? 'reset' : 'refused';
-      const broken = [...this.waiting.values()];
-      this.waiting.clear();
-      for (const { reject } of broken) reject(new ConnectionError(code, this.node.id));
+      const unanswered = [...this.pendingRequests.values()];
+      this.pendingRequests.clear();
+      for (const { reject } of unanswered) reject(new ConnectionError(code, this.node.id));
     });
     return socket;
   }
@@ -79,8 +79,8 @@ export class Connection {
       return;
     }
     // Duplicate and late responses have no entry and are ignored.
-    const waiting = this.waiting.get(answer.id);
-    this.waiting.delete(answer.id);
-    waiting?.resolve(unpacked(answer.answer));
+    const pending = this.pendingRequests.get(answer.id);
+    this.pendingRequests.delete(answer.id);
+    pending?.resolve(unpacked(answer.answer));
   }
 }

@@ -28,7 +28,7 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
   const { deployment, command, system, workload, bugs, parameters, seed, transport, clock } = options;
   const epoch = Math.floor(Date.now() / 1000);
   const connections = new Map<NodeId, Connection>();
-  const liars = new Map<NodeId, LiePolicy | null>();
+  const liePolicies = new Map<NodeId, LiePolicy | null>();
   let report: (node: NodeId, event: unknown) => void = () => {};
   let clients = 0;
   const controlConnection = (node: NodeSite): Connection => {
@@ -58,7 +58,7 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
         nodes: nodes.map(({ id, address }) => ({ id, address })),
         data: node.data,
         home: node.home,
-        lies: liars.get(node.id) ?? null,
+        lies: liePolicies.get(node.id) ?? null,
         waits: bootstrap,
       };
       return [{ name: 'node', command: [...command, JSON.stringify(task)] }];
@@ -76,7 +76,7 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
     },
     leads: async (node) => (await controlConnection(node).ask({ ask: 'leads' })) === true,
     async lie(node, policy) {
-      liars.set(node.id, policy);
+      liePolicies.set(node.id, policy);
       // A dead node gets the policy when it restarts, and a paused node when it resumes.
       void controlConnection(node)
         .ask({ ask: 'lie', policy })
@@ -100,17 +100,17 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
  * act on it.
  */
 function operatorOf(connections: ReadonlyMap<NodeId, Connection>): MemberOperator {
-  const unwanted = new Set<NodeId>();
+  const nonMembers = new Set<NodeId>();
   const want = (node: NodeId, isWanted: boolean) => {
-    if (isWanted) unwanted.delete(node);
-    else unwanted.add(node);
+    if (isWanted) nonMembers.delete(node);
+    else nonMembers.add(node);
     for (const connection of connections.values())
       void connection.ask({ ask: 'member', node, isWanted }).catch(() => {});
   };
   return {
     want,
     wantAll() {
-      for (const node of [...unwanted]) want(node, true);
+      for (const node of [...nonMembers]) want(node, true);
     },
   };
 }

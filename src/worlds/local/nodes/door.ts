@@ -9,7 +9,7 @@ import { type Answer, CLIENT_PORT, type Question } from './task.ts';
 const MAX_TRACES = 10_000;
 
 /** The node's address, and the handlers for requests from clients and the controller. */
-export interface DoorOptions {
+export interface NodeServerOptions {
   readonly address: string;
   onRequest(request: RequestId, query: unknown): void;
   begin(): void;
@@ -21,26 +21,26 @@ export interface DoorOptions {
 }
 
 /** The server in a node's process that accepts connections from clients and the controller. */
-export class Door {
-  private readonly options: DoorOptions;
+export class NodeServer {
+  private readonly options: NodeServerOptions;
   /** The latest connection of each client. */
   private readonly clients = new Map<NodeId, Socket>();
   private controller: Socket | null = null;
   private unsentTraces: unknown[] = [];
 
-  private constructor(options: DoorOptions) {
+  private constructor(options: NodeServerOptions) {
     this.options = options;
   }
 
   /** Resolves once the server is listening. */
-  static async open(options: DoorOptions): Promise<Door> {
-    const door = new Door(options);
-    const server = createServer({ noDelay: true }, (socket) => door.accept(socket));
+  static async open(options: NodeServerOptions): Promise<NodeServer> {
+    const nodeServer = new NodeServer(options);
+    const server = createServer({ noDelay: true }, (socket) => nodeServer.accept(socket));
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(CLIENT_PORT, options.address, resolve);
     });
-    return door;
+    return nodeServer;
   }
 
   /** Sends a response. Returns false if the client is not connected to this node. */
@@ -58,18 +58,19 @@ export class Door {
   }
 
   private accept(socket: Socket): void {
-    const reader = new FrameReader(({ content }) => this.answer(socket, content as Question));
+    const reader = new FrameReader(({ content }) => this.handleRequest(socket, content as Question));
     socket.on('error', () => {});
     socket.on('data', (chunk) => {
       if (!reader.push(chunk)) socket.destroy();
     });
     socket.once('close', () => {
       if (this.controller === socket) this.controller = null;
-      for (const [client, of] of this.clients) if (of === socket) this.clients.delete(client);
+      for (const [client, clientSocket] of this.clients)
+        if (clientSocket === socket) this.clients.delete(client);
     });
   }
 
-  private answer(socket: Socket, question: Question): void {
+  private handleRequest(socket: Socket, question: Question): void {
     const { id } = question;
     if (question.ask === 'request') {
       const { client } = question;
@@ -78,10 +79,10 @@ export class Door {
       return;
     }
     this.rememberController(socket);
-    send(socket, { id, answer: packed(this.answerTo(question)) });
+    send(socket, { id, answer: packed(this.handleControlRequest(question)) });
   }
 
-  private answerTo(question: Exclude<Question, { readonly ask: 'request' }>): unknown {
+  private handleControlRequest(question: Exclude<Question, { readonly ask: 'request' }>): unknown {
     switch (question.ask) {
       case 'ready':
         return true;

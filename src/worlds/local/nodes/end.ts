@@ -10,10 +10,13 @@ const exit = process.exit.bind(process);
  * Installs handlers that write an actor's fatal error to a file for the controller, since an exiting process cannot
  * send messages. Returns a function that ends the process with a given error.
  */
-export function keepEnd({ node, home }: Pick<NodeTask, 'node' | 'home'>): (thrown: unknown) => never {
-  const file = fileIn(home);
-  // Remove the file of an earlier start. This code also runs in the simulator, where different calls would change the
-  // timing of stored runs.
+export function recordFatalErrors({
+  node,
+  home,
+}: Pick<NodeTask, 'node' | 'home'>): (thrown: unknown) => never {
+  const file = errorFileIn(home);
+  // Remove the file of an earlier start. This uses `rmSync` instead of `removeFile` because the code also runs in the
+  // simulator, where different calls would change the timing of stored runs.
   rmSync(file, { force: true });
   const end = (thrown: unknown): never => {
     const observation = endOfProcess(node, thrown);
@@ -30,12 +33,12 @@ export function keepEnd({ node, home }: Pick<NodeTask, 'node' | 'home'>): (throw
 /** Reads the error that ended an actor's process. Null if there is none, as after a signal. */
 export function lastEnd(home: string): Observation | null {
   try {
-    return JSON.parse(readFileSync(fileIn(home), 'utf8'));
+    return JSON.parse(readFileSync(errorFileIn(home), 'utf8'));
   } catch {
     return null;
   }
 }
 
-function fileIn(home: string): string {
+function errorFileIn(home: string): string {
   return join(home, 'end.json');
 }

@@ -27,7 +27,7 @@ interface OpenFile {
   /** Number of queued or running syncs of this file. */
   syncs: number;
   /** Whether the file was removed or replaced. It is closed as soon as no sync needs it. */
-  nameless: boolean;
+  isUnlinked: boolean;
 }
 
 /**
@@ -43,7 +43,7 @@ export class Files implements Disk {
   /** Files changed since the last sync began. */
   private changed = new Set<OpenFile>();
   /** True until the first sync, which also covers files that an earlier process may have left unsynced. */
-  private inherited = true;
+  private isFirstSync = true;
   private syncing: Promise<void> = Promise.resolve();
 
   constructor(folder: string, onSynced: (tag: string, error?: DiskError) => void) {
@@ -68,7 +68,7 @@ export class Files implements Disk {
       .sort();
 
   append = (file: string, data: string): void => {
-    const opened = attempt(() => this.opened(file));
+    const opened = withDiskErrors(() => this.openForAppend(file));
     const bytes = Buffer.from(data);
     try {
       writeAll(opened.descriptor, bytes);
@@ -83,7 +83,7 @@ export class Files implements Disk {
 
   write = (file: string, data: string): void => {
     const path = join(this.folder, TEMPORARY_NAME);
-    attempt(() => {
+    withDiskErrors(() => {
       const descriptor = openSync(path, 'w');
       try {
         writeAll(descriptor, Buffer.from(data));
@@ -98,7 +98,7 @@ export class Files implements Disk {
   };
 
   rename = (from: string, to: string): void => {
-    attempt(() => renameSync(this.path(from), this.path(to)));
+    withDiskErrors(() => renameSync(this.path(from), this.path(to)));
     if (from === to) return;
     this.release(to);
     const opened = this.open.get(from);
@@ -108,13 +108,13 @@ export class Files implements Disk {
   };
 
   remove = (file: string): void => {
-    attempt(() => unlinkSync(this.path(file)));
+    withDiskErrors(() => unlinkSync(this.path(file)));
     this.release(file);
   };
 
   sync = (tag: string): void => {
-    if (this.inherited) for (const file of this.list()) this.changed.add(this.opened(file));
-    this.inherited = false;
+    if (this.isFirstSync) for (const file of this.list()) this.changed.add(this.openForAppend(file));
+    this.isFirstSync = false;
     const batch = this.changed;
     this.changed = new Set();
     for (const file of batch) file.syncs++;
@@ -130,7 +130,7 @@ export class Files implements Disk {
       await syncFile(this.folderDescriptor);
       return undefined;
     } catch (error) {
-      for (const file of batch) if (!file.nameless) this.changed.add(file);
+      for (const file of batch) if (!file.isUnlinked) this.changed.add(file);
       return diskError(error);
     } finally {
       for (const file of batch) {
@@ -140,11 +140,11 @@ export class Files implements Disk {
     }
   }
 
-  private opened(file: string): OpenFile {
-    const known = this.open.get(file);
-    if (known !== undefined) return known;
+  private openForAppend(file: string): OpenFile {
+    const existing = this.open.get(file);
+    if (existing !== undefined) return existing;
     const descriptor = openSync(this.path(file), 'a');
-    const opened: OpenFile = { descriptor, length: fstatSync(descriptor).size, syncs: 0, nameless: false };
+    const opened: OpenFile = { descriptor, length: fstatSync(descriptor).size, syncs: 0, isUnlinked: false };
     this.open.set(file, opened);
     return opened;
   }
@@ -155,7 +155,7 @@ export class Files implements Disk {
     if (opened === undefined) return;
     this.open.delete(file);
     this.changed.delete(opened);
-    opened.nameless = true;
+    opened.isUnlinked = true;
     closeIfDone(opened);
   }
 
@@ -166,17 +166,17 @@ export class Files implements Disk {
   }
 }
 
-function closeIfDone({ descriptor, syncs, nameless }: OpenFile): void {
-  if (nameless && syncs === 0) closeSync(descriptor);
+function closeIfDone({ descriptor, syncs, isUnlinked }: OpenFile): void {
+  if (isUnlinked && syncs === 0) closeSync(descriptor);
 }
 
 function writeAll(descriptor: number, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at);
 }
 
-function attempt<T>(act: () => T): T {
+function withDiskErrors<T>(action: () => T): T {
   try {
-    return act();
+    return action();
   } catch (error) {
     throw diskError(error);
   }

@@ -2,7 +2,7 @@
  * Size of a frame header: body length (4 bytes), kind (1), body checksum (4) and header checksum (4). The body follows.
  * As in the simulator, corrupted JSON is dropped and corrupted bytes are delivered.
  */
-const HEADER = 13;
+const HEADER_BYTES = 13;
 
 /** A header that claims a longer body is treated as corrupted. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
@@ -22,20 +22,20 @@ export interface Frame {
 
 export function encodeFrame({ kind, content }: Frame): Buffer {
   const body = kind === 'bytes' ? (content as Uint8Array) : Buffer.from(JSON.stringify(content) ?? 'null');
-  const frame = Buffer.allocUnsafe(HEADER + body.length);
+  const frame = Buffer.allocUnsafe(HEADER_BYTES + body.length);
   frame.writeUInt32LE(body.length, 0);
   frame.writeUInt8(KINDS.indexOf(kind), 4);
   frame.writeUInt32LE(kind === 'bytes' ? 0 : hash(body), 5);
   frame.writeUInt32LE(hash(frame.subarray(0, 9)), 9);
-  frame.set(body, HEADER);
+  frame.set(body, HEADER_BYTES);
   return frame;
 }
 
 /** Decodes one complete frame. Returns null if it is corrupted. */
 export function decodeFrame(bytes: Buffer): Frame | null {
   const header = headerOf(bytes);
-  if (header === null || bytes.length !== HEADER + header.length) return null;
-  return frameOf(header, bytes.subarray(HEADER));
+  if (header === null || bytes.length !== HEADER_BYTES + header.length) return null;
+  return frameOf(header, bytes.subarray(HEADER_BYTES));
 }
 
 /** Splits a byte stream into frames. */
@@ -44,7 +44,7 @@ export class FrameReader {
   private chunks: Buffer[] = [];
   private length = 0;
   /** Number of buffered bytes needed before parsing can continue. */
-  private wanted = HEADER;
+  private neededBytes = HEADER_BYTES;
 
   constructor(onFrame: (frame: Frame) => void) {
     this.onFrame = onFrame;
@@ -54,18 +54,18 @@ export class FrameReader {
   push(chunk: Buffer): boolean {
     this.chunks.push(chunk);
     this.length += chunk.length;
-    if (this.length < this.wanted) return true;
+    if (this.length < this.neededBytes) return true;
     let rest = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
-    this.wanted = HEADER;
-    while (rest.length >= HEADER) {
+    this.neededBytes = HEADER_BYTES;
+    while (rest.length >= HEADER_BYTES) {
       const header = headerOf(rest);
       if (header === null) return false;
-      const end = HEADER + header.length;
+      const end = HEADER_BYTES + header.length;
       if (rest.length < end) {
-        this.wanted = end;
+        this.neededBytes = end;
         break;
       }
-      const frame = frameOf(header, rest.subarray(HEADER, end));
+      const frame = frameOf(header, rest.subarray(HEADER_BYTES, end));
       if (frame === null) return false;
       rest = rest.subarray(end);
       this.onFrame(frame);
@@ -79,21 +79,21 @@ export class FrameReader {
 interface Header {
   readonly length: number;
   readonly kind: FrameKind;
-  readonly sum: number;
+  readonly checksum: number;
 }
 
 function headerOf(bytes: Buffer): Header | null {
-  if (bytes.length < HEADER || hash(bytes.subarray(0, 9)) !== bytes.readUInt32LE(9)) return null;
+  if (bytes.length < HEADER_BYTES || hash(bytes.subarray(0, 9)) !== bytes.readUInt32LE(9)) return null;
   const length = bytes.readUInt32LE(0);
   const kind = KINDS[bytes.readUInt8(4)];
   if (kind === undefined || length > MAX_BODY_BYTES) return null;
-  return { length, kind, sum: bytes.readUInt32LE(5) };
+  return { length, kind, checksum: bytes.readUInt32LE(5) };
 }
 
-function frameOf({ kind, sum }: Header, body: Buffer): Frame | null {
+function frameOf({ kind, checksum }: Header, body: Buffer): Frame | null {
   // Copy the bytes, because the receiver may keep them.
   if (kind === 'bytes') return { kind, content: Uint8Array.from(body) };
-  if (hash(body) !== sum) return null;
+  if (hash(body) !== checksum) return null;
   return { kind, content: JSON.parse(body.toString()) };
 }
 

@@ -12,8 +12,8 @@ import {
 import { randomOf } from '../../../core/world/random.ts';
 import type { SimDeployment } from '../../../core/world/system.ts';
 import { loadWallClock } from '../libc.ts';
-import { Door } from './door.ts';
-import { keepEnd } from './end.ts';
+import { NodeServer } from './door.ts';
+import { recordFatalErrors } from './end.ts';
 import { Files } from './files.ts';
 import { decodeFrame, encodeFrame, type Frame, packed, unpacked } from './frames.ts';
 import { Liar } from './liar.ts';
@@ -22,10 +22,10 @@ import type { NodeTask } from './task.ts';
 import { Timers } from './timers.ts';
 
 /** The wall clock reading at the task's epoch, in ns. It matches the simulator's initial time. */
-const FIRST_TIME = 1_000_000 * SECOND;
+const INITIAL_WALL_CLOCK = 1_000_000 * SECOND;
 
 /** A response that is relayed through the node to which the client is connected. */
-interface PassedOn {
+interface RelayedReply {
   readonly request: RequestId;
   readonly answer: unknown;
 }
@@ -34,16 +34,16 @@ interface PassedOn {
  * Runs one node's actor in this process, with real sockets, clocks, timers and files. Any error that the actor throws
  * ends the process. Resolves once the node is listening.
  */
-export async function hostNode({ program: make }: SimDeployment, task: NodeTask): Promise<void> {
+export async function hostNode({ program: createProgram }: SimDeployment, task: NodeTask): Promise<void> {
   const self = task.nodes.find(({ id }) => id === task.node)!;
   let program: NodeProgram<unknown, unknown> | null = null;
   /** Events that arrived before the actor started. */
-  let early: (() => void)[] = [];
+  let earlyEvents: (() => void)[] = [];
 
   /** Delivers an event to the actor. All events pass through here. */
-  const happen = (event: (program: NodeProgram<unknown, unknown>) => Effect | undefined): void => {
+  const dispatch = (event: (program: NodeProgram<unknown, unknown>) => Effect | undefined): void => {
     if (program === null) {
-      early.push(() => happen(event));
+      earlyEvents.push(() => dispatch(event));
       return;
     }
     try {
@@ -57,19 +57,19 @@ export async function hostNode({ program: make }: SimDeployment, task: NodeTask)
   const onFrame = (from: NodeId, { kind, content }: Frame): void => {
     if (kind !== 'pass-on') {
       liar.observe(content);
-      happen((one) => one.onMessage(from, content));
-    } else door.reply((content as PassedOn).request, unpacked((content as PassedOn).answer));
+      dispatch((actor) => actor.onMessage(from, content));
+    } else server.reply((content as RelayedReply).request, unpacked((content as RelayedReply).answer));
   };
   const begin = (): void => {
     if (program !== null) return;
     try {
-      program = make(context);
+      program = createProgram(context);
     } catch (error) {
       crash(error);
     }
-    happen((one) => one.onStart?.());
-    const events = early;
-    early = [];
+    dispatch((actor) => actor.onStart?.());
+    const events = earlyEvents;
+    earlyEvents = [];
     for (const event of events) event();
   };
 
@@ -86,41 +86,41 @@ export async function hostNode({ program: make }: SimDeployment, task: NodeTask)
   const starts = countStart(task.home);
   const random = randomOf(task.seed).fork(`node/${task.node}/${starts}`);
   const liar = new Liar(task.node, random.fork('lies'));
-  liar.lies(task.lies);
+  liar.setPolicy(task.lies);
   const wallClock = task.clock === 'libc' ? await loadWallClock(task.epoch) : nodeClock(task.epoch);
   const peers = await Peers.open({ self, nodes: task.nodes, transport: task.transport, onFrame });
-  const door = await Door.open({
+  const server = await NodeServer.open({
     address: self.address,
-    onRequest: (request, query) => happen((one) => one.onRequest?.(request, query)),
+    onRequest: (request, query) => dispatch((actor) => actor.onRequest?.(request, query)),
     begin,
     leads: () => program?.leads?.() ?? false,
-    lie: (policy) => liar.lies(policy),
-    member: (node, isWanted) => happen((one) => one.onMember?.(node, isWanted)),
+    lie: (policy) => liar.setPolicy(policy),
+    member: (node, isWanted) => dispatch((actor) => actor.onMember?.(node, isWanted)),
     clock: () => wallClock() + task.epoch * SECOND,
   });
-  const timers = new Timers((name) => happen((one) => one.onTimer?.(name)));
-  const disk = new Files(task.data, (tag, error) => happen((one) => one.onSynced?.(tag, error)));
+  const timers = new Timers((name) => dispatch((actor) => actor.onTimer?.(name)));
+  const disk = new Files(task.data, (tag, error) => dispatch((actor) => actor.onSynced?.(tag, error)));
   const began = process.hrtime.bigint();
-  const crash = keepEnd(task);
+  const crash = recordFatalErrors(task);
 
   const context: NodeContext<unknown> = {
     id: task.node,
     peers: task.nodes.map(({ id }) => id).filter((id) => id !== task.node),
     random,
-    wallClock: () => FIRST_TIME + wallClock(),
+    wallClock: () => INITIAL_WALL_CLOCK + wallClock(),
     monotonic: () => Number(process.hrtime.bigint() - began),
     send(to, message) {
-      for (const outgoing of liar.says(message)) transmit(to, outgoing);
+      for (const outgoing of liar.falsify(message)) transmit(to, outgoing);
     },
     reply(request, answer) {
-      if (door.reply(request, answer)) return;
-      const content: PassedOn = { request, answer: packed(answer) };
+      if (server.reply(request, answer)) return;
+      const content: RelayedReply = { request, answer: packed(answer) };
       for (const peer of context.peers) peers.send(peer, { kind: 'pass-on', content });
     },
     setTimer: (name, delay) => timers.set(name, delay),
     cancelTimer: (name) => timers.cancel(name),
     disk,
-    trace: (event) => door.trace(event),
+    trace: (event) => server.trace(event),
     stop: (reason) => crash(new StoppedError(reason)),
   };
   if (!task.waits || starts > 1) begin();
@@ -140,9 +140,9 @@ function countStart(home: string): number {
   } catch {
     // This is the first start.
   }
-  const written = openSync(file, 'w');
-  writeSync(written, String(starts + 1));
-  fsyncSync(written);
-  closeSync(written);
+  const descriptor = openSync(file, 'w');
+  writeSync(descriptor, String(starts + 1));
+  fsyncSync(descriptor);
+  closeSync(descriptor);
   return starts + 1;
 }

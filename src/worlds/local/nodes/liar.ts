@@ -16,7 +16,7 @@ export class Liar {
   }
 
   /** Sets the lie policy. Null makes the node honest and clears the observed messages. */
-  lies(policy: LiePolicy | null): void {
+  setPolicy(policy: LiePolicy | null): void {
     this.policy = policy;
     if (policy === null) this.state = newLiar();
   }
@@ -29,7 +29,7 @@ export class Liar {
    * Returns the messages to send in place of `message`. Falsified messages are validly signed by this node, but cannot
    * forge other nodes' signatures.
    */
-  says(message: unknown): readonly unknown[] {
+  falsify(message: unknown): readonly unknown[] {
     if (this.policy === null) return [message];
     return lie(this.policy, this.state, message, this.random).map((sent) =>
       sent === message ? sent : signedAnew(this.node, sent),

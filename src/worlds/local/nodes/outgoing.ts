@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 
 /** Maximum bytes queued for a peer. Further frames are dropped, as by a router with a full buffer. */
-const MAX_WAITING = 8 * 1024 * 1024;
+const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 
 /** Timeout for establishing a connection. After a timeout, the next message tries again. */
 const CONNECT_TIMEOUT_MS = 1_000;
@@ -13,8 +13,8 @@ export class Outgoing {
   private socket: Socket | null = null;
   private connected = false;
   /** Frames queued until the socket connects. */
-  private waiting: Buffer[] = [];
-  private bytesWaiting = 0;
+  private queue: Buffer[] = [];
+  private queuedBytes = 0;
 
   constructor(address: string, port: number) {
     this.address = address;
@@ -23,14 +23,14 @@ export class Outgoing {
 
   send(frame: Buffer): void {
     const socket = this.socket ?? this.open();
-    const queued = this.connected ? socket.writableLength : this.bytesWaiting;
-    if (queued + frame.length > MAX_WAITING) return;
+    const queued = this.connected ? socket.writableLength : this.queuedBytes;
+    if (queued + frame.length > MAX_QUEUED_BYTES) return;
     if (this.connected) {
       socket.write(frame);
       return;
     }
-    this.waiting.push(frame);
-    this.bytesWaiting += frame.length;
+    this.queue.push(frame);
+    this.queuedBytes += frame.length;
   }
 
   private open(): Socket {
@@ -40,8 +40,8 @@ export class Outgoing {
     socket.once('connect', () => {
       clearTimeout(connectTimer);
       this.connected = true;
-      for (const frame of this.waiting) socket.write(frame);
-      this.forgetWaiting();
+      for (const frame of this.queue) socket.write(frame);
+      this.clearQueue();
     });
     // Errors are handled by the `close` event that follows.
     socket.on('error', () => {});
@@ -50,13 +50,13 @@ export class Outgoing {
       clearTimeout(connectTimer);
       this.socket = null;
       this.connected = false;
-      this.forgetWaiting();
+      this.clearQueue();
     });
     return socket;
   }
 
-  private forgetWaiting(): void {
-    this.waiting = [];
-    this.bytesWaiting = 0;
+  private clearQueue(): void {
+    this.queue = [];
+    this.queuedBytes = 0;
   }
 }

@@ -16,7 +16,7 @@ export class Timers {
   set(name: string, delay: Nanos): void {
     const wait = delayOf(delay, `setTimer("${name}")`);
     this.cancel(name);
-    this.wait(name, process.hrtime.bigint() + BigInt(Math.round(wait)));
+    this.arm(name, process.hrtime.bigint() + BigInt(Math.round(wait)));
   }
 
   cancel(name: string): void {
@@ -28,18 +28,18 @@ export class Timers {
    * Re-arms until the deadline, because Node's timers can fire up to 1 ms early and cannot wait longer than about 25
    * days.
    */
-  private wait(name: string, deadline: bigint): void {
-    const left = Number(deadline - process.hrtime.bigint());
+  private arm(name: string, deadline: bigint): void {
+    const remaining = Number(deadline - process.hrtime.bigint());
     const timer = setTimeout(
       () => {
         if (process.hrtime.bigint() < deadline) {
-          this.wait(name, deadline);
+          this.arm(name, deadline);
           return;
         }
         this.armed.delete(name);
         this.onTimer(name);
       },
-      Math.min(MAX_DELAY_MS, Math.ceil(left / 1e6)),
+      Math.min(MAX_DELAY_MS, Math.ceil(remaining / 1e6)),
     );
     this.armed.set(name, timer);
   }

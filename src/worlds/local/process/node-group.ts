@@ -40,10 +40,10 @@ export function controlGroup(path: string): NodeGroup {
   mkdirSync(path, { recursive: true });
   const file = (name: string) => join(path, name);
   const pids = () => readFileSync(file('cgroup.procs'), 'utf8').split('\n').filter(Boolean).map(Number);
-  const waitForState = async (line: string, what: string): Promise<void> => {
+  const waitForState = async (line: string, action: string): Promise<void> => {
     const deadline = new Deadline(TIMEOUT_MS);
     while (!readFileSync(file('cgroup.events'), 'utf8').includes(line)) {
-      if (deadline.isOver) throw timeoutError(what, pids());
+      if (deadline.isOver) throw timeoutError(action, pids());
       await sleep(POLL_INTERVAL_MS);
     }
   };
@@ -74,8 +74,8 @@ export function controlGroup(path: string): NodeGroup {
  */
 export function networkGroup(namespace: string): NodeGroup {
   const pids = () => processesInNetwork(namespace);
-  const signal = (signals: NodeJS.Signals, to: readonly number[]) => {
-    for (const pid of to) {
+  const signal = (signals: NodeJS.Signals, targets: readonly number[]) => {
+    for (const pid of targets) {
       try {
         process.kill(pid, signals);
       } catch (error) {
@@ -89,11 +89,11 @@ export function networkGroup(namespace: string): NodeGroup {
     async freeze() {
       const frozen = new Set<number>();
       for (const deadline = new Deadline(TIMEOUT_MS); ; ) {
-        const more = pids().filter((pid) => !frozen.has(pid));
-        if (more.length === 0) return;
-        signal('SIGSTOP', more);
-        for (const pid of more) frozen.add(pid);
-        if (deadline.isOver) throw timeoutError('stand still', more);
+        const unstopped = pids().filter((pid) => !frozen.has(pid));
+        if (unstopped.length === 0) return;
+        signal('SIGSTOP', unstopped);
+        for (const pid of unstopped) frozen.add(pid);
+        if (deadline.isOver) throw timeoutError('stand still', unstopped);
         await sleep(POLL_INTERVAL_MS);
       }
     },
@@ -102,9 +102,9 @@ export function networkGroup(namespace: string): NodeGroup {
     },
     async kill() {
       const deadline = new Deadline(TIMEOUT_MS);
-      for (let left = pids(); left.length > 0; left = pids()) {
-        if (deadline.isOver) throw timeoutError('end', left);
-        signal('SIGKILL', left);
+      for (let remaining = pids(); remaining.length > 0; remaining = pids()) {
+        if (deadline.isOver) throw timeoutError('end', remaining);
+        signal('SIGKILL', remaining);
         await sleep(POLL_INTERVAL_MS);
       }
     },
@@ -112,7 +112,7 @@ export function networkGroup(namespace: string): NodeGroup {
   };
 }
 
-function timeoutError(what: string, pids: readonly number[]): Error {
-  const who = pids.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
-  return new Error(`asked to ${what}, these processes have not for ${TIMEOUT_MS / 1e3} s: ${who}`);
+function timeoutError(action: string, pids: readonly number[]): Error {
+  const descriptions = pids.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
+  return new Error(`asked to ${action}, these processes have not for ${TIMEOUT_MS / 1e3} s: ${descriptions}`);
 }

@@ -45,10 +45,14 @@ export class NodeProcesses extends CommandProcesses {
 
 function commandsOn(options: NodeProcessesOptions): NodeCommands {
   const { site, group, findCommand } = options;
-  const environment = ([program]: Command, more: Readonly<Record<string, string>> = {}, version?: string) => {
+  const environment = (
+    [program]: Command,
+    extra: Readonly<Record<string, string>> = {},
+    version?: string,
+  ) => {
     const { home } = site;
     const { PATH } = findCommand(program!, version);
-    return { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...options.environment, ...more };
+    return { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...options.environment, ...extra };
   };
   /**
    * Wraps a command to run in the node's network namespace as `user`. Each wrapper execs the next, so the PID is the
@@ -63,14 +67,14 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
   return {
     start({ command, env, folder = site.home, installedIn }, log) {
       // Write straight to the file, so that a dead or stalled controller cannot break or block a server's output.
-      const logging = [
+      const withLog = [
         'sh',
         '-c',
         'exec "$@" >> "$0" 2>&1',
         log,
         ...inNode(command, options.user, installedIn),
       ];
-      const [program, ...args] = group.joining(logging);
+      const [program, ...args] = group.joining(withLog);
       return execa(program!, args, {
         env: environment(command, env, installedIn),
         extendEnv: false,

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { fileHash } from '../../../core/runtime/file-hash.ts';
 import type { UsedProgram } from '../../../core/world/used-program.ts';
 
-/** Cache of descriptions, keyed by path, size and ctime. Every run asks for them. */
+/** Caches descriptions by path, size and ctime, because every run needs them. */
 const cache = new Map<string, UsedProgram>();
 
 /**
@@ -38,7 +38,10 @@ function describe(path: string): UsedProgram | null {
   }
 }
 
-/** The version of this Node, or of the npm package to which a file belongs. */
+/**
+ * Returns the version of Node.js if the file is the running `node` binary, or else the version of the npm package that
+ * contains it.
+ */
 function versionOfFile(real: string): string | undefined {
   if (real === process.execPath) return process.versions.node;
   const [folder] = /^.*\/node_modules\/(?:@[^/]+\/)?[^/.][^/]*(?=\/)/.exec(real) ?? [];

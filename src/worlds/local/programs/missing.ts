@@ -27,9 +27,9 @@ export function howToGet(missing: readonly ServerBinary[]): string {
   const names = missing.map(({ binary }) => binary).join(', ');
   const packages = debianPackages(missing).join(' ');
   const commands = [packages === '' ? null : `on Debian apt-get install ${packages}`, condaCommand(missing)];
-  const how = commands.filter((command) => command !== null).join('; ');
+  const instructions = commands.filter((command) => command !== null).join('; ');
   const [is, it] = missing.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  return `${names} ${is} neither on your PATH nor in the system directories: install ${it} (${how}), or add the directory that contains ${it} to the PATH${sudoHint()}`;
+  return `${names} ${is} neither on your PATH nor in the system directories: install ${it} (${instructions}), or add the directory that contains ${it} to the PATH${sudoHint()}`;
 }
 
 function sudoHint(): string {

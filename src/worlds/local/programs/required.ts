@@ -4,13 +4,17 @@ import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isOfDistribution, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
 import { findProgram, inFolders, installedProgram, isExecutable } from './search-path.ts';
 
-/** Returns the path of a required file, or null if it or one of its companions (`beside`) is missing. */
+/**
+ * Returns the path of a required program or library. Returns null if it is missing, or if a program that must be in the
+ * same directory (a companion, listed in `beside`) is missing.
+ */
 export function placeOf(required: ServerBinary): string | null {
   const { binary, neededBy } = required;
   const installed = placeInInstallation(required);
   if (installed !== null) return installed;
   // An absolute path names a library or a directory of libraries.
   if (isAbsolute(binary)) {
+    // If the program that needs the library does not come from the distribution, it brings its own copy.
     const dependent = neededBy === undefined ? null : programIn(required.installedIn, neededBy);
     if (dependent !== null && !isOfDistribution(dependent)) return dependent;
     return existsSync(binary) ? binary : null;
@@ -18,8 +22,8 @@ export function placeOf(required: ServerBinary): string | null {
   const found = findProgram(binary);
   if (found === null) return null;
   // The PATH may have symlinks to only some of a package's programs, so also try the link's target directory.
-  const places = [found, join(dirname(realpathSync(found)), basename(found))];
-  return places.find((place) => programsAt(place, required).every(isExecutable)) ?? null;
+  const candidates = [found, join(dirname(realpathSync(found)), basename(found))];
+  return candidates.find((path) => programsAt(path, required).every(isExecutable)) ?? null;
 }
 
 /** Returns the path of a required file in the selected installation. Null if it is missing or none is selected. */
@@ -49,15 +53,18 @@ export type FindCommand = (
  */
 export function commandsWith(requires: readonly ServerBinary[] = []): FindCommand {
   const files = requires.flatMap((required) => {
-    const place = isAbsolute(required.binary) ? null : placeOf(required);
-    return place === null ? [] : programsAt(place, required);
+    const path = isAbsolute(required.binary) ? null : placeOf(required);
+    return path === null ? [] : programsAt(path, required);
   });
-  const known = new Map(files.map((file) => [basename(file), file]));
+  const fileByName = new Map(files.map((file) => [basename(file), file]));
   return (program, upgradedTo) => {
     if (upgradedTo !== undefined) return commandsWith(installedIn(upgradedTo, requires))(program);
-    const file = known.get(program) ?? programIn(requires[0]?.installedIn, program);
-    const own = file === null || isAbsolute(program) ? [] : [file];
-    return { file, PATH: pathTo([...files, ...own], (one) => inFolders(basename(one), SYSTEM_FOLDERS)) };
+    const file = fileByName.get(program) ?? programIn(requires[0]?.installedIn, program);
+    const programFile = file === null || isAbsolute(program) ? [] : [file];
+    return {
+      file,
+      PATH: pathTo([...files, ...programFile], (entry) => inFolders(basename(entry), SYSTEM_FOLDERS)),
+    };
   };
 }
 
@@ -69,6 +76,6 @@ export function installedIn(directory: string, requires: readonly ServerBinary[]
 }
 
 /** Returns the paths of a required program and its companions. */
-function programsAt(place: string, { beside = [] }: ServerBinary): string[] {
-  return [place, ...beside.map((other) => join(dirname(place), other))];
+function programsAt(path: string, { beside = [] }: ServerBinary): string[] {
+  return [path, ...beside.map((companion) => join(dirname(path), companion))];
 }

@@ -8,20 +8,20 @@ import {
 } from '../../servers/program-folders.ts';
 
 /**
- * Directories in which programs are searched, in order: the PATH, with relative entries resolved as a shell does; the system's directories; and each
- * `node_modules/.bin` from `project` upwards.
+ * Lists the directories to search for programs, in order: the PATH (with relative entries resolved as a shell does),
+ * the system directories, and each `node_modules/.bin` from `project` upwards.
  */
 export function searchPath(project = '.'): string[] {
   const { PATH } = process.env;
-  const given = PATH
+  const fromPath = PATH
     ? PATH.split(delimiter).map((folder) => (isAbsolute(folder) ? folder : resolve(folder)))
     : [];
-  return [...new Set([...given, ...SYSTEM_FOLDERS, ...packageCommands(resolve(project))])];
+  return [...new Set([...fromPath, ...SYSTEM_FOLDERS, ...npmBinDirectories(resolve(project))])];
 }
 
-function packageCommands(folder: string): string[] {
-  const own = [join(folder, 'node_modules/.bin')].filter((path) => existsSync(path));
-  return folder === dirname(folder) ? own : [...own, ...packageCommands(dirname(folder))];
+function npmBinDirectories(folder: string): string[] {
+  const local = [join(folder, 'node_modules/.bin')].filter((path) => existsSync(path));
+  return folder === dirname(folder) ? local : [...local, ...npmBinDirectories(dirname(folder))];
 }
 
 /**
@@ -30,22 +30,27 @@ function packageCommands(folder: string): string[] {
  */
 export function findProgram(name: string): string | null {
   if (isAbsolute(name)) return isExecutable(name) ? name : null;
-  const found = firstOf(name);
-  const isChosen = found !== null && !DISTRIBUTION.includes(dirname(found));
-  return isChosen ? found : (inFolders(name, offPathFolders()) ?? found);
+  const found = firstMatch(name);
+  const isUserInstalled = found !== null && !DISTRIBUTION.includes(dirname(found));
+  return isUserInstalled ? found : (inFolders(name, offPathFolders()) ?? found);
 }
 
 /**
  * Returns the first match in the search path. If a system directory has the same file, returns that path instead, so
  * that runs do not depend on the order of `/bin` and `/usr/bin` in the PATH.
  */
-function firstOf(name: string): string | null {
+function firstMatch(name: string): string | null {
   const found = inFolders(name, searchPath());
-  const own = inFolders(name, SYSTEM_FOLDERS);
-  return found !== null && own !== null && realpathSync(found) === realpathSync(own) ? own : found;
+  const systemFile = inFolders(name, SYSTEM_FOLDERS);
+  return found !== null && systemFile !== null && realpathSync(found) === realpathSync(systemFile)
+    ? systemFile
+    : found;
 }
 
-/** A program of the installation in `root`, which is a conda prefix or an unpacked Debian package; null if it has none. */
+/**
+ * Finds a program in the installation at `root`, which is a conda prefix or an unpacked Debian package. Returns null if
+ * it is not there.
+ */
 export function installedProgram(name: string, root: string): string | null {
   return inFolders(name, [...offPathFolders(root), ...SYSTEM_FOLDERS.map((folder) => join(root, folder))]);
 }

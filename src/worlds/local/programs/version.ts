@@ -7,14 +7,14 @@ import { placeOf, programIn } from './required.ts';
  */
 export function versionCommand(required: ServerBinary): readonly string[] | null {
   const { binary, version, package: name } = required;
-  const place = placeOf(required);
-  if (place === null) return null;
+  const path = placeOf(required);
+  if (path === null) return null;
   if (version !== undefined) {
     const [program, ...args] = version;
-    return [program === binary ? place : (programIn(required.installedIn, program) ?? program), ...args];
+    return [program === binary ? path : (programIn(required.installedIn, program) ?? program), ...args];
   }
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is dpkg that fills it in
-  return isOfDistribution(place) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: dpkg expands this format
+  return isOfDistribution(path) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
 }
 
 /** Extracts the version from the output of a version command. Returns null if there is none. */

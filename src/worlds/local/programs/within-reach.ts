@@ -11,26 +11,28 @@ import { placeOf } from './required.ts';
  * servers would otherwise fail with an obscure error.
  */
 export function refuseOutOfReach(requires: readonly ServerBinary[] = [], user?: string): void {
-  for (const place of requires.flatMap((one) => placeOf(one) ?? [])) {
-    const why = whyOutOfReach(place, user);
+  for (const path of requires.flatMap((required) => placeOf(required) ?? [])) {
+    const why = whyOutOfReach(path, user);
     if (why !== null) throw new UsageError(why);
   }
 }
 
 /** Explains why `user` cannot read a file and how to fix that. Returns null if the file is readable. */
-export function whyOutOfReach(place: string, user = 'root'): string | null {
+export function whyOutOfReach(path: string, user = 'root'): string | null {
   if (user === 'root') return null;
-  const [program, ...args] = asUser(userOf(user), ['test', '-r', place]);
+  const [program, ...args] = asUser(userOf(user), ['test', '-r', path]);
   if (spawnSync(program!, args).status === 0) return null;
-  const closed = closedAbove(place);
+  const blockingDirectory = inaccessibleAncestor(path);
   const advice =
-    closed === null ? 'make it readable by other users' : `chmod o+x ${closed} gives other users access`;
-  return `${place} can't be read by the user ${user}, who runs the servers: ${advice}, or run Momus as an ordinary user who can read it`;
+    blockingDirectory === null
+      ? 'make it readable by other users'
+      : `chmod o+x ${blockingDirectory} gives other users access`;
+  return `${path} can't be read by the user ${user}, who runs the servers: ${advice}, or run Momus as an ordinary user who can read it`;
 }
 
 /** Returns the outermost ancestor directory that lacks `o+x`, or null. */
-function closedAbove(path: string): string | null {
+function inaccessibleAncestor(path: string): string | null {
   const folder = dirname(path);
   if (folder === path) return null;
-  return closedAbove(folder) ?? ((statSync(folder).mode & 0o001) === 0 ? folder : null);
+  return inaccessibleAncestor(folder) ?? ((statSync(folder).mode & 0o001) === 0 ? folder : null);
 }

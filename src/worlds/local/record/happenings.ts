@@ -16,7 +16,7 @@ export function recordedHappenings(
   isCut: (from: NodeId, to: NodeId, time: number) => boolean,
 ): Happening[] {
   const began = readClock(folder);
-  if (began === undefined) return samples(folder);
+  if (began === undefined) return readSamples(folder);
   const packets = packetsOf(join(folder, 'packets.pcap'), nodes, began).flatMap(
     ({ time, from, to, content }, i): Happening[] => {
       const message = i + 1;
@@ -27,15 +27,15 @@ export function recordedHappenings(
       ];
     },
   );
-  return [...samples(folder), ...nodes.flatMap((node) => logLines(folder, node, began)), ...packets];
+  return [...readSamples(folder), ...nodes.flatMap((node) => logLines(folder, node, began)), ...packets];
 }
 
 /** Reads the per-second samples of CPU time, memory and leadership. */
-function samples(folder: string): Happening[] {
-  return linesOf(join(folder, 'samples.jsonl')).map((line): Happening => {
+function readSamples(folder: string): Happening[] {
+  return readJsonLines(join(folder, 'samples.jsonl')).map((line): Happening => {
     const { time, node, cpu, memory, leads } = line as Sample;
-    const used = { 'CPU used': `${cpu.toFixed(1)} s`, memory: `${Math.round(memory / 2 ** 20)} MB` };
-    const changed = leads === undefined ? used : { ...used, leads };
+    const usage = { 'CPU used': `${cpu.toFixed(1)} s`, memory: `${Math.round(memory / 2 ** 20)} MB` };
+    const changed = leads === undefined ? usage : { ...usage, leads };
     return { time, what: 'state', node, changed };
   });
 }
@@ -48,7 +48,7 @@ interface Sample {
   readonly leads?: boolean;
 }
 
-function linesOf(file: string): unknown[] {
+function readJsonLines(file: string): unknown[] {
   try {
     return readFileSync(file, 'utf8')
       .split('\n')

@@ -45,18 +45,18 @@ const REDIS_TIMESTAMP = /(\d\d) ([A-Z][a-z]{2}) (\d{4}) (\d\d:\d\d:\d\d)\.?(\d*)
 
 /** Parses a line's timestamp into ns since the start of the run, clamped at 0. Returns undefined if there is none. */
 function timeIn(line: string, began: number): number | undefined {
-  const dated = NUMERIC_TIMESTAMP.exec(line);
-  const named = dated === null ? REDIS_TIMESTAMP.exec(line) : null;
+  const numeric = NUMERIC_TIMESTAMP.exec(line);
+  const redis = numeric === null ? REDIS_TIMESTAMP.exec(line) : null;
   const [date, clock, fraction = '', zone = ''] =
-    dated !== null
-      ? [`${dated[1]}-${dated[2]}-${dated[3]}`, dated[4], dated[5], dated[6]]
-      : named !== null
-        ? [`${named[1]} ${named[2]} ${named[3]}`, named[4], named[5]]
+    numeric !== null
+      ? [`${numeric[1]}-${numeric[2]}-${numeric[3]}`, numeric[4], numeric[5], numeric[6]]
+      : redis !== null
+        ? [`${redis[1]} ${redis[2]} ${redis[3]}`, redis[4], redis[5]]
         : [];
   if (date === undefined) return undefined;
   // A timestamp without a zone is in local time.
   const time = Date.parse(
-    dated === null ? `${date} ${clock}` : `${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`,
+    numeric === null ? `${date} ${clock}` : `${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`,
   );
   if (Number.isNaN(time)) return undefined;
   return Math.max(0, Math.round((time - began + Number(`0.${fraction || 0}`) * 1e3) * 1e6));

@@ -43,15 +43,16 @@ function hostAt(packet: Buffer, at: number, nodes: readonly NodeId[]): NodeId {
 }
 
 function contentOf(packet: Buffer): unknown {
-  const begin = (packet[0]! & 15) * 4;
+  const transportOffset = (packet[0]! & 15) * 4;
   const protocol = packet[9];
-  if ((protocol !== TCP && protocol !== UDP) || packet.length < begin + 8) return undefined;
-  const ports = `${packet.readUInt16BE(begin)} > ${packet.readUInt16BE(begin + 2)}`;
-  const header = protocol === TCP ? (packet[begin + 12]! >> 4) * 4 : 8;
-  const payload = packet.subarray(begin + header, packet.readUInt16BE(2));
+  if ((protocol !== TCP && protocol !== UDP) || packet.length < transportOffset + 8) return undefined;
+  const ports = `${packet.readUInt16BE(transportOffset)} > ${packet.readUInt16BE(transportOffset + 2)}`;
+  const header = protocol === TCP ? (packet[transportOffset + 12]! >> 4) * 4 : 8;
+  const payload = packet.subarray(transportOffset + header, packet.readUInt16BE(2));
   const name = protocol === TCP ? 'tcp' : 'udp';
   if (payload.length > 0) return { protocol: name, ports, bytes: payload.length, ...textOf(payload) };
-  const flag = protocol === TCP ? FLAGS.find((_, bit) => packet[begin + 13]! & [1, 2, 4][bit]!) : undefined;
+  const flag =
+    protocol === TCP ? FLAGS.find((_, bit) => packet[transportOffset + 13]! & [1, 2, 4][bit]!) : undefined;
   return flag === undefined ? undefined : { protocol: name, ports, flag };
 }
 

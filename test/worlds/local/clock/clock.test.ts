@@ -247,12 +247,12 @@ describe.skipIf(why !== null)(`clocks of processes (${why ?? 'as root'})`, () =>
     if (typeof skewed === 'string') throw new Error(skewed);
     await expectOffset(program, () => HOUR);
     for (const by of [-HOUR, MINUTE]) {
-      expect(skewed.give(block(by))).toBe(true);
+      expect(skewed.update(block(by))).toBe(true);
       await expectOffset(program, () => by);
     }
     program.end();
-    await until(() => !skewed.lives());
-    expect(skewed.give(block(0))).toBe(false);
+    await until(() => !skewed.isAlive());
+    expect(skewed.update(block(0))).toBe(false);
     skewed.close();
   });
 

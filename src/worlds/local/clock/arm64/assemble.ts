@@ -9,11 +9,14 @@ import { ENCODINGS, INSTRUCTION_BYTES } from './encodings.ts';
  *       subs x0, x0, #1     // a comment
  *       b.ne loop
  *
- * `outside` gives the offsets of external labels from the start of the listing. Throws a `RangeError` that names the
+ * `externalLabels` gives the offsets of external labels from the start of the listing. Throws a `RangeError` that names the
  * line that cannot be encoded.
  */
-export function assemble(listing: string, outside: Readonly<Record<string, number>> = {}): MachineCode {
-  const labels: Record<string, number> = { ...outside };
+export function assemble(
+  listing: string,
+  externalLabels: Readonly<Record<string, number>> = {},
+): MachineCode {
+  const labels: Record<string, number> = { ...externalLabels };
   const instructions: string[] = [];
   for (const line of listing.split('\n')) {
     const text = line.split('//')[0]!.trim();

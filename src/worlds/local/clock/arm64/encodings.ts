@@ -13,7 +13,7 @@ function register(operand = ''): number {
 }
 
 /** The `sf` bit, which is set for a 64-bit (x) register and clear for a 32-bit (w) register. */
-const wide = (operand = ''): number => (operand.startsWith('w') ? 0 : 1 << 31);
+const sizeBit = (operand = ''): number => (operand.startsWith('w') ? 0 : 1 << 31);
 
 const isImmediate = (operand = ''): boolean => operand.startsWith('#');
 
@@ -30,19 +30,22 @@ function signed(value: number, bits: number): number {
 }
 
 /** An instruction whose operands are all registers: the result, and up to three sources. */
-const onRegisters =
+const registerForm =
   (bits: number): Encoding =>
   (operands) =>
-    operands.reduce((all, one, i) => all | (register(one) << [0, 5, 16, 10][i]!), bits | wide(operands[0]));
+    operands.reduce(
+      (encoded, operand, i) => encoded | (register(operand) << [0, 5, 16, 10][i]!),
+      bits | sizeBit(operands[0]),
+    );
 
 /** Adds or subtracts a register or an immediate. `kind` is a combination of `SUBTRACTS` and `SETS_FLAGS`. */
 const arithmetic =
   (kind: number): Encoding =>
   (operands, distanceTo) => {
     const [to, from, by, , shift] = operands;
-    if (!isImmediate(by)) return onRegisters(0x0b000000 | kind)(operands, distanceTo);
+    if (!isImmediate(by)) return registerForm(0x0b000000 | kind)(operands, distanceTo);
     const number = (unsigned(immediateOf(shift) / 12, 1) << 22) | (unsigned(immediateOf(by), 12) << 10);
-    return 0x11000000 | kind | number | onRegisters(0)([to!, from!], distanceTo);
+    return 0x11000000 | kind | number | registerForm(0)([to!, from!], distanceTo);
   };
 
 const [SUBTRACTS, SETS_FLAGS] = [1 << 30, 1 << 29];
@@ -51,7 +54,7 @@ const moveWide =
   (bits: number): Encoding =>
   ([to, value, , shift]) =>
     bits |
-    wide(to) |
+    sizeBit(to) |
     (unsigned(immediateOf(shift) / 16, 2) << 21) |
     (unsigned(immediateOf(value), 16) << 5) |
     register(to);
@@ -63,7 +66,7 @@ const moveWide =
 const loadStore =
   (bits: number, size?: number): Encoding =>
   ([data, base, offset]) => {
-    const scale = size ?? (wide(data) ? 3 : 2);
+    const scale = size ?? (sizeBit(data) ? 3 : 2);
     const common = bits | (scale << 30) | (register(base) << 5) | register(data);
     if (offset !== undefined && !isImmediate(offset)) return common | 0x38206800 | (register(offset) << 16);
     return common | 0x39000000 | (unsigned(immediateOf(offset) / 2 ** scale, 12) << 10);
@@ -78,23 +81,24 @@ const pair =
   (bits: number): Encoding =>
   ([first, second, base, offset]) => {
     const mode = offset?.endsWith('!') ? 3 : offset === undefined || offset.endsWith(']') ? 2 : 1;
-    const place = signed(immediateOf(offset) / (wide(first) ? 8 : 4), 7);
+    const scaledOffset = signed(immediateOf(offset) / (sizeBit(first) ? 8 : 4), 7);
     const registers = (register(second) << 10) | (register(base) << 5) | register(first);
-    return 0x28000000 | bits | wide(first) | (mode << 23) | (place << 15) | registers;
+    return 0x28000000 | bits | sizeBit(first) | (mode << 23) | (scaledOffset << 15) | registers;
   };
 
 /**
  * Branches to the label in the last operand. The displacement field starts at bit `at` and is `length` bits wide;
- * `others` encodes the remaining bits.
+ * `otherBits` encodes the remaining bits.
  */
 const branch =
-  (at: number, length: number, others: (operands: readonly string[]) => number): Encoding =>
+  (at: number, length: number, otherBits: (operands: readonly string[]) => number): Encoding =>
   (operands, distanceTo) =>
-    others(operands) | (signed(distanceTo(operands.at(-1)!) / INSTRUCTION_BYTES, length) << at);
+    otherBits(operands) | (signed(distanceTo(operands.at(-1)!) / INSTRUCTION_BYTES, length) << at);
 
-const onZero = (bits: number) => branch(5, 19, ([tested]) => bits | wide(tested) | register(tested));
+const compareAndBranch = (bits: number) =>
+  branch(5, 19, ([tested]) => bits | sizeBit(tested) | register(tested));
 
-const onBit = (bits: number) =>
+const testAndBranch = (bits: number) =>
   branch(5, 14, ([tested, bit]) => bits | (unsigned(immediateOf(bit), 5) << 19) | register(tested));
 
 /** Condition mnemonics, indexed by condition code. */
@@ -120,7 +124,7 @@ export const ENCODINGS: ReadonlyMap<string, Encoding> = new Map(
     mov: ([to, from], distanceTo) =>
       to === 'sp' || from === 'sp'
         ? arithmetic(0)([to!, from!, '#0'], distanceTo)
-        : onRegisters(0x2a000000)([to!, 'xzr', from!], distanceTo),
+        : registerForm(0x2a000000)([to!, 'xzr', from!], distanceTo),
     adr: ([to, label], distanceTo) => {
       const distance = signed(distanceTo(label!), 21);
       return 0x10000000 | ((distance & 3) << 29) | ((distance >> 2) << 5) | register(to);
@@ -130,13 +134,13 @@ export const ENCODINGS: ReadonlyMap<string, Encoding> = new Map(
     subs: arithmetic(SUBTRACTS | SETS_FLAGS),
     cmp: (operands, distanceTo) =>
       arithmetic(SUBTRACTS | SETS_FLAGS)([`${operands[0]![0]}zr`, ...operands], distanceTo),
-    orr: onRegisters(0x2a000000),
-    lsr: onRegisters(0x1ac02400),
-    udiv: onRegisters(0x1ac00800),
-    sdiv: onRegisters(0x1ac00c00),
-    mul: onRegisters(0x1b007c00),
-    madd: onRegisters(0x1b000000),
-    msub: onRegisters(0x1b008000),
+    orr: registerForm(0x2a000000),
+    lsr: registerForm(0x1ac02400),
+    udiv: registerForm(0x1ac00800),
+    sdiv: registerForm(0x1ac00c00),
+    mul: registerForm(0x1b007c00),
+    madd: registerForm(0x1b000000),
+    msub: registerForm(0x1b008000),
     ldr: loadStore(LOADS),
     str: loadStore(0),
     ldrb: loadStore(LOADS, 0),
@@ -144,16 +148,16 @@ export const ENCODINGS: ReadonlyMap<string, Encoding> = new Map(
     ldrsw: loadStore(1 << 23, 2),
     ldp: pair(LOADS),
     stp: pair(0),
-    ldxr: ([data, base]) => 0x885f7c00 | (wide(data) >>> 1) | (register(base) << 5) | register(data),
+    ldxr: ([data, base]) => 0x885f7c00 | (sizeBit(data) >>> 1) | (register(base) << 5) | register(data),
     stxr: ([status, data, base]) =>
-      0x88007c00 | (wide(data) >>> 1) | (register(status) << 16) | (register(base) << 5) | register(data),
+      0x88007c00 | (sizeBit(data) >>> 1) | (register(status) << 16) | (register(base) << 5) | register(data),
     b: branch(0, 26, () => 0x14000000),
     bl: branch(0, 26, () => 0x94000000),
     ...Object.fromEntries(CONDITIONS.map((name, i) => [`b.${name}`, branch(5, 19, () => 0x54000000 | i)])),
-    cbz: onZero(0x34000000),
-    cbnz: onZero(0x35000000),
-    tbz: onBit(0x36000000),
-    tbnz: onBit(0x37000000),
+    cbz: compareAndBranch(0x34000000),
+    cbnz: compareAndBranch(0x35000000),
+    tbz: testAndBranch(0x36000000),
+    tbnz: testAndBranch(0x37000000),
     blr: ([to]) => 0xd63f0000 | (register(to) << 5),
     ret: fixedForm(0xd65f03c0),
     svc: fixedForm(0xd4000001, '#0'),

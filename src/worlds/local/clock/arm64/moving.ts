@@ -1,8 +1,11 @@
 import { assemble } from './assemble.ts';
 import { INSTRUCTION_BYTES } from './encodings.ts';
 
-/** `bti c` and `paciasp`. With branch target identification, an indirect call must land on one of these. */
-const LANDINGS: readonly number[] = [0xd503245f, 0xd503233f];
+/**
+ * The encodings of `bti c` and `paciasp`. With branch target identification (BTI), an indirect call must land on one of
+ * these instructions.
+ */
+const LANDING_PADS: readonly number[] = [0xd503245f, 0xd503233f];
 
 /** Reads the instruction word at offset `at`. */
 export function instructionAt(code: Uint8Array, at: number): number {
@@ -10,7 +13,7 @@ export function instructionAt(code: Uint8Array, at: number): number {
 }
 
 export function isLanding(instruction: number): boolean {
-  return LANDINGS.includes(instruction);
+  return LANDING_PADS.includes(instruction);
 }
 
 /** Whether the instruction is in the encoding group of branches, exceptions and system instructions. */

@@ -8,6 +8,10 @@ import { instructionAt, isLanding, isMovable, jump, jumpBytes } from './moving.t
  * The routine that replaces the vDSO's clock functions. It follows the Procedure Call Standard for the Arm 64-bit
  * Architecture (arguments from x0; x19 to x29 callee-saved; return address in x30) and the kernel's calling convention
  * (system call number in x8). It is position-independent.
+ *
+ * `clock_gettime` calls the original function (label `real`), selects the active parameter block (see `encodeSkew`),
+ * applies its offset, drift and strobe (label `bend`), and splits the result into seconds and nanoseconds. Errors and
+ * CPU-time clocks, whose IDs can be negative, pass through unchanged.
  */
 export const LISTING = `
 clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
@@ -104,13 +108,15 @@ const SYSTEM_CALL = `
 export const ARM64_SKEW: SkewCode = {
   functions: ['clock_gettime', 'gettimeofday'],
   jump,
-  routine(head, places) {
+  routine(head, offsets) {
     const length = jumpBytes(head);
-    const first = Array.from({ length: length / INSTRUCTION_BYTES }, (_, i) =>
+    const prologue = Array.from({ length: length / INSTRUCTION_BYTES }, (_, i) =>
       instructionAt(head, INSTRUCTION_BYTES * i),
     );
-    const moved = first.every((one) => isLanding(one) || isMovable(one)) ? length : 0;
-    const continuation = moved === 0 ? SYSTEM_CALL : `${first.map(verbatim).join('\n')}\n b rest`;
-    return { ...assemble(LISTING + continuation, { ...places, rest: places.head + moved }), moved };
+    const moved = prologue.every((instruction) => isLanding(instruction) || isMovable(instruction))
+      ? length
+      : 0;
+    const continuation = moved === 0 ? SYSTEM_CALL : `${prologue.map(verbatim).join('\n')}\n b rest`;
+    return { ...assemble(LISTING + continuation, { ...offsets, rest: offsets.head + moved }), moved };
   },
 };

@@ -5,10 +5,10 @@ import { integer, parseOperand } from './operands.ts';
 const INSTRUCTION = /^(\{disp32\} )?((?:(?:lock|rep\w*) )?\S+) ?(.*)$/;
 
 /** Cache of instructions without labels. The same listing is assembled for every call site of a program. */
-const encoded = new Map<string, readonly number[]>();
+const encodingCache = new Map<string, readonly number[]>();
 
 /**
- * Turns a listing into x86-64 machine code, for the few instructions that Momus writes into other programs. It is written as for GNU as with
+ * Assembles x86-64 machine code, for the few instructions that Momus writes into other programs. The listing uses GNU assembler syntax with
  * `.intel_syntax noprefix`, one instruction per line:
  *
  *     again:
@@ -16,10 +16,14 @@ const encoded = new Map<string, readonly number[]>();
  *       jnz again          # 8-bit displacement
  *       {disp32} jmp away  # 32-bit displacement
  *
- * `outside` gives the offsets of labels that are not in the listing, from its start. Throws a `RangeError` with the line that cannot be encoded.
+ * `externalLabels` gives the offsets of labels outside the listing, relative to its start. Throws a `RangeError` that names the
+ * line that cannot be encoded.
  */
-export function assemble(listing: string, outside: Readonly<Record<string, number>> = {}): MachineCode {
-  const labels: Record<string, number> = { ...outside };
+export function assemble(
+  listing: string,
+  externalLabels: Readonly<Record<string, number>> = {},
+): MachineCode {
+  const labels: Record<string, number> = { ...externalLabels };
   const instructions: { readonly text: string; readonly end: number }[] = [];
   let end = 0;
   for (const line of listing.split('\n')) {
@@ -41,8 +45,8 @@ export function assemble(listing: string, outside: Readonly<Record<string, numbe
 }
 
 function encode(text: string, distanceTo: (label: string) => number): readonly number[] {
-  const known = encoded.get(text);
-  if (known !== undefined) return known;
+  const cached = encodingCache.get(text);
+  if (cached !== undefined) return cached;
   const [, near, name = '', rest = ''] = INSTRUCTION.exec(text) ?? [];
   const operands = rest === '' ? [] : rest.split(', ');
   let hasLabel = false;
@@ -59,21 +63,21 @@ function encode(text: string, distanceTo: (label: string) => number): readonly n
       near !== undefined,
     );
     if (bytes === undefined) throw new RangeError('no such form');
-    if (!hasLabel) encoded.set(text, bytes);
+    if (!hasLabel) encodingCache.set(text, bytes);
     return bytes;
   } catch (error) {
     throw new RangeError(`${text}: ${(error as Error).message}`, { cause: error });
   }
 }
 
-/** A line for instructions that are given as their bytes. */
+/** Returns a listing line for already encoded instructions. */
 export function verbatim(bytes: Uint8Array): string {
   return `.byte ${bytes.join(', ')}`;
 }
 
 export const JUMP_BYTES = 5;
 
-/** A jump to `distance` bytes from its own first byte. */
+/** Encodes a jump whose target is `distance` bytes from the jump's first byte. */
 export function jump(distance: number): Uint8Array {
   return assemble('{disp32} jmp to', { to: distance }).code;
 }

@@ -1,9 +1,13 @@
-// Encodings from the Intel SDM, volume 2. Where several exist, this picks the one that GNU as picks.
+// Encodings from the Intel SDM, volume 2. If an instruction has several encodings, this file uses the same encoding as
+// the GNU assembler.
 import type { Memory, Operand, Register } from './operands.ts';
 
 type Bytes = readonly number[];
 
-/** `isNear`: a jump has a 32-bit displacement instead of an 8-bit one. Returns undefined for an unsupported form. */
+/**
+ * Encodes an instruction, or returns undefined for an unsupported form. `isNear` gives a jump a 32-bit displacement
+ * instead of 8 bits.
+ */
 type Encoding = (operands: readonly Operand[], isNear: boolean) => Bytes | undefined;
 
 const REX = 0x40;
@@ -110,12 +114,12 @@ function branch(short: Bytes, near: Bytes): Encoding {
     a?.kind === 'immediate' ? [...(isNear ? near : short), ...signed(a.value, isNear ? 4 : 1)] : undefined;
 }
 
-/** An instruction whose register is added to its opcode. */
+/** Encodes an instruction whose register number is added to its opcode. */
 function inOpcode(opcode: number, { number }: Register, bits: number, immediate: Bytes = []): Bytes {
   return [...rex(bits, 0, 0, number), opcode + (number & 7), ...immediate];
 }
 
-/** An instruction with a register, which gives the operand size, and a register or memory operand. */
+/** Encodes an instruction with a register operand, which determines the operand size, and a register or memory operand. */
 function withRegister(
   opcode: Bytes,
   register: Operand | undefined,
@@ -125,7 +129,7 @@ function withRegister(
   return modRm(opcode, register.number, other, register.bits);
 }
 
-/** REX prefix, opcode, ModR/M, SIB and displacement. `field` is a register or an opcode extension. */
+/** Encodes the REX prefix, opcode, ModR/M byte, SIB byte and displacement. `field` is a register number or an opcode extension. */
 function modRm(opcode: Bytes, field: number, operand: Register | Memory, bits = operand.bits): Bytes {
   if (bits !== 32 && bits !== 64) throw new RangeError('the operand size must be dword or qword');
   const byte = (mode: number, rm: number) => (mode << 6) | ((field & 7) << 3) | (rm & 7);
@@ -133,7 +137,8 @@ function modRm(opcode: Bytes, field: number, operand: Register | Memory, bits = 
     return [...rex(bits, field, 0, operand.number), ...opcode, byte(3, operand.number)];
   const { base, index, displacement } = operand;
   if (base === 'rip') return [...rex(bits, field, 0, 0), ...opcode, byte(0, RBP), ...signed(displacement, 4)];
-  // The numbers of rbp and rsp have a second meaning here: a missing base, and a SIB byte without an index.
+  // In ModR/M, the number of rbp with mode 0 means RIP-relative, and the number of rsp means that a SIB byte follows.
+  // So rbp as a base needs a displacement, and rsp needs a SIB byte.
   const mode = displacement === 0 && (base & 7) !== RBP ? 0 : isByte(displacement) ? 1 : 2;
   const hasSib = index !== undefined || (base & 7) === RSP;
   return [
@@ -153,7 +158,7 @@ function isByte(value: number): boolean {
   return value >= -128 && value < 128;
 }
 
-/** Two's complement, lowest byte first. */
+/** Encodes a value in little-endian two's complement. */
 function signed(value: number, size: number): Bytes {
   const limit = 2 ** (8 * size - 1);
   if (value < -limit || value >= limit) throw new RangeError(`${value} does not fit in ${8 * size} bits`);

@@ -6,6 +6,10 @@ import { assemble, JUMP_BYTES, jump, verbatim } from './assemble.ts';
  * The routine that replaces the vDSO's clock functions. It follows the System V AMD64 ABI (arguments in rdi and rsi;
  * rbx, rbp and r12-r15 callee-saved; stack aligned to 16 before a call) and the kernel's calling convention (system
  * call number in rax; rcx and r11 clobbered). It is position-independent.
+ *
+ * `clock_gettime` calls the original function (label `real`), selects the active parameter block (see `encodeSkew`),
+ * applies its offset, drift and strobe (label `bend`), and splits the result into seconds and nanoseconds. Errors and
+ * CPU-time clocks, whose IDs can be negative, pass through unchanged.
  */
 export const LISTING = `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
@@ -134,11 +138,11 @@ export const SYSTEM_CALL = `
 export const X86_64_SKEW: SkewCode = {
   functions: ['clock_gettime', 'gettimeofday', 'time'],
   jump: (_, distance) => jump(distance),
-  routine(head, places) {
+  routine(head, offsets) {
     const moved = movablePrologue(head);
     const continuation =
       moved === 0 ? SYSTEM_CALL : `${verbatim(head.subarray(0, moved))}\n{disp32} jmp rest`;
-    return { ...assemble(LISTING + continuation, { ...places, rest: places.head + moved }), moved };
+    return { ...assemble(LISTING + continuation, { ...offsets, rest: offsets.head + moved }), moved };
   },
 };
 
@@ -153,8 +157,8 @@ export function movablePrologue(head: Uint8Array): number {
   ];
   let length = 0;
   while (length < JUMP_BYTES) {
-    const known = movable.find((bytes) => bytes.every((byte, i) => head[length + i] === byte));
-    if (known !== undefined) length += known.length;
+    const instruction = movable.find((bytes) => bytes.every((byte, i) => head[length + i] === byte));
+    if (instruction !== undefined) length += instruction.length;
     else if (isPush(head[length])) length += 1;
     else if (head[length] === 0x41 && isPush(head[length + 1])) length += 2;
     else return 0;
