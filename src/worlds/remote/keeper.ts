@@ -1,11 +1,12 @@
 /**
- * The shell script that applies changes to a host and undoes them all when its input closes, whether because the run
- * ended, Momus was killed or the connection broke. A silent connection counts as closed after about 15 s. If the keeper
- * itself is killed, the next one undoes its changes.
+ * The keeper: a shell script that applies changes to a host, and undoes them all when its input closes, whether because
+ * the run ended, Momus was killed or the connection broke. A connection without heartbeats counts as closed after about
+ * 15 s. If the keeper itself is killed, the next keeper on that host undoes its changes.
  *
  * Each input line is a script. Before changing anything, a script calls `later NAME SCRIPT` to register the undo step,
- * and `never NAME` removes the step again. The response is the script's output, with each line prefixed by a space, and
- * then a line `=CODE`. An empty input line is a heartbeat. Failed undo steps are reported on stderr.
+ * and `never NAME` removes the step again. `$here` is the run's directory on the host, which holds these steps. The
+ * response is the script's output, with each line prefixed by a space, and then a line `=CODE`. An empty input line is
+ * a heartbeat. Failed undo steps are reported on stderr.
  */
 export const KEEPER = String.raw`
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin

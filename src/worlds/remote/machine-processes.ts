@@ -10,12 +10,19 @@ import type { RemoteHost } from './remote-host.ts';
 const COMMAND_TIMEOUT_MS = 180_000;
 
 /**
- * Shell functions that find and signal the run's processes on a host. Each server has its own PID namespace, which its
- * descendants cannot leave. The `unshare` process stays outside it, and its PID is the name of a file in `servers`.
- * Until it has created the namespace, it shows the host's, whose processes must never be signalled. The run's name in
- * its command line proves that the PID has not been reused. The command line is briefly empty during execve.
+ * Returns shell functions that find and signal the run's processes on a host. Each server runs in its own PID
+ * namespace, which its descendants cannot leave. Its `unshare` parent stays outside, and is registered as the file
+ * `$here/servers/PID`.
+ *
+ * - `servers` prints the PIDs of the `unshare` processes. The run's name in the command line proves that a PID has not
+ *   been reused. The command line is briefly empty during execve, so it retries.
+ * - `members` prints the processes in the servers' namespaces. It skips an `unshare` that still shows the host's
+ *   namespace, because the host's processes must never be signalled.
+ * - `begun` waits until every `unshare` has created its namespace.
+ * - `signal NAME` signals all members, and `end` kills them until no server is left.
+ * - `abandon` kills the commands that are still running.
  */
-const processesOf = (run: string) => `
+const processFunctions = (run: string) => `
 servers() {
   for file in "$here"/servers/*; do
     pid=${'$'}{file##*/}
@@ -50,7 +57,7 @@ end() { while [ -n "$(servers)" ]; do signal KILL; sleep 0.02; done; }
 const FREEZE = `begun; before=none; while members=$(members); [ "$members" != "$before" ]; do [ -z "$members" ] || kill -STOP $members; before=$members; done`;
 
 /** The placeholder for a server in a dry run, which never starts and never exits. */
-const ENDLESS: ServerCommand = Object.assign(new Promise<CommandResult>(() => {}), {
+const DRY_RUN_SERVER: ServerCommand = Object.assign(new Promise<CommandResult>(() => {}), {
   exitCode: null,
   signalCode: null,
   kill: () => true,
@@ -65,43 +72,43 @@ export function machineProcesses(
   site: NodeSite,
   { user: deploymentUser, path: PATH }: { readonly user: string | undefined; readonly path: string },
 ): NodeCommands {
-  const here = quoted(session.folder);
-  const there = (
+  const runDirectory = quoted(session.folder);
+  const shellCommand = (
     command: readonly string[],
     env: Readonly<Record<string, string>> = {},
     user = deploymentUser,
   ) => {
     const { home } = site;
-    const all = { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...env };
-    const variables = Object.entries(all).map(([name, value]) => `${name}=${value}`);
-    const become =
+    const environment = { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...env };
+    const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+    const switchUser =
       user === undefined || user === 'root'
         ? []
         : ['setpriv', `--reuid=${user}`, `--regid=$(id -g ${quoted(user)})`, '--init-groups', '--'];
-    return `${lineOf(['env', '-i', ...variables])} ${become.map((word) => (word.includes('$(') ? `"${word}"` : quoted(word))).join(' ')} ${lineOf(command)}`;
+    return `${lineOf(['env', '-i', ...variables])} ${switchUser.map((word) => (word.includes('$(') ? `"${word}"` : quoted(word))).join(' ')} ${lineOf(command)}`;
   };
   const startScript = ({ command, env, folder = site.home }: ServerProcess) =>
     [
       // This fails once the keeper has begun to undo the run.
-      `: >${here}/servers/$$ && [ ! -e ${here}/ending ] || exit`,
+      `: >${runDirectory}/servers/$$ && [ ! -e ${runDirectory}/ending ] || exit`,
       `cd ${quoted(folder)} || exit`,
-      `exec unshare --pid --fork --kill-child --mount-proc sh -c ${quoted(`${there(command, env)}; exit $?`)}`,
+      `exec unshare --pid --fork --kill-child --mount-proc sh -c ${quoted(`${shellCommand(command, env)}; exit $?`)}`,
     ].join('\n');
   // Runs in its own process group, whose ID is recorded as a file name, so that it can be killed with the run.
   const runScript = (line: string) =>
-    `exec setsid --wait sh -c ${quoted(`: >${here}/commands/$$ && cd ${quoted(site.home)} && ${line}; code=$?; rm -f ${here}/commands/$$; exit $code`)}`;
+    `exec setsid --wait sh -c ${quoted(`: >${runDirectory}/commands/$$ && cd ${quoted(site.home)} && ${line}; code=$?; rm -f ${runDirectory}/commands/$$; exit $code`)}`;
   return {
     start(server, log) {
       if (session.isDry) {
         void session.run(startScript(server));
-        return ENDLESS;
+        return DRY_RUN_SERVER;
       }
       const [program, ...args] = remote.shell(startScript(server));
-      const logging = ['-c', 'exec "$@" >> "$0" 2>&1', log, program, ...args];
-      return execa('sh', logging, { stdio: 'ignore', detached: true, cleanup: false, reject: false });
+      const withLog = ['-c', 'exec "$@" >> "$0" 2>&1', log, program, ...args];
+      return execa('sh', withLog, { stdio: 'ignore', detached: true, cleanup: false, reject: false });
     },
     run(command, { user, env, input }) {
-      const [program, ...args] = remote.shell(runScript(there(command, env, user)));
+      const [program, ...args] = remote.shell(runScript(shellCommand(command, env, user)));
       const timeout = stretched(COMMAND_TIMEOUT_MS);
       return execa(program, args, {
         cleanup: false,
@@ -127,7 +134,7 @@ export function machineProcesses(
 export function endServersLater(run: string, folder: string): string {
   return [
     'mkdir -p "$here/servers" "$here/commands"',
-    `cat >"$here/processes" <<'END'${processesOf(run)}END`,
+    `cat >"$here/processes" <<'END'${processFunctions(run)}END`,
     `later servers ${quoted(`. "$here/processes"; : >"$here/ending"; abandon; end; rm -rf ${quoted(folder)} && { rmdir ${quoted(dirname(folder))}; :; }`)}`,
   ].join('\n');
 }

@@ -3,8 +3,8 @@ import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import {
   DISTRIBUTION,
   isOfDistribution,
-  KEPT_APART,
   LOCAL_FOLDERS,
+  OFF_PATH_FOLDERS,
   POSTGRES_VERSIONS,
   pathTo,
   SYSTEM_FOLDERS,
@@ -29,7 +29,7 @@ first() { name=$1; shift; for folder; do [ -f "$folder/$name" ] && [ -x "$folder
 whole() { folder=$1; shift; for name; do [ -x "$folder/$name" ] || return; done; }
 look() {
   case $1 in /*) [ -e "$1" ] && echo found || echo missing; return ;; esac
-  found=$(first "$1" ${lineOf(LOCAL_FOLDERS)} $(ls -dvr ${POSTGRES_VERSIONS}/*/bin 2>/dev/null) ${lineOf([...KEPT_APART, ...DISTRIBUTION])})
+  found=$(first "$1" ${lineOf(LOCAL_FOLDERS)} $(ls -dvr ${POSTGRES_VERSIONS}/*/bin 2>/dev/null) ${lineOf([...OFF_PATH_FOLDERS, ...DISTRIBUTION])})
   [ -z "$found" ] || for place in "$(dirname "$found")" "$(dirname "$(readlink -f "$found")")"; do
     whole "$place" "$@" || continue
     printf found
@@ -45,20 +45,20 @@ export async function findPrograms(
   session: Session,
   requires: readonly ServerBinary[] = [],
 ): Promise<MachinePrograms> {
-  const looks = requires.map(({ binary, beside = [] }) => `look ${lineOf([binary, ...beside])}`);
-  const printed = requires.length === 0 ? '' : await session.run([LOOK.trim(), ...looks].join('\n'));
-  const lines = printed.split('\n').map((line) => line.split('\t'));
-  const namesakes = new Map<string, string | null>();
+  const commands = requires.map(({ binary, beside = [] }) => `look ${lineOf([binary, ...beside])}`);
+  const output = requires.length === 0 ? '' : await session.run([LOOK.trim(), ...commands].join('\n'));
+  const lines = output.split('\n').map((line) => line.split('\t'));
+  const systemFileOf = new Map<string, string | null>();
   for (const [, ...files] of lines)
-    for (let i = 0; i < files.length; i += 2) namesakes.set(files[i]!, files[i + 1] || null);
+    for (let i = 0; i < files.length; i += 2) systemFileOf.set(files[i]!, files[i + 1] || null);
   const isMissing = (binary: string) =>
-    lines[requires.findIndex((one) => one.binary === binary)]?.[0] === 'missing';
-  // A program from outside the distribution bundles its own libraries.
+    lines[requires.findIndex((required) => required.binary === binary)]?.[0] === 'missing';
+  // A library need not be installed if the program that needs it comes from outside the distribution, which bundles it.
   const isBundled = ({ binary, neededBy }: ServerBinary) =>
     isAbsolute(binary) &&
-    [...namesakes.keys()].some((file) => file.endsWith(`/${neededBy}`) && !isOfDistribution(file));
+    [...systemFileOf.keys()].some((file) => file.endsWith(`/${neededBy}`) && !isOfDistribution(file));
   return {
     missing: requires.filter((required) => isMissing(required.binary) && !isBundled(required)),
-    path: pathTo([...namesakes.keys()], (file) => namesakes.get(file) ?? null),
+    path: pathTo([...systemFileOf.keys()], (file) => systemFileOf.get(file) ?? null),
   };
 }

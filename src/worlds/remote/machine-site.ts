@@ -11,7 +11,7 @@ export function makeSite(
   { user = 'root' }: Pick<ProcessDeployment, 'user'>,
   files: Readonly<Record<string, string>> = {},
 ): string {
-  const written = Object.entries(files).flatMap(([path, content]) => {
+  const writeCommands = Object.entries(files).flatMap(([path, content]) => {
     const file = quoted(join(home, path));
     const mode = content.startsWith('#!') ? '755' : '644';
     return [
@@ -24,7 +24,7 @@ export function makeSite(
     'set -e',
     'umask 022',
     `mkdir -p ${quoted(data)} ${quoted(home)}`,
-    ...written,
+    ...writeCommands,
     `chown -R ${quoted(user)}: ${quoted(data)} ${quoted(home)}`,
   ].join('\n');
 }

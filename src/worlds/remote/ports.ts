@@ -1,7 +1,7 @@
 import type { RemoteHost } from './remote-host.ts';
 
-/** The start of Linux's ephemeral port range. Such ports change when a program restarts. */
-const EPHEMERAL = 32_768;
+/** The start of Linux's ephemeral port range. Ephemeral ports change when a program restarts, so they are ignored. */
+const FIRST_EPHEMERAL_PORT = 32_768;
 
 /** Matches a listening socket in /proc/net/tcp: address and port in hexadecimal, and the state 0A. */
 const LISTENING = /^ *\d+: ([\dA-F]+):([\dA-F]{4}) \S+ 0A /gm;
@@ -20,5 +20,5 @@ export async function openPorts({ remote, session }: RemoteHost): Promise<number
   const ports = [...sockets.matchAll(LISTENING)]
     .filter(([, address]) => !LOOPBACK.test(address!))
     .map(([, , port]) => Number.parseInt(port!, 16));
-  return [...new Set(ports)].filter((port) => port < EPHEMERAL);
+  return [...new Set(ports)].filter((port) => port < FIRST_EPHEMERAL_PORT);
 }

@@ -34,19 +34,19 @@ export class RemoteHost {
       const address = remote.isMachine === true ? hostname : pathname.slice(1) || hostname;
       return new RemoteHost(id, remote, drySession(id, remote, run.name), {
         address,
-        entrance: DRY_ENTRANCE,
-        client: DRY_ENTRANCE.client,
+        entrance: DRY_SSH_CONNECTION,
+        client: DRY_SSH_CONNECTION.client,
         lacks: {},
       });
     }
     // Include the host's ID, because the keepers of containers all run on one machine.
-    const name = `${run.name}-${id.replace(/[^\w-]/g, (sign) => `_${sign.codePointAt(0)}_`)}`;
+    const name = `${run.name}-${id.replace(/[^\w-]/g, (char) => `_${char.codePointAt(0)}_`)}`;
     const session = await openSession(remote, name).catch((cause) => {
       throw new UsageError(`${id}: ${cause.message}`, { cause });
     });
     try {
-      const found = traitsIn(await session.run(probeScript(remote)), remote);
-      const traits = { ...found, client: await clientOf(remote, found) };
+      const probed = traitsIn(await session.run(probeScript(remote)), remote);
+      const traits = { ...probed, client: await clientAddressOf(remote, probed) };
       if (!run.mayBeProduction) refuseProduction(id, remote, [traits.address]);
       return new RemoteHost(id, remote, session, traits);
     } catch (cause) {
@@ -60,12 +60,12 @@ export class RemoteHost {
   /** Applies an action to all programs of the host. */
   async change(change: ServiceChange): Promise<void> {
     const undo = UNDONE_BY[change];
-    const later = undo === undefined ? '' : `later ${undo} ${quoted(this.script(undo))}\n`;
-    const done = UNDOES[change];
+    const registerUndo = undo === undefined ? '' : `later ${undo} ${quoted(this.script(undo))}\n`;
+    const obsoleteUndo = CANCELS_UNDO[change];
     // The host may have been replaced since it was probed.
     const guard = change === 'kill' ? `${refuseIrreversibleKill(this.remote)}\n` : '';
     await this.session.run(
-      `${guard}${later}(${this.script(change)})${done === undefined ? '' : ` && never ${done}`}`,
+      `${guard}${registerUndo}(${this.script(change)})${obsoleteUndo === undefined ? '' : ` && never ${obsoleteUndo}`}`,
     );
   }
 
@@ -79,20 +79,20 @@ export class RemoteHost {
 const UNDONE_BY: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = { kill: 'start', pause: 'resume' };
 
 /** The undo step that each action makes unnecessary. For example, killed programs need no resume. */
-const UNDOES: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = {
+const CANCELS_UNDO: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = {
   start: 'start',
   resume: 'resume',
   kill: 'resume',
 };
 
 /** A placeholder for the ssh connection in a dry run. */
-const DRY_ENTRANCE = { client: 'this-machine', port: '22' };
+const DRY_SSH_CONNECTION = { client: 'this-machine', port: '22' };
 
 /**
- * Returns the source address of clients: that of the ssh connection, unless the host is reached at an explicit
- * `address`.
+ * Returns the source address of clients, as the host sees it. This is the ssh client's address, unless the URL has an
+ * explicit `address`; then it comes from this machine's route to that address.
  */
-async function clientOf({ url }: Remote, { address, entrance }: Traits): Promise<string | undefined> {
+async function clientAddressOf({ url }: Remote, { address, entrance }: Traits): Promise<string | undefined> {
   if (entrance !== undefined && !new URL(url).searchParams.has('address')) return entrance.client;
   const { stdout = '' } = await execa('ip', ['-o', 'route', 'get', address], { reject: false });
   return / src (\S+)/.exec(stdout)?.[1];
@@ -103,7 +103,7 @@ async function namesOf({ url, names, isMachine }: Remote): Promise<string[]> {
   const { stdout } = await execa('sh', ['-c', names], { reject: false });
   const printed = stdout.split(/\s+/).filter(Boolean);
   // A name that only a jump host can resolve has no address here.
-  const found = await Promise.all(
+  const resolved = await Promise.all(
     (isMachine === true ? printed : []).map((name) => lookup(name, { all: true }).catch(() => [])),
   );
   return [
@@ -111,7 +111,7 @@ async function namesOf({ url, names, isMachine }: Remote): Promise<string[]> {
     new URL(url).host,
     ...new URL(url).searchParams.values(),
     ...printed,
-    ...found.flat().map(({ address }) => address),
+    ...resolved.flat().map(({ address }) => address),
   ];
 }
 

@@ -3,13 +3,13 @@ import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
 import type { LinkPolicy } from '../../core/faults/link.ts';
 import { needsNetem } from './faults/network.ts';
 import { RemoteNetwork } from './faults/remote-network.ts';
-import { addressIn, type Means } from './probe.ts';
+import { addressIn, type Capability } from './probe.ts';
 import type { Remote, ServiceChange } from './reach/remote.ts';
 import { RemoteHost } from './remote-host.ts';
 import type { RemoteRun } from './remote-run.ts';
 
 /** The capability that each kind of fault needs. Unlisted kinds need none. */
-const MEANS_OF: Readonly<Partial<Record<FaultKind, Means>>> = {
+const REQUIRED_CAPABILITY: Readonly<Partial<Record<FaultKind, Capability>>> = {
   'network/cut': 'network',
   'network/heal': 'network',
   'network/shape': 'network',
@@ -44,12 +44,12 @@ export class RemoteHosts {
     const opened = await Promise.allSettled(
       [...remotes].map(([id, remote]) => RemoteHost.open(id, remote, run)),
     );
-    const hosts = opened.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-    const failed = opened.find((one) => one.status === 'rejected');
-    const shared = run.isDry ? undefined : sharedAddress(hosts);
-    if (failed === undefined && shared === undefined) return new RemoteHosts(run, hosts);
+    const hosts = opened.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+    const failed = opened.find((result) => result.status === 'rejected');
+    const addressError = run.isDry ? undefined : duplicateAddressError(hosts);
+    if (failed === undefined && addressError === undefined) return new RemoteHosts(run, hosts);
     await Promise.all(hosts.map(({ session }) => session.close()));
-    throw failed?.reason ?? shared;
+    throw failed?.reason ?? addressError;
   }
 
   all(): RemoteHost[] {
@@ -62,10 +62,10 @@ export class RemoteHosts {
     return host;
   }
 
-  /** Returns true if all hosts support this kind of fault, or else what one of them lacks. */
+  /** Returns true if all hosts support this kind of fault, or else a message that says what a host lacks. */
   can(fault: FaultKind): true | string {
-    const means = MEANS_OF[fault];
-    return means === undefined || this.has(means);
+    const capability = REQUIRED_CAPABILITY[fault];
+    return capability === undefined || this.has(capability);
   }
 
   /** Like `can`, for a link policy. */
@@ -73,10 +73,10 @@ export class RemoteHosts {
     return !needsNetem(policy) || this.has('netem');
   }
 
-  /** Returns true if all hosts have a capability, or else why one does not. */
-  has(means: Means): true | string {
+  /** Returns true if all hosts have a capability, or else a message that says which host lacks it and why. */
+  has(capability: Capability): true | string {
     for (const { id, traits } of this.hosts.values()) {
-      const why = traits.lacks[means];
+      const why = traits.lacks[capability];
       if (why !== undefined) return `${id}: ${why}`;
     }
     return true;
@@ -106,7 +106,7 @@ export class RemoteHosts {
  * Returns an error if two hosts have the same address, as machines behind Vagrant's NAT do. A rule for that address
  * would hit both or neither.
  */
-function sharedAddress(hosts: readonly RemoteHost[]): UsageError | undefined {
+function duplicateAddressError(hosts: readonly RemoteHost[]): UsageError | undefined {
   const seen = new Map<string, NodeId>();
   for (const { id, traits } of hosts) {
     const { address } = traits;

@@ -14,7 +14,7 @@ import { isLostConnection } from './reach/ssh.ts';
 import type { RemoteHosts } from './remote-hosts.ts';
 
 /** The parent directory of each run's data on a host. The data is deleted after the run. */
-const DATA = '/var/lib/momus';
+const DATA_ROOT = '/var/lib/momus';
 
 /** Timeout for fetching a log. */
 const LOG_TIMEOUT_MS = 60_000;
@@ -36,7 +36,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     super({
       deployment,
       sites: [...paths.keys()].map((id, i) => {
-        const root = join(DATA, hosts.run.name, id);
+        const root = join(DATA_ROOT, hosts.run.name, id);
         const { address } = hosts.host(id).traits;
         return { id, number: i + 1, address, data: join(root, 'data'), home: join(root, 'home') };
       }),
@@ -48,7 +48,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
         });
         return new CommandProcesses({ node: id, logs: join(logs, id), commands, onExit });
       },
-      explainExit: (node) => this.disconnection(node),
+      explainExit: (node) => this.explainDisconnection(node),
     });
     this.hosts = hosts;
     this.deployment = deployment;
@@ -62,7 +62,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     await Promise.all(
       cluster.nodes.map(async (site) => {
         const { session } = hosts.host(site.id);
-        await session.run(endServersLater(hosts.run.name, join(DATA, hosts.run.name, site.id)));
+        await session.run(endServersLater(hosts.run.name, join(DATA_ROOT, hosts.run.name, site.id)));
         await session.run(makeSite(site, deployment, deployment.files?.(site, cluster.nodes)));
       }),
     );
@@ -78,22 +78,22 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
   }
 
   /** Explains a server's last exit if only its ssh connection broke. The server is then killed and restarted. */
-  private disconnection(node: NodeId): string | undefined {
+  private explainDisconnection(node: NodeId): string | undefined {
     const { exit, processes } = this.cluster.node(node);
     const last = exit === null ? undefined : processes.lastLines(exit.process).at(-1);
     return isLostConnection(exit?.code, last) ? 'the ssh connection that held it broke' : undefined;
   }
 
   /**
-   * Rejects hosts on which a server is already running. It may hold important data, and would receive the test's
-   * writes, since Momus's own server could not bind its port.
+   * Rejects hosts on which a server is already running. Momus's own server could not bind its port, so the test would
+   * write to the existing server, which may hold important data.
    */
   private async refuseRunningServers(): Promise<void> {
-    const mistakes = (await this.cluster.serving()).map(
+    const errors = (await this.cluster.serving()).map(
       (id) =>
         `${id}: a server already responds at ${this.hosts.host(id).remote.url} although Momus has not started one, and the test would write to it; stop it first, or check that \`ready\` queries the server`,
     );
-    if (mistakes.length > 0) throw new UsageError(mistakes);
+    if (errors.length > 0) throw new UsageError(errors);
   }
 
   /** Kills the servers, fetches their logs and undoes all changes on the hosts. */

@@ -16,7 +16,8 @@ const CLOSE_TIMEOUT_MS = 10_000;
 const LAST_LINES = 3;
 
 /**
- * An open shell on a host, or next to it, that undoes its changes when it is closed or lost. Scripts run one at a time.
+ * An open shell that undoes its changes when it is closed or lost. It runs on the host for ssh, and on this machine for
+ * containers and pods. Scripts run one at a time.
  */
 export interface Session {
   /** The run's directory on the host, `$here` in scripts. It is removed once everything is undone. */
@@ -60,11 +61,11 @@ class ShellSession implements Session {
   folder = '';
   private readonly remote: Remote;
   private readonly process: ReturnType<typeof launch>;
-  private readonly waiting: Answer[] = [];
-  private printed: string[] = [];
+  private readonly pending: PendingResponse[] = [];
+  private outputLines: string[] = [];
   private isClosing = false;
   /** The error that ended the session. */
-  private end: Error | undefined;
+  private endError: Error | undefined;
 
   constructor(remote: Remote, run: string) {
     this.remote = remote;
@@ -76,8 +77,8 @@ class ShellSession implements Session {
       stopHeartbeat();
       const why = lastLines(stderr, LAST_LINES).join('\n') || `its shell ended with code ${exitCode}`;
       const error = new StartError(`${remote.url} is lost: ${why}`);
-      this.end = error;
-      for (const { reject } of this.waiting.splice(0)) reject(error);
+      this.endError = error;
+      for (const { reject } of this.pending.splice(0)) reject(error);
       if (this.isClosing) return new Promise<never>(() => {});
       throw error;
     });
@@ -86,14 +87,14 @@ class ShellSession implements Session {
 
   /** Waits until the keeper has started. */
   async begin(): Promise<void> {
-    this.folder = await this.answer();
+    this.folder = await this.nextResponse();
   }
 
   async run(script: string): Promise<string> {
-    if (this.end !== undefined) throw this.end;
-    const answer = this.answer();
+    if (this.endError !== undefined) throw this.endError;
+    const response = this.nextResponse();
     this.process.stdin.write(`${asLine(script)}\n`);
-    return answer;
+    return response;
   }
 
   async close(): Promise<void> {
@@ -101,37 +102,39 @@ class ShellSession implements Session {
     this.process.stdin.end();
     // A remote keeper finishes without its connection, so ssh can be killed. Killing a local keeper would leave changes
     // behind.
-    const isElsewhere = this.remote.isMachine === true;
-    const timer = isElsewhere ? setTimeout(() => this.process.kill('SIGKILL'), CLOSE_TIMEOUT_MS) : undefined;
+    const isRemoteKeeper = this.remote.isMachine === true;
+    const timer = isRemoteKeeper
+      ? setTimeout(() => this.process.kill('SIGKILL'), CLOSE_TIMEOUT_MS)
+      : undefined;
     const { stderr, signal } = await this.process;
     clearTimeout(timer);
     if (signal === 'SIGKILL') console.error(`${this.remote.url} is still undoing the changes of the run`);
-    const left = [...stderr.matchAll(/^not undone: (\w+)$/gm)].map(([, change]) => change);
-    if (left.length > 0)
-      console.error(`${this.remote.url} could not undo all changes of the run: ${left.join(', ')}`);
+    const notUndone = [...stderr.matchAll(/^not undone: (\w+)$/gm)].map(([, change]) => change);
+    if (notUndone.length > 0)
+      console.error(`${this.remote.url} could not undo all changes of the run: ${notUndone.join(', ')}`);
   }
 
-  private answer(): Promise<string> {
-    return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
+  private nextResponse(): Promise<string> {
+    return new Promise((resolve, reject) => this.pending.push({ resolve, reject }));
   }
 
   private receive(line: string): void {
     if (!line.startsWith('=')) {
-      this.printed.push(line.slice(1));
+      this.outputLines.push(line.slice(1));
       return;
     }
-    const text = this.printed.join('\n');
-    this.printed = [];
-    const answer = this.waiting.shift();
-    if (line === '=0') answer?.resolve(text);
+    const text = this.outputLines.join('\n');
+    this.outputLines = [];
+    const response = this.pending.shift();
+    if (line === '=0') response?.resolve(text);
     else
-      answer?.reject(
+      response?.reject(
         new Error(`${this.remote.url}: ${text || `a command failed with code ${line.slice(1)}`}`),
       );
   }
 }
 
-interface Answer {
+interface PendingResponse {
   resolve(text: string): void;
   reject(error: Error): void;
 }

@@ -84,16 +84,16 @@ async function pathsOn(
   const found = await Promise.all(
     nodes.map(async (id) => ({ id, ...(await findPrograms(hosts.host(id).session, requires)) })),
   );
-  const mistakes = found
+  const errors = found
     .filter(({ missing }) => missing.length > 0)
     .map(({ id, missing }) => {
-      const [names, packages] = [missing.map((one) => one.binary), debianPackages(missing)];
+      const [names, packages] = [missing.map((required) => required.binary), debianPackages(missing)];
       const apt = `Debian: apt install ${packages.join(' ')}; for built-in systems: momus doctor SYSTEM --install --host ...`;
       const commands = [packages.length === 0 ? null : apt, condaCommand(missing)];
-      const how = commands.filter((command) => command !== null).join('; ');
-      return `${id}: ${hosts.host(id).remote.url} lacks ${names.join(', ')} (${how})`;
+      const instructions = commands.filter((command) => command !== null).join('; ');
+      return `${id}: ${hosts.host(id).remote.url} lacks ${names.join(', ')} (${instructions})`;
     });
-  if (mistakes.length > 0) throw new UsageError(mistakes);
+  if (errors.length > 0) throw new UsageError(errors);
   return new Map(found.map(({ id, path }) => [id, path]));
 }
 
@@ -101,7 +101,7 @@ function faultSupport(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessD
   if (fault === 'disk/lose-unsynced') return POWERED;
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
-  const can = isCarriedOut('running', fault);
-  if (fault.startsWith('maintenance/')) return can;
-  return can === true ? hosts.can(fault) : can;
+  const support = isCarriedOut('running', fault);
+  if (fault.startsWith('maintenance/')) return support;
+  return support === true ? hosts.can(fault) : support;
 }

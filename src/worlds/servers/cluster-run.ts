@@ -53,7 +53,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   private readonly supervisor: Supervisor;
   private readonly integrity: ProcessDeployment['integrity'];
   private readonly listeners: ((observation: Observation) => void)[] = [];
-  private began = process.hrtime.bigint();
+  private startTime = process.hrtime.bigint();
 
   constructor({ deployment, sites, processesOf, onStart, explainExit }: ClusterRunOptions<Processes>) {
     // The failure is reported by `World.run`.
@@ -73,7 +73,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     this.cluster = cluster;
     this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report }));
     this.integrity = deployment.integrity;
-    // Real time does not replay, so the seed of these choices does not matter.
+    // Real-time runs are not deterministic, so a fixed seed is good enough for the maintainer.
     this.maintainer = new Maintainer({ cluster, deployment, report, random: randomOf('maintenance') });
     this.supervisor = new Supervisor({
       cluster,
@@ -101,7 +101,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
 
   /** Time since the cluster first became ready. */
   now(): Nanos {
-    return Number(process.hrtime.bigint() - this.began);
+    return Number(process.hrtime.bigint() - this.startTime);
   }
 
   report(observation: Observation): void {
@@ -137,7 +137,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   }
 
   protected startClock(): void {
-    this.began = process.hrtime.bigint();
+    this.startTime = process.hrtime.bigint();
   }
 
   /** Polls for leaders and reports stalls of the controller until the run stops. */

@@ -84,11 +84,11 @@ export class CommandProcesses implements ServerProcesses {
 
   /** Kills all processes. Returns whether the servers were running. */
   async kill(): Promise<boolean> {
-    const was = this.alive;
+    const wasAlive = this.alive;
     this.running = [];
     this.paused = false;
     await this.options.commands.kill();
-    return was;
+    return wasAlive;
   }
 
   /** Sends SIGTERM, and kills whatever remains after a grace period. */
@@ -106,20 +106,20 @@ export class CommandProcesses implements ServerProcesses {
   }
 
   async resume(): Promise<boolean> {
-    const was = this.paused;
+    const wasPaused = this.paused;
     this.paused = false;
-    if (was) await this.options.commands.thaw();
-    return was;
+    if (wasPaused) await this.options.commands.thaw();
+    return wasPaused;
   }
 
   /** Runs a command to completion and returns its output. */
   async run(command: readonly string[], options: CommandOptions = {}): Promise<string> {
     const result = await this.options.commands.run(command, options);
     if (!result.failed) return String(result.stdout);
-    const how = result.timedOut ? 'took too long' : `ended with code ${result.exitCode}`;
+    const outcome = result.timedOut ? 'took too long' : `ended with code ${result.exitCode}`;
     const errorLines = lastLines(String(result.stderr ?? ''), LAST_LINES).map((line) => `\n  ${line}`);
     throw new CommandError(
-      `this command ${how} on ${this.options.node}: ${command.join(' ')}${errorLines.join('')}`,
+      `this command ${outcome} on ${this.options.node}: ${command.join(' ')}${errorLines.join('')}`,
     );
   }
 
@@ -136,9 +136,9 @@ export class CommandProcesses implements ServerProcesses {
     void child.then(({ exitCode, signal, originalMessage }) => {
       if (!this.running.includes(child)) return;
       const end = { process: server.name, code: exitCode ?? null, signal: signal ?? null };
-      const began = end.code !== null || end.signal !== null;
+      const didStart = end.code !== null || end.signal !== null;
       const why = commands.whyNot?.(server) ?? String(originalMessage);
-      onExit(began ? unexpectedExit(end, log.sinceStart()) : { ...end, error: why, log: [] });
+      onExit(didStart ? unexpectedExit(end, log.sinceStart()) : { ...end, error: why, log: [] });
     });
     return child;
   }

@@ -1,18 +1,18 @@
-/** Calls `act` after `first` ms and then repeatedly, waiting `milliseconds` after each call has finished. Returns a function that stops it. */
+/** Calls `action` after `initialDelay` ms and then repeatedly, waiting `milliseconds` after each call has finished. Returns a function that stops it. */
 export function every(
   milliseconds: number,
-  act: () => void | Promise<void>,
-  first = milliseconds,
+  action: () => void | Promise<void>,
+  initialDelay = milliseconds,
 ): () => void {
   let timer: NodeJS.Timeout | undefined;
-  let ended = false;
-  const round = async () => {
-    await act();
-    if (!ended) timer = setTimeout(round, milliseconds);
+  let stopped = false;
+  const tick = async () => {
+    await action();
+    if (!stopped) timer = setTimeout(tick, milliseconds);
   };
-  timer = setTimeout(round, first);
+  timer = setTimeout(tick, initialDelay);
   return () => {
-    ended = true;
+    stopped = true;
     clearTimeout(timer);
   };
 }

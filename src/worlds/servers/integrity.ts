@@ -16,10 +16,10 @@ export async function checkIntegrity(
   const results: IntegrityResult[] = [];
   for (const [name, check] of Object.entries(checks)) {
     try {
-      const found: unknown = await within(CHECK_TIMEOUT_MS, () => check.check(nodes, cluster));
-      if (found === null) results.push({ name });
-      else if (typeof found === 'string') results.push({ name, violation: found });
-      else results.push({ name, error: `it returned ${typeof found}, but must return a text or null` });
+      const violation: unknown = await within(CHECK_TIMEOUT_MS, () => check.check(nodes, cluster));
+      if (violation === null) results.push({ name });
+      else if (typeof violation === 'string') results.push({ name, violation });
+      else results.push({ name, error: `it returned ${typeof violation}, but must return a text or null` });
     } catch (error) {
       results.push({ name, error: thrownBy(error).error });
     }

@@ -16,18 +16,21 @@ import { removeTree } from '../../core/runtime/remove.ts';
 /** The cache directory for projects whose packages are read-only, as in many containers. */
 export const OWN_CACHE = join(tmpdir(), `momus-${process.getuid?.()}`);
 
-/** Returns a cached directory. If it does not exist, `make` fills an empty draft, which is then renamed to `path`. */
-export function keptFolder(path: string, make: (folder: string) => void): string {
+/**
+ * Returns the cached directory `path`. If it does not exist, `fill` populates a temporary directory, which is then
+ * renamed to `path`.
+ */
+export function keptFolder(path: string, fill: (folder: string) => void): string {
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
-  const draft = mkdtempSync(`${path}-`);
+  const tempDirectory = mkdtempSync(`${path}-`);
   try {
-    make(draft);
+    fill(tempDirectory);
   } catch (error) {
-    removeTree(draft);
+    removeTree(tempDirectory);
     throw error;
   }
-  keep(draft, path);
+  publish(tempDirectory, path);
   return path;
 }
 
@@ -52,9 +55,9 @@ export function touchAndEvict(path: string, prefix: string, maxKept: number): vo
       .filter(({ used }) => now.getTime() - used > IN_USE_MS)
       .forEach(({ name }) => {
         // Move it away first. After a kill, a half-deleted directory would be mistaken for a complete one.
-        const gone = mkdtempSync(join(parent, `${prefix}gone-`));
-        renameSync(join(parent, name), join(gone, name));
-        removeTree(gone);
+        const trash = mkdtempSync(join(parent, `${prefix}gone-`));
+        renameSync(join(parent, name), join(trash, name));
+        removeTree(trash);
       });
   } catch {
     // Another process is evicting too, or the cache is read-only.
@@ -71,12 +74,12 @@ export function isWritable(folder: string): boolean {
   }
 }
 
-/** Renames the draft into place, unless another process has already created the directory. */
-function keep(draft: string, path: string): void {
+/** Renames the temporary directory to `path`, unless another process has already created it. */
+function publish(tempDirectory: string, path: string): void {
   try {
-    renameSync(draft, path);
+    renameSync(tempDirectory, path);
   } catch (error) {
-    removeTree(draft);
+    removeTree(tempDirectory);
     if (!existsSync(path)) throw error;
   }
 }

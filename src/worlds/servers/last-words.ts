@@ -17,7 +17,7 @@ const SEVERITIES = ['fatal', 'error', 'warning'] as const;
 
 /** An error in a log, spanning the lines `from` to `to`. */
 interface LoggedError {
-  readonly gravity: (typeof SEVERITIES)[number];
+  readonly severity: (typeof SEVERITIES)[number];
   readonly from: number;
   readonly to: number;
   /** The index of the message's line. */
@@ -29,8 +29,8 @@ interface LoggedError {
 type Recognizer = (lines: readonly string[], i: number) => LoggedError | undefined;
 
 /** Number of lines kept before and after the message. */
-const BEFORE = 5;
-const AFTER = 6;
+const LINES_BEFORE = 5;
+const LINES_AFTER = 6;
 
 /** Longer lines are truncated, since some programs log whole requests. */
 const MAX_LINE_LENGTH = 500;
@@ -41,14 +41,14 @@ const MAX_LINE_LENGTH = 500;
  */
 export function lastWords(log: string): LastWords | undefined {
   const lines = linesOf(log);
-  const trouble = gravestIn(lines);
-  if (trouble === undefined) return undefined;
-  const { gravity, from, at, message } = trouble;
-  const around = lines.slice(Math.max(from, at - BEFORE), at + AFTER + 1);
+  const error = mostSevereError(lines);
+  if (error === undefined) return undefined;
+  const { severity, from, at, message } = error;
+  const context = lines.slice(Math.max(from, at - LINES_BEFORE), at + LINES_AFTER + 1);
   return {
-    fatal: gravity === 'fatal',
+    fatal: severity === 'fatal',
     message,
-    lines: around.filter((line) => !/^(Node\.js v.*)?$/.test(line)),
+    lines: context.filter((line) => !/^(Node\.js v.*)?$/.test(line)),
   };
 }
 
@@ -59,44 +59,54 @@ const EXIT_NOTICE =
 /** A stack trace explains an exit only if at most this many lines follow it. */
 const MAX_LINES_AFTER = 50;
 
-/** Like `lastWords`, but with the exception and its first frames, even if the program printed more after them. */
+/**
+ * Finds the cause of a crash in a log. Like `lastWords`, but prefers a stack trace: the result has the exception and
+ * its first frames, even if the program printed more after them.
+ */
 export function crashCause(log: string): LastWords | undefined {
-  const words = lastWords(log);
+  const lastError = lastWords(log);
   const lines = linesOf(log);
   const traces = stackTracesIn(lines);
-  const at = gravestIn(lines)?.at;
-  const entryOf = ({ from }: StackTrace) => (gravityOf(lines[from - 1] ?? '') ? lines[from - 1]! : undefined);
-  const excerptOf = (trace: StackTrace) => [entryOf(trace) ?? [], trace.excerpt].flat();
-  const own = traces.find(
-    (trace) => at !== undefined && at >= trace.from - (entryOf(trace) ? 1 : 0) && at <= trace.to,
+  const at = mostSevereError(lines)?.at;
+  const logEntryBefore = ({ from }: StackTrace) =>
+    severityOf(lines[from - 1] ?? '') ? lines[from - 1]! : undefined;
+  const excerptOf = (trace: StackTrace) => [logEntryBefore(trace) ?? [], trace.excerpt].flat();
+  const enclosingTrace = traces.find(
+    (trace) => at !== undefined && at >= trace.from - (logEntryBefore(trace) ? 1 : 0) && at <= trace.to,
   );
-  if (own !== undefined) {
-    const fatal = words!.fatal || (entryOf(own) === undefined && !/^[\w.$]+(: |$)/.test(own.message));
+  if (enclosingTrace !== undefined) {
+    const fatal =
+      lastError!.fatal ||
+      (logEntryBefore(enclosingTrace) === undefined && !/^[\w.$]+(: |$)/.test(enclosingTrace.message));
     return {
       fatal,
-      message: words!.message.includes(own.message) ? words!.message : own.message,
-      lines: excerptOf(own),
+      message: lastError!.message.includes(enclosingTrace.message)
+        ? lastError!.message
+        : enclosingTrace.message,
+      lines: excerptOf(enclosingTrace),
     };
   }
   const trace = traces.findLast(
-    (one) => lines.length - one.to <= MAX_LINES_AFTER && gravityOf(entryOf(one) ?? '') !== 'warning',
+    (candidate) =>
+      lines.length - candidate.to <= MAX_LINES_AFTER &&
+      severityOf(logEntryBefore(candidate) ?? '') !== 'warning',
   );
-  if (trace === undefined) return words;
+  if (trace === undefined) return lastError;
   // A specific message is the cause, unless it is an earlier error that the program survived.
-  const isSurvived = at !== undefined && at < trace.from && !words!.fatal;
-  if (words !== undefined && !isSurvived && !EXIT_NOTICE.test(words.message)) return words;
-  const entry = entryOf(trace);
+  const wasSurvived = at !== undefined && at < trace.from && !lastError!.fatal;
+  if (lastError !== undefined && !wasSurvived && !EXIT_NOTICE.test(lastError.message)) return lastError;
+  const entry = logEntryBefore(trace);
   return {
-    fatal: words?.fatal ?? false,
-    message: entry === undefined ? trace.message : `${withoutTime(entry)}: ${trace.message}`,
-    lines: [...excerptOf(trace), ...(at === undefined || isSurvived ? [] : [lines[at]!])],
+    fatal: lastError?.fatal ?? false,
+    message: entry === undefined ? trace.message : `${stripTimestamp(entry)}: ${trace.message}`,
+    lines: [...excerptOf(trace), ...(at === undefined || wasSurvived ? [] : [lines[at]!])],
   };
 }
 
-/** Returns the last of the most serious errors. */
-function gravestIn(lines: readonly string[]): LoggedError | undefined {
-  const troubles = troublesIn(lines);
-  return SEVERITIES.flatMap((one) => troubles.findLast(({ gravity }) => gravity === one) ?? [])[0];
+/** Returns the last error that has the highest severity in the log. */
+function mostSevereError(lines: readonly string[]): LoggedError | undefined {
+  const errors = errorsIn(lines);
+  return SEVERITIES.flatMap((wanted) => errors.findLast(({ severity }) => severity === wanted) ?? [])[0];
 }
 
 /** Returns the last `count` non-empty lines of a log, and a few more if they belong to an error. */
@@ -111,16 +121,16 @@ function linesOf(log: string): string[] {
     .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}...` : line.trimEnd()));
 }
 
-function troublesIn(lines: readonly string[]): LoggedError[] {
+function errorsIn(lines: readonly string[]): LoggedError[] {
   const found: LoggedError[] = [];
   for (let i = 0; i < lines.length; i++) {
-    const trouble = RECOGNIZERS.reduce<LoggedError | undefined>(
-      (one, form) => one ?? form(lines, i),
+    const error = RECOGNIZERS.reduce<LoggedError | undefined>(
+      (match, recognize) => match ?? recognize(lines, i),
       undefined,
     );
-    if (trouble === undefined) continue;
-    found.push(trouble);
-    i = trouble.to;
+    if (error === undefined) continue;
+    found.push(error);
+    i = error.to;
   }
   return found;
 }
@@ -130,28 +140,28 @@ const RECOGNIZERS: readonly Recognizer[] = [traceback, carets, rustPanic, termin
 /** Python: the frames, innermost last, and then the message. */
 function traceback(lines: readonly string[], i: number): LoggedError | undefined {
   if (!beginsTraceback(lines[i])) return undefined;
-  const at = next(lines, i, (line) => /^\S/.test(line));
-  return at < 0 ? undefined : logged(lines, i, at, lines[at]!, 'fatal');
+  const at = findNext(lines, i, (line) => /^\S/.test(line));
+  return at < 0 ? undefined : exceptionError(lines, i, at, lines[at]!, 'fatal');
 }
 
 /** Node.js, and syntax errors in other languages: the position, the source line, carets, the message and the stack. */
 function carets(lines: readonly string[], i: number): LoggedError | undefined {
   if (i < 2 || !/^\s*\^+$/.test(lines[i]!)) return undefined;
-  const at = next(lines, i, (line) => line !== '');
+  const at = findNext(lines, i, (line) => line !== '');
   if (at < 0 || /^\s/.test(lines[at]!)) return undefined;
   // A failed assertion gives its details on the next line.
-  const more = lines[at]!.endsWith(':') ? next(lines, at, (line) => line !== '') : -1;
-  const message = more < 0 ? lines[at]! : `${lines[at]} ${lines[more]}`;
+  const detailsAt = lines[at]!.endsWith(':') ? findNext(lines, at, (line) => line !== '') : -1;
+  const message = detailsAt < 0 ? lines[at]! : `${lines[at]} ${lines[detailsAt]}`;
   const to = endOfStack(lines, at);
-  return { gravity: 'fatal', from: i - 2, to, at, message: withCause(message, lines.slice(at, to + 1)) };
+  return { severity: 'fatal', from: i - 2, to, at, message: withCause(message, lines.slice(at, to + 1)) };
 }
 
 /** Rust: the position, with the message on the next line, or before 1.73 on the same line. */
 function rustPanic(lines: readonly string[], i: number): LoggedError | undefined {
-  const place = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
-  if (place === undefined) return undefined;
-  const [to, message] = place.endsWith(':') ? [i + 1, `${place} ${lines[i + 1] ?? ''}`] : [i, place];
-  return { gravity: 'fatal', from: i, to, at: i, message };
+  const position = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
+  if (position === undefined) return undefined;
+  const [to, message] = position.endsWith(':') ? [i + 1, `${position} ${lines[i + 1] ?? ''}`] : [i, position];
+  return { severity: 'fatal', from: i, to, at: i, message };
 }
 
 /** C++: the exception's type, with its `what()` on the next line. */
@@ -159,7 +169,7 @@ function terminate(lines: readonly string[], i: number): LoggedError | undefined
   if (!lines[i]!.startsWith('terminate called ')) return undefined;
   const what = /^\s+what\(\): +(.*)/.exec(lines[i + 1] ?? '')?.[1];
   const [to, message] = what === undefined ? [i, lines[i]!] : [i + 1, `${lines[i]}: ${what}`];
-  return { gravity: 'fatal', from: i, to, at: i, message };
+  return { severity: 'fatal', from: i, to, at: i, message };
 }
 
 const EXCEPTION = /^(Exception in thread ".*" |Unhandled exception\W+|Uncaught )?[\w.$]*(Error|Exception)\b/;
@@ -173,8 +183,8 @@ function exception(lines: readonly string[], i: number): LoggedError | undefined
   const to = endOfStack(lines, i);
   const message = withCause(lines[i]!, lines.slice(i, to + 1));
   // Without such a prefix, the program caught and printed the exception itself.
-  const gravity = /^(Exception in|Unhandled|Uncaught) /.test(message) ? 'fatal' : 'error';
-  return { ...logged(lines, i, i, message, gravity), to };
+  const severity = /^(Exception in|Unhandled|Uncaught) /.test(message) ? 'fatal' : 'error';
+  return { ...exceptionError(lines, i, i, message, severity), to };
 }
 
 /** Appends the root cause, which comes last in a stack, to a message. */
@@ -191,31 +201,31 @@ const ERROR =
 
 /** Logs with severity levels. In a run of consecutive errors, the first is taken as the cause. */
 function level(lines: readonly string[], i: number): LoggedError | undefined {
-  const gravity = gravityOf(lines[i]!);
-  if (gravity === undefined || gravity === 'warning') return undefined;
+  const severity = severityOf(lines[i]!);
+  if (severity === undefined || severity === 'warning') return undefined;
   let to = i;
-  while (gravity === 'error' && gravityOf(lines[to + 1] ?? '') === 'error') to++;
-  return { gravity, from: i, to, at: i, message: withoutTime(lines[i]!) };
+  while (severity === 'error' && severityOf(lines[to + 1] ?? '') === 'error') to++;
+  return { severity, from: i, to, at: i, message: stripTimestamp(lines[i]!) };
 }
 
 /**
  * Builds the result for an exception. If it follows a log entry, it takes that entry's severity and text, since the
  * program may have survived it.
  */
-function logged(
+function exceptionError(
   lines: readonly string[],
   from: number,
   at: number,
   message: string,
-  otherwise: LoggedError['gravity'],
+  defaultSeverity: LoggedError['severity'],
 ): LoggedError {
   const entry = lines[from - 1] ?? '';
-  const gravity = gravityOf(entry);
-  if (gravity === undefined) return { gravity: otherwise, from, to: at, at, message };
-  return { gravity, from: from - 1, to: at, at, message: `${withoutTime(entry)}: ${message}` };
+  const severity = severityOf(entry);
+  if (severity === undefined) return { severity: defaultSeverity, from, to: at, at, message };
+  return { severity, from: from - 1, to: at, at, message: `${stripTimestamp(entry)}: ${message}` };
 }
 
-function gravityOf(line: string): LoggedError['gravity'] | undefined {
+function severityOf(line: string): LoggedError['severity'] | undefined {
   if (FATAL.test(line)) return 'fatal';
   if (ERROR.test(line)) return 'error';
   return /\bWARN/.test(line) ? 'warning' : undefined;
@@ -225,15 +235,15 @@ function beginsTraceback(line: string | undefined): boolean {
   return line?.startsWith('Traceback (most recent call last)') ?? false;
 }
 
-function next(lines: readonly string[], i: number, like: (line: string) => boolean): number {
-  for (let j = i + 1; j < lines.length; j++) if (like(lines[j]!)) return j;
+function findNext(lines: readonly string[], i: number, predicate: (line: string) => boolean): number {
+  for (let j = i + 1; j < lines.length; j++) if (predicate(lines[j]!)) return j;
   return -1;
 }
 
 /** Returns the last line of the stack after the message at `at`. The message may span several lines. */
 function endOfStack(lines: readonly string[], at: number): number {
-  const stack = lines.slice(at + 1, at + 1 + BEFORE).findIndex((line) => /^\s+at /.test(line));
-  const end = next(
+  const stack = lines.slice(at + 1, at + 1 + LINES_BEFORE).findIndex((line) => /^\s+at /.test(line));
+  const end = findNext(
     lines,
     at + 1 + Math.max(stack, -1),
     (line) => !/^\s|^Caused by: |^Emitted 'error' event|^\}/.test(line),
@@ -242,7 +252,7 @@ function endOfStack(lines: readonly string[], at: number): number {
 }
 
 /** Strips the timestamp and PID, which differ between runs. */
-function withoutTime(line: string): string {
+function stripTimestamp(line: string): string {
   const entry = /^\{.*\}$/.test(line) ? fromJson(line) : undefined;
   return entry ?? line.replace(/^.{0,40}?\b\d\d:\d\d:\d\d\S*( UTC| [+-]\d{4})?[\]\s]*(\[\d+\]\s*)?/, '');
 }

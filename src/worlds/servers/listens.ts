@@ -4,10 +4,10 @@ import { connect } from 'node:net';
 export function listens(host: string, port: number, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
-    const answer = (isListening: boolean) => () => {
+    const finish = (isListening: boolean) => () => {
       socket.destroy();
       resolve(isListening);
     };
-    socket.on('connect', answer(true)).on('error', answer(false)).on('timeout', answer(false));
+    socket.on('connect', finish(true)).on('error', finish(false)).on('timeout', finish(false));
   });
 }

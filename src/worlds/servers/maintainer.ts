@@ -29,7 +29,7 @@ export class Maintainer {
   private readonly options: MaintainerOptions;
   /** The work in progress, keyed by node and name. */
   private readonly tasks = new Map<string, Promise<void>>();
-  private begun = 0;
+  private operationCount = 0;
 
   constructor(options: MaintainerOptions) {
     this.options = options;
@@ -55,7 +55,7 @@ export class Maintainer {
     if (fault.kind !== 'maintenance/run') return this.track(node, 'restart', () => this.restart(node));
     const operation = own(deployment.maintenance ?? {}, fault.operation);
     if (operation === undefined) throw new Error(`unknown maintenance operation "${fault.operation}"`);
-    const random = this.options.random.fork(String(this.begun++));
+    const random = this.options.random.fork(String(this.operationCount++));
     const reportCorruption = (description: string): void => {
       if (!cluster.hasEnded)
         report({ f: CORRUPTION, node, value: { operation: fault.operation, description } });
@@ -88,7 +88,7 @@ export class Maintainer {
     const server = cluster.node(node);
     const kills = cluster.killsOf(node);
     await (server.processes.shutDown?.(TIMEOUT_MS) ?? server.processes.stop());
-    // The nemesis that killed the node decides when it starts again.
+    // If a fault killed the node during the shutdown, leave it down: the nemesis decides when it starts again.
     if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
     await cluster.start(node);
   }

@@ -32,8 +32,8 @@ export interface OperatorOptions {
  */
 export class Operator implements MemberOperator {
   private readonly options: OperatorOptions;
-  private readonly unwanted = new Set<NodeId>();
-  private isAtWork = false;
+  private readonly nonMembers = new Set<NodeId>();
+  private isWorking = false;
   /** The failures reported since the last successful step, so that each is reported once. */
   private readonly reported = new Set<string>();
 
@@ -44,51 +44,53 @@ export class Operator implements MemberOperator {
   /** Requests a change, and returns what will happen. Its completion is reported separately. */
   want(node: NodeId, isMember: boolean): string {
     const departure = this.options.cluster.departures.get(node);
-    if (isMember) this.unwanted.delete(node);
-    else this.unwanted.add(node);
+    if (isMember) this.nonMembers.delete(node);
+    else this.nonMembers.add(node);
     void this.work();
     if (isMember) return departure === undefined ? 'had not left' : 'joins';
     return departure === 'left' ? 'had left' : 'leaves';
   }
 
   wantAll(): void {
-    this.unwanted.clear();
+    this.nonMembers.clear();
     void this.work();
   }
 
   private async work(): Promise<void> {
-    if (this.isAtWork) return;
-    this.isAtWork = true;
+    if (this.isWorking) return;
+    this.isWorking = true;
     const { cluster } = this.options;
     for (let turn = 0; !cluster.hasEnded; turn++) {
-      const due = this.due();
-      if (due.length === 0) break;
-      const site = due[turn % due.length]!;
-      const isDone = cluster.departures.has(site.id) ? await this.bringBack(site) : await this.takeOut(site);
+      const candidates = this.nextToChange();
+      if (candidates.length === 0) break;
+      const site = candidates[turn % candidates.length]!;
+      const isDone = cluster.departures.has(site.id)
+        ? await this.addMember(site)
+        : await this.removeMember(site);
       if (isDone) this.reported.clear();
       else await sleep(RETRY_DELAY_MS);
     }
-    this.isAtWork = false;
+    this.isWorking = false;
   }
 
   /**
-   * Returns the nodes to change next. Joins come first, so no more nodes are ever away than were asked to leave
-   * together.
+   * Returns the nodes to change next. Joins come before leaves, so the number of absent nodes never exceeds the number
+   * that the nemesis removed at one time.
    */
-  private due(): readonly NodeSite[] {
+  private nextToChange(): readonly NodeSite[] {
     const { cluster } = this.options;
     const { nodes, departures } = cluster;
-    const wanted = nodes.filter(({ id }) => !this.unwanted.has(id) && !cluster.node(id).gone);
+    const wanted = nodes.filter(({ id }) => !this.nonMembers.has(id) && !cluster.node(id).gone);
     const joining = wanted.filter(({ id }) => departures.has(id));
     if (joining.length > 0) return joining;
-    return nodes.filter(({ id }) => this.unwanted.has(id) && !departures.has(id));
+    return nodes.filter(({ id }) => this.nonMembers.has(id) && !departures.has(id));
   }
 
   /** Removes a node from the cluster. Returns whether it succeeded. */
-  private async takeOut(site: NodeSite): Promise<boolean> {
+  private async removeMember(site: NodeSite): Promise<boolean> {
     const { cluster, changes, report } = this.options;
     cluster.departures.set(site.id, 'leaving');
-    if (!(await this.take(site, (step) => changes.leave(site, step)))) {
+    if (!(await this.attemptStep(site, (step) => changes.leave(site, step)))) {
       cluster.departures.delete(site.id);
       return false;
     }
@@ -99,9 +101,9 @@ export class Operator implements MemberOperator {
   }
 
   /** Adds a node back to the cluster. Returns whether it succeeded. */
-  private async bringBack(site: NodeSite): Promise<boolean> {
+  private async addMember(site: NodeSite): Promise<boolean> {
     const { cluster, changes, report } = this.options;
-    if (!(await this.take(site, (step) => changes.join(site, step)))) return false;
+    if (!(await this.attemptStep(site, (step) => changes.join(site, step)))) return false;
     cluster.departures.delete(site.id);
     report({ f: 'members/joined', node: site.id, value: null });
     // This fails only if the run has ended.
@@ -123,7 +125,10 @@ export class Operator implements MemberOperator {
   }
 
   /** Retries a step until its outcome is known. Returns false if the cluster rejected it or the run has ended. */
-  private async take(site: NodeSite, step: (how: MemberStep) => Promise<true | string>): Promise<boolean> {
+  private async attemptStep(
+    site: NodeSite,
+    step: (context: MemberStep) => Promise<true | string>,
+  ): Promise<boolean> {
     const { cluster } = this.options;
     // An unanswered request may still take effect, even if a later one is rejected.
     let isIndeterminate = false;
@@ -131,15 +136,15 @@ export class Operator implements MemberOperator {
       const others = cluster.members.filter(({ id }) => id !== site.id && cluster.running(id));
       try {
         const via = others[attempt % others.length];
-        const answer =
+        const result =
           via === undefined
             ? 'no other member runs'
             : await step({ via, cluster, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
-        if (answer === true) return true;
-        this.complain('members/refused', site, answer);
+        if (result === true) return true;
+        this.reportOnce('members/refused', site, result);
         if (!isIndeterminate) return false;
       } catch (error) {
-        this.complain('members/unanswered', site, thrownBy(error).error);
+        this.reportOnce('members/unanswered', site, thrownBy(error).error);
         isIndeterminate = true;
       }
       await sleep(RETRY_DELAY_MS);
@@ -148,10 +153,10 @@ export class Operator implements MemberOperator {
   }
 
   /** Reports a failure, unless it was already reported. */
-  private complain(f: string, { id }: NodeSite, value: string): void {
-    const trouble = `${f} ${id} ${value}`;
-    if (this.reported.has(trouble) || this.options.cluster.hasEnded) return;
-    this.reported.add(trouble);
+  private reportOnce(f: string, { id }: NodeSite, value: string): void {
+    const key = `${f} ${id} ${value}`;
+    if (this.reported.has(key) || this.options.cluster.hasEnded) return;
+    this.reported.add(key);
     this.options.report({ f, node: id, value });
   }
 }

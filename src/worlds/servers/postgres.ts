@@ -20,7 +20,7 @@ export function initdbFlags(folder: string, user = 'postgres'): string[] {
 export function postgresFlags(
   folder: string,
   sockets: string,
-  more: Readonly<Record<string, string>> = {},
+  extraSettings: Readonly<Record<string, string>> = {},
 ): string[] {
   const settings = {
     listen_addresses: '*',
@@ -29,7 +29,7 @@ export function postgresFlags(
     shared_buffers: '32MB',
     // Use files in the data directory, because segments in /dev/shm would outlive a killed server.
     dynamic_shared_memory_type: 'mmap',
-    ...more,
+    ...extraSettings,
   };
   return ['-D', folder, ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])];
 }

@@ -6,7 +6,7 @@ const MAX_TAIL_BYTES = 1024 * 1024;
 /** The file to which a process writes its output, across all restarts. */
 export class ProcessLog {
   readonly file: string;
-  private began = 0;
+  private startOffset = 0;
 
   constructor(file: string) {
     this.file = file;
@@ -14,7 +14,7 @@ export class ProcessLog {
 
   /** Marks the position at which the output of the next start begins. */
   markStart(): void {
-    this.began = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+    this.startOffset = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
   }
 
   /** Returns the output of the process since its last start. */
@@ -28,7 +28,7 @@ export class ProcessLog {
     }
     try {
       const end = fstatSync(descriptor).size;
-      const from = Math.max(this.began, end - MAX_TAIL_BYTES);
+      const from = Math.max(this.startOffset, end - MAX_TAIL_BYTES);
       const bytes = Buffer.alloc(Math.max(0, end - from));
       return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, bytes.length, from));
     } finally {

@@ -13,11 +13,8 @@ export const SYSTEM_FOLDERS = [...LOCAL_FOLDERS, ...DISTRIBUTION];
 /** Debian's parent directory of the PostgreSQL versions, each with its programs in `bin`. */
 export const POSTGRES_VERSIONS = '/usr/lib/postgresql';
 
-/**
- * The directories of other servers that Debian keeps off the PATH, where there is at most a wrapper script that needs
- * root.
- */
-export const KEPT_APART = ['/usr/lib/rabbitmq/bin', '/usr/share/zookeeper/bin'];
+/** Debian keeps these server directories off the PATH. The PATH has at most a wrapper script for them, which needs root. */
+export const OFF_PATH_FOLDERS = ['/usr/lib/rabbitmq/bin', '/usr/share/zookeeper/bin'];
 
 /** Whether a file belongs to a package of the distribution. */
 export function isOfDistribution(path: string): boolean {
@@ -26,11 +23,12 @@ export function isOfDistribution(path: string): boolean {
 
 /**
  * Builds the PATH of servers: the system directories, plus the directories needed to find exactly these files.
- * `namesake` returns the first program of the same name in the system directories, or null.
+ * `systemFileOf` returns the first program of the same name in the system directories, or null.
  */
-export function pathTo(files: readonly string[], namesake: (file: string) => string | null): string {
-  const others = files.filter((file) => namesake(file) !== file);
-  // These come first, so that a system program cannot shadow a server from elsewhere or its companions.
-  const first = others.filter((file) => !isOfDistribution(file) || namesake(file) !== null);
-  return [...new Set([...first.map(dirname), ...SYSTEM_FOLDERS, ...others.map(dirname)])].join(':');
+export function pathTo(files: readonly string[], systemFileOf: (file: string) => string | null): string {
+  const nonSystem = files.filter((file) => systemFileOf(file) !== file);
+  // Put these directories before the system directories, so that a system program of the same name cannot shadow a
+  // server or the programs that come with it.
+  const prepended = nonSystem.filter((file) => !isOfDistribution(file) || systemFileOf(file) !== null);
+  return [...new Set([...prepended.map(dirname), ...SYSTEM_FOLDERS, ...nonSystem.map(dirname)])].join(':');
 }

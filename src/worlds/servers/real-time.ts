@@ -4,28 +4,28 @@ import type { Cancel } from '../../core/world/world.ts';
 
 /** Real-time timers that can all be cancelled at once. */
 export class RealTimers {
-  private readonly open = new Set<Cancel>();
+  private readonly pending = new Set<Cancel>();
 
   /** Calls `wake` once `delay` has passed. */
   after(delay: Nanos, wake: () => void): Cancel {
     // Node's timers use whole milliseconds, and can fire up to 1 ms early.
     const timer = setTimeout(
       () => {
-        this.open.delete(cancel);
+        this.pending.delete(cancel);
         wake();
       },
       Math.ceil(delay / 1e6),
     );
     const cancel = () => {
       clearTimeout(timer);
-      this.open.delete(cancel);
+      this.pending.delete(cancel);
     };
-    this.open.add(cancel);
+    this.pending.add(cancel);
     return cancel;
   }
 
   close(): void {
-    for (const cancel of this.open) cancel();
+    for (const cancel of this.pending) cancel();
   }
 }
 

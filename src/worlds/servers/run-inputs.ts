@@ -3,7 +3,7 @@ import { fileHash } from '../../core/runtime/file-hash.ts';
 import { PathView } from '../../core/runtime/path-view.ts';
 import type { FileHashes } from '../../core/world/used-program.ts';
 
-/** The parts of the real machine that one run in virtual time uses. */
+/** Tracks which files and directories of the real machine a virtual-time run uses. */
 export class RunInputs {
   /** The user's test file or module. Set it before the first use of `paths`. */
   entry: string | undefined;
@@ -13,7 +13,7 @@ export class RunInputs {
   readonly opened = new Set<string>();
   private view: PathView | undefined;
 
-  /** The fixed paths of the project and of installed programs. */
+  /** Maps real paths of the project and of installed programs to fixed paths, which are the same on every machine. */
   get paths(): PathView {
     this.view ??= outside(() => new PathView(this.entry));
     return this.view;
@@ -33,9 +33,9 @@ export class RunInputs {
 /** Hashes files, and names each by its fixed path. */
 export function hashesOf(files: Iterable<string>, view: PathView): FileHashes {
   const entries = [...files].flatMap((file) => {
-    const seen = view.seen(file);
-    const hash = seen.startsWith('/_momus/') ? undefined : fileHash(file);
-    return hash === undefined ? [] : [[seen, hash] as const];
+    const fixedPath = view.seen(file);
+    const hash = fixedPath.startsWith('/_momus/') ? undefined : fileHash(file);
+    return hash === undefined ? [] : [[fixedPath, hash] as const];
   });
   return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }

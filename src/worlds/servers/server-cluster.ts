@@ -40,10 +40,10 @@ export interface TimeLimit {
 }
 
 /**
- * A deadline on this process's clock. If the servers run in virtual time, so does this code, and the deadline is
- * virtual too.
+ * Creates a deadline `time` ms from now. If the servers run in virtual time, this code does too, so the deadline is
+ * also virtual.
  */
-function byThisClock(time: number): TimeLimit {
+function deadlineAfter(time: number): TimeLimit {
   const end = Date.now() + time;
   return {
     get isOver() {
@@ -59,7 +59,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   readonly departures = new Map<NodeId, 'leaving' | 'left'>();
   /** The directory of the version to which each node was upgraded. */
   readonly upgrades = new Map<NodeId, string>();
-  private readonly kills = new Map<NodeId, number>();
+  private readonly killCounts = new Map<NodeId, number>();
   private readonly servers: ReadonlyMap<NodeId, ServerNode<Processes>>;
   private readonly deployment: ClusterDeployment;
   private readonly onStart: (node: ServerNode<Processes>) => void;
@@ -71,7 +71,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     servers: readonly ServerNode<Processes>[],
     deployment: ClusterDeployment,
     onStart: (node: ServerNode<Processes>) => void,
-    limit: (time: number) => TimeLimit = byThisClock,
+    limit: (time: number) => TimeLimit = deadlineAfter,
   ) {
     this.nodes = servers.map(({ site }) => site);
     this.servers = new Map(servers.map((server) => [server.site.id, server]));
@@ -116,11 +116,11 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     if (this.ended) throw new Error('the run has ended');
     server.exit = null;
     // A module in JavaScript may pass a number, such as a port.
-    const withTexts = ({ command: [program, ...args], ...rest }: ServerProcess): ServerProcess => ({
+    const stringifyArgs = ({ command: [program, ...args], ...rest }: ServerProcess): ServerProcess => ({
       ...rest,
       command: [program, ...args.map(String)],
     });
-    server.processes.start(this.processesOf(server.site, options).map(withTexts));
+    server.processes.start(this.processesOf(server.site, options).map(stringifyArgs));
     this.onStart(server);
   }
 
@@ -134,12 +134,12 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /** Records that a fault kills the node, so that neither the supervisor nor a graceful restart starts it again. */
   noteKill(id: NodeId): void {
     this.node(id).exit = null;
-    this.kills.set(id, this.killsOf(id) + 1);
+    this.killCounts.set(id, this.killsOf(id) + 1);
   }
 
-  /** How often the node was killed. */
+  /** Returns how many times a fault has killed the node. */
   killsOf(id: NodeId): number {
-    return this.kills.get(id) ?? 0;
+    return this.killCounts.get(id) ?? 0;
   }
 
   /** Kills the node's processes, without a restart by the supervisor. Returns whether they were running. */
@@ -152,14 +152,14 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     const server = this.node(id);
     const limit = this.limit(this.deployment.startsWithin / 1e6);
     for (;;) {
-      const answer = await this.asked(() => this.deployment.ready(server.site, this));
+      const result = await this.runCheck(() => this.deployment.ready(server.site, this));
       // After an exit, a successful check may have reached a different process.
-      if (answer === true && server.exit === null) return;
+      if (result === true && server.exit === null) return;
       if (server.gone) throw new StartError(`${id} is gone for ever`);
       // A node that left is started again once it has joined.
       if (server.exit !== null && !this.departures.has(id))
         throw new StartError(`${id}: ${describeExit(server.exit, ' before it was ready')}`);
-      if (limit.isOver) throw new StartError(this.notReady(server, String(answer)));
+      if (limit.isOver) throw new StartError(this.notReady(server, String(result)));
       await sleep(POLL_INTERVAL_MS);
     }
   }
@@ -167,8 +167,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /** Returns the nodes whose readiness check currently passes. */
   async serving(): Promise<readonly NodeId[]> {
     const { nodes, deployment } = this;
-    const answers = await Promise.all(nodes.map((site) => this.asked(() => deployment.ready(site, this))));
-    return nodes.flatMap(({ id }, i) => (answers[i] === true ? [id] : []));
+    const results = await Promise.all(nodes.map((site) => this.runCheck(() => deployment.ready(site, this))));
+    return nodes.flatMap(({ id }, i) => (results[i] === true ? [id] : []));
   }
 
   async stop(id: NodeId): Promise<void> {
@@ -189,23 +189,25 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
       await Promise.all(this.nodes.map(({ id }) => this.ready(id)));
     } catch (error) {
       if (this.ended || error instanceof UsageError) throw error;
-      throw new StartError(`the servers did not come up: ${this.whyNot(error)}`, { cause: error });
+      throw new StartError(`the servers did not come up: ${this.explainBootstrapFailure(error)}`, {
+        cause: error,
+      });
     }
   }
 
   /** Restarts dead nodes and waits for all. Returns the nodes that do not become ready, with the reasons. */
   async recover(): Promise<ReadonlyMap<NodeId, string>> {
-    const late = new Map<NodeId, string>();
-    const living = this.all().filter(({ gone }) => !gone);
+    const notReady = new Map<NodeId, string>();
+    const remaining = this.all().filter(({ gone }) => !gone);
     if (this.deployment.recover !== undefined)
-      await this.deployment.recover(this).catch((error: unknown) => late.set('', messageOf(error)));
-    else for (const { site } of living) await this.start(site.id);
+      await this.deployment.recover(this).catch((error: unknown) => notReady.set('', messageOf(error)));
+    else for (const { site } of remaining) await this.start(site.id);
     await Promise.all(
-      living.map(({ site }) =>
-        this.ready(site.id).catch((error: unknown) => late.set(site.id, messageOf(error))),
+      remaining.map(({ site }) =>
+        this.ready(site.id).catch((error: unknown) => notReady.set(site.id, messageOf(error))),
       ),
     );
-    return late;
+    return notReady;
   }
 
   /** Returns the nodes that currently claim to be the leader. */
@@ -213,16 +215,16 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     const { leads } = this.deployment;
     if (leads === undefined) return [];
     const running = this.all().filter(({ processes }) => processes.alive && !processes.paused);
-    const answers = await Promise.all(running.map(({ site }) => this.asked(() => leads(site))));
-    return running.filter((_, i) => answers[i] === true).map(({ site }) => site.id);
+    const results = await Promise.all(running.map(({ site }) => this.runCheck(() => leads(site))));
+    return running.filter((_, i) => results[i] === true).map(({ site }) => site.id);
   }
 
   /** Runs a check with a timeout. Returns true, or a description of the result. */
-  private async asked(question: () => Promise<boolean>): Promise<true | string> {
+  private async runCheck(check: () => Promise<boolean>): Promise<true | string> {
     try {
-      const answer = await Promise.race([question(), sleep(CHECK_TIMEOUT_MS, null, { ref: false })]);
-      if (answer === null) return `ready() last gave nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
-      return answer ? true : `ready() last gave ${answer}`;
+      const result = await Promise.race([check(), sleep(CHECK_TIMEOUT_MS, null, { ref: false })]);
+      if (result === null) return `ready() last gave nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
+      return result ? true : `ready() last gave ${result}`;
     } catch (error) {
       return error instanceof StartError ? error.message : `ready() last gave ${messageOf(error)}`;
     }
@@ -231,20 +233,20 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /**
    * Explains a failed bootstrap. It adds the exits of servers, which are more informative than the step that failed.
    */
-  private whyNot(error: unknown): string {
+  private explainBootstrapFailure(error: unknown): string {
     if (error instanceof StartError) return error.message;
-    const ends = this.all().flatMap(({ site, exit }) =>
+    const exits = this.all().flatMap(({ site, exit }) =>
       exit === null ? [] : [`${site.id}: ${describeExit(exit)}`],
     );
-    return [messageOf(error), ...ends].join('; ');
+    return [messageOf(error), ...exits].join('; ');
   }
 
-  private notReady({ site, processes }: ServerNode<Processes>, answer: string): string {
+  private notReady({ site, processes }: ServerNode<Processes>, result: string): string {
     const names = this.deployment.processes(site, this.nodes, { bootstrap: false }).map(({ name }) => name);
     const logs = names.flatMap((name) => processes.lastLines(name).map((line) => `\n  ${name}: ${line}`));
     const within = formatDuration(this.deployment.startsWithin);
     const printed = logs.length === 0 ? ', and its log is empty' : `, and its log ends${logs.join('')}`;
-    return `${site.id} was not ready within ${within}: ${answer}${printed}`;
+    return `${site.id} was not ready within ${within}: ${result}${printed}`;
   }
 }
 

@@ -35,18 +35,18 @@ const FORMATS: readonly Format[] = [java, go, python, erlang, rust, cpp];
 const JAVA_EXCEPTION = /^(Exception in thread ".*" )?([a-z][\w$]*\.)+[A-Z][\w$]*(: |$)/;
 const JAVA_FRAME = /^(\s+|\\t)at /;
 /** Maximum number of continuation lines in an exception's message. */
-const MAX_MESSAGE = 5;
+const MAX_MESSAGE_LINES = 5;
 
 function java(lines: readonly string[], i: number): StackTrace | undefined {
   if (!JAVA_EXCEPTION.test(lines[i]!)) return undefined;
-  const extra = lines.slice(i + 1, i + 2 + MAX_MESSAGE).findIndex((line) => JAVA_FRAME.test(line));
+  const extra = lines.slice(i + 1, i + 2 + MAX_MESSAGE_LINES).findIndex((line) => JAVA_FRAME.test(line));
   if (extra < 0) return undefined;
   const to = endOf(lines, i + extra, (line) => /^(\s|\\t|Caused by: )/.test(line));
   const withFrames = (at: number) => {
     const rest = lines.slice(at + 1, to + 1);
     const next = rest.findIndex((line) => line.startsWith('Caused by: '));
-    const own = next < 0 ? rest : rest.slice(0, next);
-    return [lines[at]!, ...own.filter((line) => JAVA_FRAME.test(line)).slice(0, MAX_FRAMES)];
+    const section = next < 0 ? rest : rest.slice(0, next);
+    return [lines[at]!, ...section.filter((line) => JAVA_FRAME.test(line)).slice(0, MAX_FRAMES)];
   };
   const root = lines.findLastIndex((line, at) => at > i && at <= to && line.startsWith('Caused by: '));
   if (root < 0) return { from: i, to, message: lines[i]!, excerpt: withFrames(i) };
@@ -55,7 +55,7 @@ function java(lines: readonly string[], i: number): StackTrace | undefined {
 }
 
 /** Frames of the runtime and of loggers, which only propagate a panic. */
-const GO_PLUMBING =
+const GO_RUNTIME_FRAME =
   /^(panic\(|runtime[./]|log[./]|go\.uber\.org\/zap|github\.com\/(sirupsen|rs\/zerolog|coreos\/pkg\/capnslog))/;
 
 /**
@@ -70,14 +70,18 @@ function go(lines: readonly string[], i: number): StackTrace | undefined {
   const frames: string[][] = [];
   for (let at = header + 1; /^\s/.test(lines[at + 1] ?? '') && lines[at] !== ''; at += 2)
     frames.push([lines[at]!, lines[at + 1]!]);
-  const own = frames.filter(([call]) => !GO_PLUMBING.test(call!));
-  const isOfDump = (line: string, at: number) =>
+  const ownFrames = frames.filter(([call]) => !GO_RUNTIME_FRAME.test(call!));
+  const isPartOfDump = (line: string, at: number) =>
     /^(\s|$|goroutine \d+ |exit status )/.test(line) || /^\t/.test(lines[at + 1] ?? '');
   return {
     from: i,
-    to: endOf(lines, header, isOfDump),
+    to: endOf(lines, header, isPartOfDump),
     message: lines[i]!,
-    excerpt: [lines[i]!, lines[header]!, ...(own.length > 0 ? own : frames).slice(0, MAX_FRAMES).flat()],
+    excerpt: [
+      lines[i]!,
+      lines[header]!,
+      ...(ownFrames.length > 0 ? ownFrames : frames).slice(0, MAX_FRAMES).flat(),
+    ],
   };
 }
 
@@ -99,41 +103,41 @@ const ERLANG_EXCEPTION =
 
 /** Crash reports of OTP and escript, and exceptions of Elixir. A long reason continues in indented lines. */
 function erlang(lines: readonly string[], i: number): StackTrace | undefined {
-  const bare = (line: string) => line.replace(ERLANG_PREFIX, '');
-  const found = ERLANG_EXCEPTION.exec(bare(lines[i]!))?.[0];
+  const stripPrefix = (line: string) => line.replace(ERLANG_PREFIX, '');
+  const found = ERLANG_EXCEPTION.exec(stripPrefix(lines[i]!))?.[0];
   if (found === undefined) return undefined;
   const hasReasonBelow = /(==|:)$/.test(found) && i + 1 < lines.length;
   const reason = hasReasonBelow ? i + 1 : i;
-  const to = endOf(lines, reason, (line) => /^\s/.test(bare(line)));
-  const body = lines.slice(i, to + 1).map(bare);
+  const to = endOf(lines, reason, (line) => /^\s/.test(stripPrefix(line)));
+  const body = lines.slice(i, to + 1).map(stripPrefix);
   const details = body.findIndex((line) => /^\s+ancestors: /.test(line));
-  const message = hasReasonBelow ? `${found} ${bare(lines[reason]!).replace(/^\*\* /, '')}` : found;
+  const message = hasReasonBelow ? `${found} ${stripPrefix(lines[reason]!).replace(/^\*\* /, '')}` : found;
   const excerpt = body.slice(0, Math.min(2 + MAX_FRAMES, details < 0 ? body.length : details));
   return { from: i, to, message, excerpt };
 }
 
-const RUST_PLUMBING = /^\s*\d+: +(0x[\da-f]+ - )?<?(_*rust|core::|std::|alloc::)/;
+const RUST_RUNTIME_FRAME = /^\s*\d+: +(0x[\da-f]+ - )?<?(_*rust|core::|std::|alloc::)/;
 
 /** Rust: the position and the message, and with `RUST_BACKTRACE` the numbered frames. */
 function rust(lines: readonly string[], i: number): StackTrace | undefined {
-  const place = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
-  if (place === undefined) return undefined;
-  const messageAt = place.endsWith(':') && i + 1 < lines.length ? i + 1 : i;
+  const position = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
+  if (position === undefined) return undefined;
+  const messageAt = position.endsWith(':') && i + 1 < lines.length ? i + 1 : i;
   const to = endOf(lines, messageAt, (line) => /^(\s|stack backtrace:|note: )/.test(line));
   const frames: string[][] = [];
   const head = lines.slice(i, messageAt + 1);
   for (const line of lines.slice(messageAt + 1, to + 1))
     if (/^\s*\d+: /.test(line)) frames.push([line]);
     else if (/^\s/.test(line)) (frames.at(-1) ?? head).push(line);
-  const own = frames.filter(([call]) => !RUST_PLUMBING.test(call!)).slice(0, MAX_FRAMES);
-  const message = messageAt === i ? place : `${place} ${lines[messageAt]}`;
-  return { from: i, to, message, excerpt: [...head.slice(0, 2 + MAX_MESSAGE), ...own.flat()] };
+  const ownFrames = frames.filter(([call]) => !RUST_RUNTIME_FRAME.test(call!)).slice(0, MAX_FRAMES);
+  const message = messageAt === i ? position : `${position} ${lines[messageAt]}`;
+  return { from: i, to, message, excerpt: [...head.slice(0, 2 + MAX_MESSAGE_LINES), ...ownFrames.flat()] };
 }
 
 const CPP_FAILURE =
   /^(terminate called .*)|^(libc\+\+abi: terminating .*)|^F\d{4,8} [\d:.]+ +\d+ (.*)|^==\d+==ERROR: (\w+Sanitizer: .*)/;
 const CPP_FRAME = /^\s*(#\d+ |@ +0x)/;
-const CPP_PLUMBING = /\b(google::|absl::|gsignal|raise|abort|__cxa_|__gnu_cxx::|std::terminate)/;
+const CPP_RUNTIME_FRAME = /\b(google::|absl::|gsignal|raise|abort|__cxa_|__gnu_cxx::|std::terminate)/;
 
 /** C++: an uncaught exception, a failed glog check, or a sanitizer report. */
 function cpp(lines: readonly string[], i: number): StackTrace | undefined {
@@ -144,7 +148,7 @@ function cpp(lines: readonly string[], i: number): StackTrace | undefined {
   const to = endOf(lines, i, (line) => /^(\s|\*\*\* |#\d|PC: |READ |WRITE |==\d+==)/.test(line));
   const body = lines.slice(i + 1, to + 1);
   const what = body.filter((line) => /^\s+what\(\): /.test(line));
-  const frames = body.filter((line) => CPP_FRAME.test(line) && !CPP_PLUMBING.test(line));
+  const frames = body.filter((line) => CPP_FRAME.test(line) && !CPP_RUNTIME_FRAME.test(line));
   const message = [found, ...what.map((line) => line.replace(/^\s+what\(\): +/, ''))].join(': ');
   return { from: i, to, message, excerpt: [lines[i]!, ...what, ...frames.slice(0, MAX_FRAMES)] };
 }

@@ -5,15 +5,15 @@ import type { ServerCluster, ServerNode } from './server-cluster.ts';
 import type { UnexpectedExit } from './unexpected-exit.ts';
 
 /** The delay before a server that exited on its own is restarted, in ms. */
-const DELAY = 1_000;
+const RESTART_DELAY_MS = 1_000;
 
 /**
- * After this many consecutive exits, each within `STABLE` ms of its restart, the delay doubles with each exit, up to
- * `MAX_DELAY`.
+ * A server that exits within `STABLE_AFTER_MS` of its restart is in a crash loop. After this many consecutive exits,
+ * the restart delay doubles with each exit, up to `MAX_DELAY_MS`.
  */
 const QUICK_RESTARTS = 3;
-const STABLE = 10_000;
-const MAX_DELAY = 16_000;
+const STABLE_AFTER_MS = 10_000;
+const MAX_DELAY_MS = 16_000;
 
 export interface SupervisorOptions {
   readonly cluster: Pick<ServerCluster, 'start' | 'departures'>;
@@ -47,13 +47,13 @@ export class Supervisor {
 
   /** Handles a server's unexpected exit. The restart also kills and restarts the node's other processes. */
   exited(server: ServerNode, exit: UnexpectedExit): void {
-    const before = server.exit;
+    const earlierExit = server.exit;
     server.exit = exit;
     if (this.ended) return;
     this.exits++;
     const { deployment, report } = this.options;
-    report(deployment.lastEnd?.(server.site) ?? this.observed(server.site.id, exit, before));
-    const delay = this.delayFor(server.site.id, before === null);
+    report(deployment.lastEnd?.(server.site) ?? this.exitEvent(server.site.id, exit, earlierExit));
+    const delay = this.delayFor(server.site.id, earlierExit === null);
     const timer = setTimeout(() => {
       this.timers.delete(timer);
       // Skip the restart if the node was killed or started in the meantime.
@@ -64,11 +64,12 @@ export class Supervisor {
 
   /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */
   private delayFor(node: NodeId, isFirst: boolean): number {
-    if (this.options.hasFixedDelay) return DELAY;
+    if (this.options.hasFixedDelay) return RESTART_DELAY_MS;
     const now = Date.now();
     const last = this.streaks.get(node);
-    const exits = last === undefined || now - last.restart > STABLE ? 1 : last.exits + Number(isFirst);
-    const delay = Math.min(MAX_DELAY, DELAY * 2 ** Math.max(0, exits - QUICK_RESTARTS));
+    const exits =
+      last === undefined || now - last.restart > STABLE_AFTER_MS ? 1 : last.exits + Number(isFirst);
+    const delay = Math.min(MAX_DELAY_MS, RESTART_DELAY_MS * 2 ** Math.max(0, exits - QUICK_RESTARTS));
     this.streaks.set(node, { exits, restart: now + delay });
     return delay;
   }
@@ -84,20 +85,20 @@ export class Supervisor {
   }
 
   /** Builds the history event for a server's exit. If the exit is excused, `expected` gives the reason. */
-  private observed(
+  private exitEvent(
     node: NodeId,
     { error, thrown, ...value }: UnexpectedExit,
-    before: UnexpectedExit | null,
+    earlierExit: UnexpectedExit | null,
   ): Observation {
     const { deployment, explains, cluster } = this.options;
     const text = [error, ...value.log].join('\n');
     const permitted = deployment.mayEnd?.find(({ says }) => says.test(text));
-    // The processes of one node depend on each other.
-    const afterSibling = before === null ? undefined : `${before.process} had ended before it`;
+    // The processes of a node depend on each other, so an exit is expected once a sibling has exited.
+    const afterSibling = earlierExit === null ? undefined : `${earlierExit.process} had ended before it`;
     // A server may exit cleanly once it learns that it is no longer a member.
-    const left =
+    const leftCluster =
       value.code === 0 && cluster.departures.has(node) ? 'it was taken out of the cluster' : undefined;
-    const expected = explains(node) ?? permitted?.because ?? left ?? afterSibling;
+    const expected = explains(node) ?? permitted?.because ?? leftCluster ?? afterSibling;
     const end = { ...value, ...thrown, ...(expected === undefined ? {} : { expected }) };
     return { f: thrown === undefined ? 'process/exit' : 'process/crash', node, value: end, error };
   }

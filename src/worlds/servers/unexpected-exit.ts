@@ -26,19 +26,19 @@ const SILENT_SIGNALS = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SI
 /** Determines why a process exited, from its output since its start. */
 export function unexpectedExit(
   end: Pick<UnexpectedExit, 'process' | 'code' | 'signal'>,
-  printed: string,
+  output: string,
   { ignoresStackTraces }: Pick<Semantics, 'ignoresStackTraces'> = NEWEST,
 ): UnexpectedExit {
-  const absent = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(printed)?.[1];
-  if (absent !== undefined) return { ...end, error: `cannot execute ${absent}`, log: [] };
-  const diagnosis = diagnosisIn(printed);
+  const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
+  if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
+  const diagnosis = diagnosisIn(output);
   if (diagnosis !== undefined)
-    return { ...end, error: diagnosis, log: lastLines(printed, LAST_LINES + 1).slice(0, -1) };
-  const words = ignoresStackTraces ? lastWords(printed) : crashCause(printed);
+    return { ...end, error: diagnosis, log: lastLines(output, LAST_LINES + 1).slice(0, -1) };
+  const cause = ignoresStackTraces ? lastWords(output) : crashCause(output);
   const signal = signalOf(end);
-  if (words !== undefined && (words.fatal || !SILENT_SIGNALS.includes(signal ?? '')))
-    return { ...end, error: words.message, log: words.lines };
-  const log = lastLines(printed, LAST_LINES);
+  if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? '')))
+    return { ...end, error: cause.message, log: cause.lines };
+  const log = lastLines(output, LAST_LINES);
   return { ...end, error: lastLineText(log.at(-1)), log };
 }
 
@@ -51,6 +51,6 @@ export function howItEnded(end: Pick<UnexpectedExit, 'code' | 'signal'>): string
 
 /** Returns the terminating signal. Shells and wrappers report one as exit code 128 plus its number. */
 function signalOf({ code, signal }: Pick<UnexpectedExit, 'code' | 'signal'>): string | null {
-  const named = Object.entries(constants.signals).find(([, number]) => number + 128 === code);
-  return signal ?? named?.[0] ?? null;
+  const match = Object.entries(constants.signals).find(([, number]) => number + 128 === code);
+  return signal ?? match?.[0] ?? null;
 }

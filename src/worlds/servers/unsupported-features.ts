@@ -8,13 +8,13 @@ import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Observation } from '../../core/world/world.ts';
 
 /** A program that ends this soon after an error has not recovered from it. */
-const AT_ONCE: Nanos = 50 * MILLISECOND;
+const IMMEDIATE_EXIT_WINDOW: Nanos = 50 * MILLISECOND;
 
 /** Maximum number of system calls needed to report an error and exit. */
 const CALLS_TO_EXIT = 100;
 
 /** Time that a runtime may need for an orderly exit after its error message; a JVM takes 300 ms. */
-const SHUTDOWN: Nanos = SECOND;
+const ORDERLY_EXIT_WINDOW: Nanos = SECOND;
 
 /** Number of characters of output that are searched for an error message. */
 const MAX_OUTPUT = 20_000;
@@ -47,7 +47,7 @@ export class FinalOutput {
     const { chunks } = this;
     chunks.push({ time, text });
     this.length += text.length;
-    while (chunks.length > 1 && (this.length > MAX_OUTPUT || chunks[0]!.time < time - AT_ONCE))
+    while (chunks.length > 1 && (this.length > MAX_OUTPUT || chunks[0]!.time < time - IMMEDIATE_EXIT_WINDOW))
       this.length -= chunks.shift()!.text.length;
   }
 
@@ -57,14 +57,14 @@ export class FinalOutput {
 }
 
 /**
- * Decides whether a process died of a feature that Momus does not support. Many programs probe for features and then do
- * without them, and their later crashes are real. An attempt therefore counts only if the process made no progress
- * afterwards, and either ended immediately or reported that error last.
+ * Decides whether a process died because it needed a feature that Momus does not support. Many programs probe for
+ * features and then continue without them, and their later crashes are real bugs. An attempt is therefore blamed only
+ * if the process made no progress afterwards, and either exited immediately or printed that error in its last output.
  */
 export class UnsupportedUses {
   /** The latest attempt for each feature, oldest first. */
   private readonly uses = new Map<string, UnsupportedUse & Progress>();
-  /** Features that the process has done without before. */
+  /** Features whose absence the process has already survived. */
   private readonly tolerated = new Set<string>();
 
   get isEmpty(): boolean {
@@ -72,13 +72,14 @@ export class UnsupportedUses {
   }
 
   add(use: UnsupportedUse, at: Progress): void {
-    const before = this.uses.get(use.what);
-    if (before !== undefined && at.time - before.time > AT_ONCE) this.tolerated.add(use.what);
+    const previous = this.uses.get(use.what);
+    if (previous !== undefined && at.time - previous.time > IMMEDIATE_EXIT_WINDOW)
+      this.tolerated.add(use.what);
     this.uses.delete(use.what);
     this.uses.set(use.what, { ...use, ...at });
   }
 
-  /** Records that a thread carried on with its work, for example by listening for clients. */
+  /** Records that a thread continued its work, for example by listening for clients, so its earlier attempts were not fatal. */
   tolerate(thread?: number): void {
     for (const use of this.uses.values()) {
       if (use.thread !== thread) continue;
@@ -95,12 +96,14 @@ export class UnsupportedUses {
     const latestFirst = [...this.uses.values()].reverse();
     const reported = latestFirst.filter(
       (use) =>
-        end.time - use.time <= (isOrderly ? SHUTDOWN : AT_ONCE) && use.isReportedIn(output.since(use.time)),
+        end.time - use.time <= (isOrderly ? ORDERLY_EXIT_WINDOW : IMMEDIATE_EXIT_WINDOW) &&
+        use.isReportedIn(output.since(use.time)),
     );
     const sudden = latestFirst.filter(({ what, isEssential, time, calls = 0 }) => {
-      // Without an essential feature a program may clean up first. Otherwise its very next call must be the exit.
-      const mostCalls = isEssential && !this.tolerated.has(what) ? CALLS_TO_EXIT : 1;
-      return end.time - time <= AT_ONCE && (end.calls ?? CALLS_TO_EXIT) - calls <= mostCalls;
+      // After an essential feature fails, a program may clean up before it exits. For other features, the very next
+      // system call must be the exit.
+      const maxCalls = isEssential && !this.tolerated.has(what) ? CALLS_TO_EXIT : 1;
+      return end.time - time <= IMMEDIATE_EXIT_WINDOW && (end.calls ?? CALLS_TO_EXIT) - calls <= maxCalls;
     });
     const suspects = [...reported, ...sudden];
     return (suspects.find(({ isEssential }) => isEssential) ?? suspects[0])?.what ?? null;
@@ -108,7 +111,7 @@ export class UnsupportedUses {
 }
 
 const PREFIX = 'momus: ';
-const AT_END = new RegExp(`${PREFIX}(${DIAGNOSIS.source})\\n$`);
+const TRAILING_DIAGNOSIS = new RegExp(`${PREFIX}(${DIAGNOSIS.source})\\n$`);
 
 /** The line that Momus appends to the output of a program that died of an unsupported feature. */
 export function diagnosisLine(feature: string, where: Simulation): string {
@@ -117,7 +120,7 @@ export function diagnosisLine(feature: string, where: Simulation): string {
 
 /** Returns the diagnosis at the end of this output, if any. */
 export function diagnosisIn(output: string): string | undefined {
-  return AT_END.exec(output.slice(-1_000))?.[1];
+  return TRAILING_DIAGNOSIS.exec(output.slice(-1_000))?.[1];
 }
 
 /**

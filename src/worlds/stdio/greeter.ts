@@ -27,16 +27,16 @@ export class Greeter {
   /** Greets a node that has just started. */
   greet(site: NodeSite): void {
     // Errors are handled elsewhere: a protocol violation ends the run, and process exits are reported separately.
-    this.sayAll(site).catch(() => {});
+    this.sendGreetings(site).catch(() => {});
   }
 
-  private async sayAll(site: NodeSite): Promise<void> {
+  private async sendGreetings(site: NodeSite): Promise<void> {
     const { client, unanswered } = this;
     for (const greeting of this.deployment.greetings(site, this.sites)) {
       unanswered.set(site.id, greeting.type);
-      const answer = await client.request(site.id, greeting);
-      if (answer.type !== `${greeting.type}_ok`)
-        client.refuse(site.id, greeting, answer, `its type must be "${greeting.type}_ok"`);
+      const response = await client.request(site.id, greeting);
+      if (response.type !== `${greeting.type}_ok`)
+        client.refuse(site.id, greeting, response, `its type must be "${greeting.type}_ok"`);
     }
     unanswered.delete(site.id);
   }

@@ -30,7 +30,7 @@ type NetworkFault = Extract<FaultIn<'stdio'>, { readonly kind: `network/${string
 const ZERO_LATENCY: LinkPolicy = { ...HEALTHY_LINK, latency: { base: 0, tail: 0 } };
 
 /** A message between a client and a node that a partition holds back. */
-interface Held {
+interface HeldMessage {
   readonly from: number;
   readonly to: number;
   readonly deliver: () => void;
@@ -50,15 +50,15 @@ export class MessageNetwork {
   delivers = true;
   private readonly options: MessageNetworkOptions;
   private readonly table: LinkTable;
-  private readonly dice: RandomStream;
-  private readonly clients: number;
-  private held: readonly Held[] = [];
+  private readonly random: RandomStream;
+  private readonly clientIndex: number;
+  private held: readonly HeldMessage[] = [];
 
   constructor(options: MessageNetworkOptions) {
     this.options = options;
-    this.dice = options.random;
+    this.random = options.random;
     this.table = new LinkTable([...options.nodes, CLIENTS], ZERO_LATENCY);
-    this.clients = options.nodes.length;
+    this.clientIndex = options.nodes.length;
   }
 
   /** Sends a message between two nodes, given by index. */
@@ -68,19 +68,19 @@ export class MessageNetwork {
     const { now } = this.options;
     const policy = this.table.policy(from, to);
     const time = now();
-    const leaves = time + this.usualDelay();
-    const at = arrival(policy, this.stateOf(from, to), leaves, bytes, this.dice);
-    const again = secondArrival(policy, leaves, this.dice);
+    const departure = time + this.drawDelay();
+    const at = arrival(policy, this.stateOf(from, to), departure, bytes, this.random);
+    const duplicateAt = secondArrival(policy, departure, this.random);
     // A corrupted message would fail its checksum, so it is dropped.
-    const isCorrupted = policy.corrupt > 0 && this.dice.chance(policy.corrupt);
+    const isCorrupted = policy.corrupt > 0 && this.random.chance(policy.corrupt);
     if (at === LOST || isCorrupted) this.lost++;
     else this.deliverAt(at - time, deliver);
-    if (again !== LOST) this.deliverAt(again - time, deliver);
+    if (duplicateAt !== LOST) this.deliverAt(duplicateAt - time, deliver);
   }
 
   /** Delivers a message between a client and a node: immediately, or when the partition heals. */
   carryForClient(node: number, towards: 'node' | 'client', deliver: () => void): void {
-    const [from, to] = towards === 'node' ? [this.clients, node] : [node, this.clients];
+    const [from, to] = towards === 'node' ? [this.clientIndex, node] : [node, this.clientIndex];
     if (this.table.policy(from, to).cut === 'none') deliver();
     else this.held = [...this.held, { from, to, deliver }];
   }
@@ -91,7 +91,7 @@ export class MessageNetwork {
         return this.table.cut(fault.grudge, fault.mode);
       case 'network/heal':
         this.table.heal(fault.grudge);
-        return this.release();
+        return this.releaseHeld();
       case 'network/shape':
         return this.table.shape(fault.links, fault.policy);
       case 'network/unshape':
@@ -105,14 +105,14 @@ export class MessageNetwork {
   healAll(): void {
     this.table.heal();
     this.table.unshape();
-    this.release();
+    this.releaseHeld();
   }
 
-  private release(): void {
-    const isFree = ({ from, to }: Held) => this.table.policy(from, to).cut === 'none';
-    const free = this.held.filter(isFree);
-    this.held = this.held.filter((message) => !isFree(message));
-    for (const { deliver } of free) deliver();
+  private releaseHeld(): void {
+    const isHealed = ({ from, to }: HeldMessage) => this.table.policy(from, to).cut === 'none';
+    const deliverable = this.held.filter(isHealed);
+    this.held = this.held.filter((message) => !isHealed(message));
+    for (const { deliver } of deliverable) deliver();
   }
 
   private deliverAt(delay: Nanos, deliver: () => void): void {
@@ -127,15 +127,20 @@ export class MessageNetwork {
     });
   }
 
-  /** The link's state. It preserves message order only with a constant delay. */
+  /**
+   * Returns the link's state, which keeps messages in order. With a random delay, each message gets a fresh state, so
+   * that messages can overtake each other.
+   */
   private stateOf(from: number, to: number): LinkState {
     if (this.options.delay.distribution !== 'constant') return { lastArrival: 0, busyUntil: 0 };
     return this.table.states[from * this.table.size + to]!;
   }
 
-  private usualDelay(): Nanos {
+  private drawDelay(): Nanos {
     const { mean, distribution } = this.options.delay;
     if (mean === 0 || distribution === 'constant') return mean;
-    return Math.round(mean * (distribution === 'uniform' ? 2 * this.dice.float() : exponential(this.dice)));
+    return Math.round(
+      mean * (distribution === 'uniform' ? 2 * this.random.float() : exponential(this.random)),
+    );
   }
 }

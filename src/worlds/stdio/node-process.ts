@@ -19,7 +19,7 @@ export interface NodeProcessOptions {
 }
 
 /** The time that a process gets to exit after SIGTERM, ms. */
-const GRACE_PERIOD = 1_000;
+const GRACE_PERIOD_MS = 1_000;
 
 const LAST_LINES = 5;
 
@@ -29,7 +29,7 @@ export class NodeProcess implements ServerProcesses {
   private readonly options: NodeProcessOptions;
   private readonly log: ProcessLog;
   private child: Child | null = null;
-  /** Lines to write once the current event is over. */
+  /** Lines buffered until the next microtask, so that they are sent in one write. */
   private pending = '';
 
   constructor(options: NodeProcessOptions) {
@@ -100,7 +100,7 @@ export class NodeProcess implements ServerProcesses {
     const { child } = this;
     if (child !== null) {
       signal(child, 'SIGTERM');
-      await Promise.race([child, sleep(GRACE_PERIOD, undefined, { ref: false })]);
+      await Promise.race([child, sleep(GRACE_PERIOD_MS, undefined, { ref: false })]);
     }
     await this.kill();
   }
@@ -112,10 +112,10 @@ export class NodeProcess implements ServerProcesses {
   }
 
   resume(): boolean {
-    const was = this.paused;
+    const wasPaused = this.paused;
     this.paused = false;
-    if (was && this.child !== null) signal(this.child, 'SIGCONT');
-    return was;
+    if (wasPaused && this.child !== null) signal(this.child, 'SIGCONT');
+    return wasPaused;
   }
 
   run(): Promise<string> {

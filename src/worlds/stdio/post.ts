@@ -33,7 +33,7 @@ export interface PostOptions {
   readonly receivers: Receivers;
   now(): Nanos;
   /** Schedules the delivery of a response to a client. By default it is immediate. */
-  readonly deliver?: (act: () => void) => void;
+  readonly deliver?: (action: () => void) => void;
   /** Called with every message as it is sent. */
   readonly journal?: ((line: string) => void) | undefined;
   /** Ends the run. */
@@ -44,37 +44,40 @@ export interface PostOptions {
 interface PendingRequest {
   readonly node: NodeId;
   readonly answer: (body: MessageBody) => void;
-  readonly lost: (error: ConnectionError) => void;
+  readonly reject: (error: ConnectionError) => void;
 }
 
 /** The maximum number of characters of a message in an error. */
-const SHOWN = 400;
+const MAX_SHOWN_LENGTH = 400;
 
-function stormOf(messages: string): ProtocolError {
+function stormError(messages: string): ProtocolError {
   return new ProtocolError(`message storm: ${messages}`);
 }
 
-/** Router of all messages between nodes, clients and services. */
+/** Routes all messages between nodes, clients and services. */
 export class Post {
   private readonly options: PostOptions;
   private readonly traffic: Traffic;
-  private readonly deliver: (act: () => void) => void;
-  private readonly numbers: ReadonlyMap<string, number>;
-  private readonly services: ReadonlyMap<string, { readonly service: MessageService; readonly home: number }>;
-  private readonly waiting = new Map<string, PendingRequest>();
-  private clients = 0;
+  private readonly deliver: (action: () => void) => void;
+  private readonly nodeIndexes: ReadonlyMap<string, number>;
+  private readonly services: ReadonlyMap<
+    string,
+    { readonly service: MessageService; readonly nodeIndex: number }
+  >;
+  private readonly pendingRequests = new Map<string, PendingRequest>();
+  private nextClientId = 0;
 
   constructor(options: PostOptions) {
     this.options = options;
     this.traffic = new Traffic(options.now);
-    this.deliver = options.deliver ?? ((act) => act());
-    this.numbers = new Map(options.nodes.map((node, i) => [node, i]));
+    this.deliver = options.deliver ?? ((action) => action());
+    this.nodeIndexes = new Map(options.nodes.map((node, i) => [node, i]));
     const { nodes, services, random } = options;
-    const places = random.fork('homes');
+    const placementRandom = random.fork('homes');
     this.services = new Map(
       Object.entries(services(random.fork('services'))).map(([name, service]) => [
         name,
-        { service, home: places.int(nodes.length) },
+        { service, nodeIndex: placementRandom.int(nodes.length) },
       ]),
     );
   }
@@ -90,23 +93,23 @@ export class Post {
   private route(sender: NodeId, line: string, { dest, body }: Message): void {
     const { network, receivers, journal, fail } = this.options;
     journal?.(line);
-    const from = this.numbers.get(sender)!;
-    const to = this.numbers.get(dest);
-    const hosted = this.services.get(dest);
+    const from = this.nodeIndexes.get(sender)!;
+    const to = this.nodeIndexes.get(dest);
+    const builtIn = this.services.get(dest);
     if (to !== undefined) {
       network.carry(from, to, line.length, () => receivers.write(dest, line));
       const storm = this.traffic.note(body.type, sender, receivers.backlog);
-      if (storm !== undefined) fail(stormOf(storm));
-    } else if (hosted !== undefined) {
-      this.serve(sender, dest, hosted, body);
+      if (storm !== undefined) fail(stormError(storm));
+    } else if (builtIn !== undefined) {
+      this.serve(sender, dest, builtIn, body);
     } else if (/^c\d+$/.test(dest)) {
       network.carryForClient(from, 'client', () => this.answer(dest, body));
     } else {
-      const known = [...this.numbers.keys(), ...this.services.keys()].join(', ');
+      const destinations = [...this.nodeIndexes.keys(), ...this.services.keys()].join(', ');
       this.refuse(
         sender,
         line,
-        `unknown destination "${dest}"; the destinations are ${known} and the clients`,
+        `unknown destination "${dest}"; the destinations are ${destinations} and the clients`,
       );
     }
   }
@@ -114,21 +117,22 @@ export class Post {
   /** Rejects if the nodes forward messages endlessly (`fallSilent`). The check may stop all delivery, so it must run last. */
   async refuseStorm(): Promise<void> {
     const { traffic } = this;
-    if (traffic.isSuspicious && (await fallSilent(this.options.network))) throw stormOf(traffic.describe());
+    if (traffic.isSuspicious && (await fallSilent(this.options.network)))
+      throw stormError(traffic.describe());
   }
 
   /** Fails the pending requests to a node whose process has exited. */
   hangUp(node: NodeId): void {
-    for (const [id, { node: target, lost }] of this.waiting) {
+    for (const [id, { node: target, reject }] of this.pendingRequests) {
       if (target !== node) continue;
-      this.waiting.delete(id);
-      this.deliver(() => lost(new ConnectionError('reset', node)));
+      this.pendingRequests.delete(id);
+      this.deliver(() => reject(new ConnectionError('reset', node)));
     }
   }
 
   /** Creates a client with a new address. */
   client(): MessageClientContext {
-    const address = `c${this.clients++}`;
+    const address = `c${this.nextClientId++}`;
     let lastId = 0;
     return {
       request: (node, body) => this.request(address, ++lastId, node, body),
@@ -150,34 +154,34 @@ export class Post {
     this.traffic.operations++;
     const line = JSON.stringify({ src: client, dest: node, body: { ...body, msg_id: id } });
     journal?.(line);
-    return new Promise((answer, lost) => {
-      this.waiting.set(`${client}/${id}`, { node, answer, lost });
-      network.carryForClient(this.numbers.get(node)!, 'node', () => receivers.write(node, line));
+    return new Promise((answer, reject) => {
+      this.pendingRequests.set(`${client}/${id}`, { node, answer, reject });
+      network.carryForClient(this.nodeIndexes.get(node)!, 'node', () => receivers.write(node, line));
     });
   }
 
   private answer(client: string, body: MessageBody): void {
     const id = `${client}/${body.in_reply_to}`;
-    const pending = this.waiting.get(id);
+    const pending = this.pendingRequests.get(id);
     // Ignore a duplicate or late response.
     if (pending === undefined) return;
-    this.waiting.delete(id);
+    this.pendingRequests.delete(id);
     this.deliver(() => pending.answer(body));
   }
 
   private serve(
     node: NodeId,
     name: string,
-    { service, home }: { readonly service: MessageService; readonly home: number },
+    { service, nodeIndex }: { readonly service: MessageService; readonly nodeIndex: number },
     request: MessageBody,
   ): void {
     const { network, receivers, journal } = this.options;
-    const from = this.numbers.get(node)!;
-    network.carry(from, home, 0, () => {
+    const from = this.nodeIndexes.get(node)!;
+    network.carry(from, nodeIndex, 0, () => {
       const body = { ...service(node, request), in_reply_to: request.msg_id };
       const line = JSON.stringify({ src: name, dest: node, body });
       journal?.(line);
-      network.carry(home, from, 0, () => receivers.write(node, line));
+      network.carry(nodeIndex, from, 0, () => receivers.write(node, line));
     });
   }
 
@@ -188,7 +192,10 @@ export class Post {
   }
 
   private protocolError(what: string, line: string, node: NodeId): ProtocolError {
-    const shown = line.length > SHOWN ? `${line.slice(0, SHOWN)}... (${line.length} characters)` : line;
+    const shown =
+      line.length > MAX_SHOWN_LENGTH
+        ? `${line.slice(0, MAX_SHOWN_LENGTH)}... (${line.length} characters)`
+        : line;
     const log = this.options.receivers.lastLines(node).map((logLine) => `\n  its log: ${logLine}`);
     return new ProtocolError(`${what}\n  ${shown}${log.join('')}`);
   }

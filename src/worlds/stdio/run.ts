@@ -121,6 +121,6 @@ export class StdioRun extends ClusterRun<NodeProcess> {
 }
 
 function backlogOf(processes: readonly NodeProcess[]): Backlog {
-  const sum = (some: readonly NodeProcess[]) => some.reduce((total, { backlog }) => total + backlog, 0);
+  const sum = (subset: readonly NodeProcess[]) => subset.reduce((total, { backlog }) => total + backlog, 0);
   return { running: sum(processes.filter(({ paused }) => !paused)), all: sum(processes) };
 }

@@ -3,7 +3,7 @@ import { Deadline } from '../../core/watchdog/deadline.ts';
 import type { MessageNetwork } from './message-network.ts';
 
 /** The window in which messages are counted, ms. It spans several periods of timer-driven nodes. */
-const WINDOW = 1_000;
+const WINDOW_MS = 1_000;
 
 /** Fewer messages per window are not a storm. */
 const MIN_MESSAGES = 200;
@@ -14,7 +14,10 @@ const MAX_WINDOWS = 4;
 /** Nodes count as silent when their message rate drops by this factor. */
 const SILENCE_FACTOR = 20;
 
-/** A storm must have at least this many messages sent after delivery stops. A token that circles a ring forever causes only one. */
+/**
+ * A storm sends at least this many messages after delivery stops. This excludes a token that circles a ring forever,
+ * which causes only one more message.
+ */
 const MIN_BACKLOG = 100;
 
 /**
@@ -24,21 +27,24 @@ const MIN_BACKLOG = 100;
  */
 export async function fallSilent(network: MessageNetwork): Promise<boolean> {
   const start = network.sent;
-  await sleep(WINDOW);
-  const usual = network.sent - start;
-  if (usual < MIN_MESSAGES) return false;
+  await sleep(WINDOW_MS);
+  const baseline = network.sent - start;
+  if (baseline < MIN_MESSAGES) return false;
   network.delivers = false;
-  const cut = network.sent;
+  const sentAtCut = network.sent;
   for (let i = 0; i < MAX_WINDOWS; i++)
-    if (await isSilent(network, usual / SILENCE_FACTOR)) return network.sent - cut >= MIN_BACKLOG;
+    if (await isSilent(network, baseline / SILENCE_FACTOR)) return network.sent - sentAtCut >= MIN_BACKLOG;
   return false;
 }
 
-/** Whether fewer than `limit` messages are sent in one window. On a busy machine, the window is extended until the limit is reached or its deadline expires. */
+/**
+ * Whether fewer than `limit` messages are sent in one window. On a busy machine the window is stretched, so that slow
+ * nodes are not mistaken for silent nodes.
+ */
 async function isSilent(network: MessageNetwork, limit: number): Promise<boolean> {
   const end = network.sent + limit;
-  const deadline = new Deadline(WINDOW);
-  await sleep(WINDOW);
-  while (network.sent < end && !deadline.isOver) await sleep(WINDOW / 10);
+  const deadline = new Deadline(WINDOW_MS);
+  await sleep(WINDOW_MS);
+  while (network.sent < end && !deadline.isOver) await sleep(WINDOW_MS / 10);
   return network.sent < end;
 }

@@ -2,22 +2,22 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 
 /** A backlog of this many bytes always counts as a storm, because memory would soon run out. */
-const MAX_WAITING = 1 << 30;
+const MAX_BACKLOG_BYTES = 1 << 30;
 
 /** The thresholds are checked once per this many messages. */
 const CHECK_INTERVAL = 1_024;
 
 /**
- * The thresholds of a message storm. All four values of one row must be reached: total `messages`, messages for `each` client operation, messages
- * per second (`aSecond`), and bytes `waiting` to be read by running nodes.
+ * The thresholds of a message storm. Traffic is a storm once it reaches all four values of a row. `backlogBytes` counts
+ * the bytes that running nodes have not read yet.
  */
 const STORMS = [
-  { messages: 200_000, each: 1_000, aSecond: 20_000, waiting: 0 },
-  { messages: 50_000, each: 100, aSecond: 0, waiting: 32 << 20 },
+  { messages: 200_000, perOperation: 1_000, perSecond: 20_000, backlogBytes: 0 },
+  { messages: 50_000, perOperation: 100, perSecond: 0, backlogBytes: 32 << 20 },
 ] as const;
 
 /** Above these counts, in total and per client operation, there may be a storm that is too slow for `STORMS`. */
-const SUSPICIOUS = { messages: 2_000, each: 100 };
+const SUSPICIOUS = { messages: 2_000, perOperation: 100 };
 
 /** The bytes that nodes have not read yet: for running nodes only, and for all nodes including paused ones. */
 export interface Backlog {
@@ -40,47 +40,47 @@ export class Traffic {
   /** Counts a message. Returns a description of the storm if a threshold is reached. */
   note(type: unknown, sender: NodeId, backlog: () => Backlog): string | undefined {
     const name = String(type);
-    let seen = this.types.get(name);
-    if (seen === undefined) {
-      seen = { count: 0, senders: new Set() };
-      this.types.set(name, seen);
+    let stats = this.types.get(name);
+    if (stats === undefined) {
+      stats = { count: 0, senders: new Set() };
+      this.types.set(name, stats);
     }
-    seen.count++;
-    seen.senders.add(sender);
-    return ++this.messages % CHECK_INTERVAL === 0 ? this.tooMany(backlog()) : undefined;
+    stats.count++;
+    stats.senders.add(sender);
+    return ++this.messages % CHECK_INTERVAL === 0 ? this.checkThresholds(backlog()) : undefined;
   }
 
   get isSuspicious(): boolean {
     const { messages, operations } = this;
-    return messages >= SUSPICIOUS.messages && messages >= SUSPICIOUS.each * operations;
+    return messages >= SUSPICIOUS.messages && messages >= SUSPICIOUS.perOperation * operations;
   }
 
-  private tooMany({ running, all }: Backlog): string | undefined {
+  private checkThresholds({ running, all }: Backlog): string | undefined {
     const { messages, operations } = this;
     const seconds = this.now() / SECOND;
     const isStorm = STORMS.some(
       (storm) =>
         messages >= storm.messages &&
-        messages >= storm.each * operations &&
-        messages >= storm.aSecond * seconds &&
-        running >= storm.waiting,
+        messages >= storm.perOperation * operations &&
+        messages >= storm.perSecond * seconds &&
+        running >= storm.backlogBytes,
     );
-    if (!isStorm && all < MAX_WAITING) return undefined;
+    if (!isStorm && all < MAX_BACKLOG_BYTES) return undefined;
     return this.describe();
   }
 
-  /** `200,704 messages for 12 client operations, 99 % of them "broadcast", from 5 nodes`. */
+  /** Describes the traffic, as in `200,704 messages for 12 client operations, 99 % of them "broadcast", from 5 nodes`. */
   describe(): string {
     const { messages, operations } = this;
-    return `${messages.toLocaleString('en')} messages for ${operations} client operations, ${this.shape()}`;
+    return `${messages.toLocaleString('en')} messages for ${operations} client operations, ${this.describeTopType()}`;
   }
 
-  /** `99 % of them "broadcast", from 5 nodes`. */
-  private shape(): string {
-    const [most] = [...this.types].sort(([, a], [, b]) => b.count - a.count);
-    const [name, { count, senders }] = most!;
+  /** Describes the most frequent message type, as in `99 % of them "broadcast", from 5 nodes`. */
+  private describeTopType(): string {
+    const [top] = [...this.types].sort(([, a], [, b]) => b.count - a.count);
+    const [name, { count, senders }] = top!;
     const share = Math.round((100 * count) / this.messages);
-    const who = senders.size === 1 ? 'one node' : `${senders.size} nodes`;
-    return `${share} % of them "${name}", from ${who}: does a node forward messages that it has already seen?`;
+    const senderCount = senders.size === 1 ? 'one node' : `${senders.size} nodes`;
+    return `${share} % of them "${name}", from ${senderCount}: does a node forward messages that it has already seen?`;
   }
 }

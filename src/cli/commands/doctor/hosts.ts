@@ -4,7 +4,7 @@ import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { table } from '../../../report/layout.ts';
 import { installOn } from '../../../worlds/remote/machine-install.ts';
 import { findPrograms } from '../../../worlds/remote/machine-programs.ts';
-import { MEANS, type Means, TOOLS } from '../../../worlds/remote/probe.ts';
+import { CAPABILITIES, type Capability, TOOLS } from '../../../worlds/remote/probe.ts';
 import { remoteAt } from '../../../worlds/remote/reach/addresses.ts';
 import type { Remote } from '../../../worlds/remote/reach/remote.ts';
 import { RemoteHost } from '../../../worlds/remote/remote-host.ts';
@@ -20,7 +20,7 @@ import { namedSystems } from './named-systems.ts';
 interface Examined {
   readonly host: string;
   /** For each fault mechanism, why it is unavailable, or null if it is available. */
-  readonly faults: Readonly<Partial<Record<Means, string | null>>>;
+  readonly faults: Readonly<Partial<Record<Capability, string | null>>>;
   readonly programs: readonly (Pick<ServerBinary, 'binary' | 'package' | 'source'> & {
     isMissing: boolean;
   })[];
@@ -87,7 +87,7 @@ async function examine(
   requires: readonly ServerBinary[],
 ): Promise<Examined> {
   const { missing } = await findPrograms(session, requires);
-  const asked = (Object.keys(MEANS) as Means[]).filter(
+  const asked = (Object.keys(CAPABILITIES) as Capability[]).filter(
     (means) => (means !== 'service' && means !== 'kill') || typeof remote.service.kill === 'string',
   );
   return {
@@ -107,7 +107,7 @@ function describe({ host, faults, programs }: Examined, { paint }: Terminal): st
   const rows = [
     ...Object.entries(faults).map(([means, why]) => [
       why === null ? good : paint.dim('–'),
-      MEANS[means as Means],
+      CAPABILITIES[means as Capability],
       why ?? '',
     ]),
     ...programs.map((one) =>

@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, readdirSync, realpathSync, statSync 
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import {
   DISTRIBUTION,
-  KEPT_APART,
+  OFF_PATH_FOLDERS,
   POSTGRES_VERSIONS,
   SYSTEM_FOLDERS,
 } from '../../servers/program-folders.ts';
@@ -56,7 +56,7 @@ export function installedProgram(name: string, root: string): string | null {
 }
 
 function offPathFolders(root = '/'): string[] {
-  return [...postgresFolders(root), ...KEPT_APART.map((folder) => join(root, folder))];
+  return [...postgresFolders(root), ...OFF_PATH_FOLDERS.map((folder) => join(root, folder))];
 }
 
 /** Lists the `bin` directories of the installed PostgreSQL versions, newest first. */

@@ -9,7 +9,7 @@ export const MAX_DRIFT = 100_000;
  * an absolute time, which is stale by the time it is applied. The first change saves the clock's rate and its offset
  * from CLOCK_MONOTONIC_RAW, which cannot be changed; `reset` restores both.
  */
-const PROGRAM = String.raw`
+const CLOCK_PROGRAM = String.raw`
 my ($change, @by) = @ARGV;
 my $machine = (split " ", qx(uname -m))[0];
 my %numbers = (x86_64 => [159, 228], aarch64 => [171, 113], riscv64 => [171, 113]);
@@ -75,13 +75,13 @@ type Change =
   | readonly ['strobe', by: Nanos, period: Nanos, lasts: Nanos];
 
 /** Returns the script that changes a machine's clock. */
-export function clockScript([change, ...by]: Change): string {
-  const numbers = by.map((value) => (change === 'drift' ? value : Math.round(value / 1e3))).join(' ');
+export function clockScript([change, ...amounts]: Change): string {
+  const numbers = amounts.map((value) => (change === 'drift' ? value : Math.round(value / 1e3))).join(' ');
   return [
-    `cat >"$here/new.pl" <<'END' && mv "$here/new.pl" "$here/clock.pl" || exit${PROGRAM}END`,
+    `cat >"$here/new.pl" <<'END' && mv "$here/new.pl" "$here/clock.pl" || exit${CLOCK_PROGRAM}END`,
     `later clock ${quoted(RESET)}`,
     'export here',
-    ...(change === 'strobe' ? [END_STROBE] : []),
+    ...(change === 'strobe' ? [STOP_STROBE] : []),
     change === 'strobe'
       ? `perl "$here/clock.pl" strobe ${numbers} >/dev/null 2>&1 & echo $! >"$here/strobe"`
       : `perl "$here/clock.pl" ${change} ${numbers}`,
@@ -89,8 +89,8 @@ export function clockScript([change, ...by]: Change): string {
 }
 
 /** Parses the clock offset that a script printed after a step or before a reset. */
-export function skewIn(printed: string | null): { readonly skew: Nanos } | null {
-  const micros = printed?.split('\n').at(-1);
+export function skewIn(output: string | null): { readonly skew: Nanos } | null {
+  const micros = output?.split('\n').at(-1);
   return micros === undefined || !/^-?\d+$/.test(micros) ? null : { skew: Number(micros) * 1e3 };
 }
 
@@ -98,9 +98,9 @@ export function skewIn(printed: string | null): { readonly skew: Nanos } | null 
  * Stops the strobe program. Its PID may have been reused, so the script checks that the command line has this run's
  * directory.
  */
-const END_STROBE = `strobe=$(cat "$here/strobe" 2>/dev/null) && own=${'$'}{here%.over} && grep -qsF "${'$'}{own##*/}" "/proc/$strobe/cmdline" && kill "$strobe"; rm -f "$here/strobe"`;
+const STOP_STROBE = `strobe=$(cat "$here/strobe" 2>/dev/null) && own=${'$'}{here%.over} && grep -qsF "${'$'}{own##*/}" "/proc/$strobe/cmdline" && kill "$strobe"; rm -f "$here/strobe"`;
 
-const RESET = `export here; ${END_STROBE}; [ ! -e "$here/clock-before" ] || perl "$here/clock.pl" reset`;
+const RESET = `export here; ${STOP_STROBE}; [ ! -e "$here/clock-before" ] || perl "$here/clock.pl" reset`;
 
 /** Restores the clock's time and rate. If that fails, it is retried at the end of the run. */
 export const RESET_CLOCK = `{ ${RESET}; } && never clock`;

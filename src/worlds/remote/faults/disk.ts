@@ -9,8 +9,8 @@ const RESERVED_BYTES = 1_000_000;
 const FILLER = '.momus-fills-this-disk';
 
 /**
- * Frees the space again. It first checks that the PID still belongs to the filler process, since `later` may run it
- * much later.
+ * A script that frees the space again. It may run much later as an undo step, so it first checks that the PID still
+ * belongs to the process that holds the file open.
  */
 const FREE_SPACE = `filler=$(cat "$here/filler" 2>/dev/null) && readlink "/proc/$filler/fd/9" | grep -qF ${FILLER} && true >"/proc/$filler/fd/9" && kill "$filler"; rm -f "$here/filler"`;
 
@@ -35,4 +35,5 @@ done
 df --output=avail -B1 ${quoted(folder)} | tail -n 1 | tr -d ' '`;
 }
 
+/** A script that frees the space and removes the undo step. */
 export const EMPTY_DISK = `${FREE_SPACE}; never disk`;

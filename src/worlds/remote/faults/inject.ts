@@ -13,7 +13,7 @@ export type HostFault = Extract<
   { readonly kind: `network/${string}` | `clock/${string}` | 'disk/enospc' | 'disk/heal' }
 >;
 
-/** Returns a directory on the disk that disk faults fill, if the host has one. */
+/** Returns a directory on the file system that `disk/enospc` should fill, or undefined if none is configured for the host. */
 type DataOf = (node: NodeId) => string | undefined;
 
 /** Injects a fault into servers that Momus has started, and returns its effect. */

@@ -11,7 +11,10 @@ export interface Peer {
   readonly isForeign: boolean;
 }
 
-/** A priority ahead of connection tracking, so that the host's own firewall sees only what a fault lets through. */
+/**
+ * The priority of Momus's nftables chains. They run before connection tracking, so the host's own firewall sees only
+ * the packets that a fault lets through.
+ */
 const PRIORITY = -300;
 
 /** The handle that identifies Momus's own queueing discipline. */
@@ -38,10 +41,14 @@ export function needsNetem({
 }
 
 /**
- * Returns the script that replaces a host's rules with the policies of `peers`. `ways` are the ssh connections to
+ * Returns the script that replaces a host's rules with the policies of `peers`. `sshConnections` are the ssh connections to
  * exempt. Only Momus's own table and queueing discipline are changed.
  */
-export function networkScript(table: string, peers: readonly Peer[], ways: readonly SshConnection[]): string {
+export function networkScript(
+  table: string,
+  peers: readonly Peer[],
+  sshConnections: readonly SshConnection[],
+): string {
   const receive = peers.flatMap(({ address, receives }) =>
     rulesFor(`${family(address)} saddr ${address}`, receives),
   );
@@ -49,10 +56,12 @@ export function networkScript(table: string, peers: readonly Peer[], ways: reado
     isForeign ? rulesFor(`${family(address)} daddr ${address}`, sends) : [],
   );
   const shaped = peers.filter(({ sends }) => needsNetem(sends));
-  const spared = ways.filter(({ other }) => shaped.some(({ address }) => address === other));
-  const chain = (name: string, hook: string, rules: readonly string[], end: 's' | 'd') => [
+  const exempt = sshConnections.filter(({ other }) => shaped.some(({ address }) => address === other));
+  const chain = (name: string, hook: string, rules: readonly string[], direction: 's' | 'd') => [
     `chain ${name} { type filter hook ${hook} priority ${PRIORITY}; policy accept;`,
-    ...(rules.length === 0 ? [] : ways.map((way) => `${wayRule(way, end)} accept`)),
+    ...(rules.length === 0
+      ? []
+      : sshConnections.map((connection) => `${sshMatch(connection, direction)} accept`)),
     ...rules,
     '}',
   ];
@@ -70,7 +79,9 @@ export function networkScript(table: string, peers: readonly Peer[], ways: reado
     `nft -f - <<'END' || exit`,
     ...(receive.length + send.length === 0 ? ruleset.slice(0, 2) : ruleset),
     'END',
-    ...(shaped.length === 0 ? [UNSHAPE] : [UNSHAPE, SHAPE, ...shapeLines(shaped), ...spared.map(spareLine)]),
+    ...(shaped.length === 0
+      ? [UNSHAPE]
+      : [UNSHAPE, SHAPE, ...shapeCommands(shaped), ...exempt.map(exemptSshCommand)]),
   ].join('\n');
 }
 
@@ -83,31 +94,31 @@ export function undoNetwork(table: string): string {
 export interface SshConnection {
   readonly other: string;
   readonly port: string;
-  /** Whether `port` is on this host, as opposed to the other one. */
-  readonly isOwn: boolean;
+  /** Whether this host is the ssh server, so that `port` is its own port. Otherwise `port` belongs to the address `other`. */
+  readonly isServerSide: boolean;
 }
 
-function wayRule({ other, port, isOwn }: SshConnection, end: 's' | 'd'): string {
-  const isHere = isOwn === (end === 's');
-  return `${family(other)} ${end}addr ${other} tcp ${isHere ? 'dport' : 'sport'} ${port}`;
+/** Returns the nftables match for an ssh connection's incoming packets (`s`, by source address) or outgoing packets (`d`). */
+function sshMatch({ other, port, isServerSide }: SshConnection, direction: 's' | 'd'): string {
+  const isDestinationPort = isServerSide === (direction === 's');
+  return `${family(other)} ${direction}addr ${other} tcp ${isDestinationPort ? 'dport' : 'sport'} ${port}`;
 }
 
 function family(address: string): 'ip' | 'ip6' {
   return address.includes(':') ? 'ip6' : 'ip';
 }
 
-function rulesFor(packets: string, { cut, loss }: LinkPolicy): string[] {
-  const rejected = `${packets} meta l4proto tcp counter reject with tcp reset comment "cut"`;
-  if (cut !== 'none')
-    return [...(cut === 'reset' ? [rejected] : []), `${packets} counter drop comment "cut"`];
+function rulesFor(match: string, { cut, loss }: LinkPolicy): string[] {
+  const rejected = `${match} meta l4proto tcp counter reject with tcp reset comment "cut"`;
+  if (cut !== 'none') return [...(cut === 'reset' ? [rejected] : []), `${match} counter drop comment "cut"`];
   return loss === 0
     ? []
-    : [`${packets} numgen random mod 1000000 < ${Math.round(loss * 1e6)} counter drop comment "loss"`];
+    : [`${match} numgen random mod 1000000 < ${Math.round(loss * 1e6)} counter drop comment "loss"`];
 }
 
 /** Sums the packets dropped by cuts or by random loss, from the output of `networkScript`. */
-export function packetsLost(printed: string, to: 'cut' | 'loss'): number {
-  const counters = printed.matchAll(new RegExp(`counter packets (\\d+).* comment "${to}"`, 'g'));
+export function packetsLost(output: string, cause: 'cut' | 'loss'): number {
+  const counters = output.matchAll(new RegExp(`counter packets (\\d+).* comment "${cause}"`, 'g'));
   return [...counters].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
@@ -129,10 +140,10 @@ shape() {
 }`;
 
 /**
- * Returns the shaping commands. Peers with the same policy share a band, because Linux allows no second netem on a
- * device with one that duplicates.
+ * Returns the shaping commands. Peers with the same policy share a band, because Linux rejects a second netem qdisc on
+ * a device if one of them duplicates packets.
  */
-function shapeLines(peers: readonly Peer[]): string[] {
+function shapeCommands(peers: readonly Peer[]): string[] {
   const policies = [...new Set(peers.map(({ sends }) => netem(sends)))];
   if (policies.length >= BANDS)
     throw new Error(`links of a host can have at most ${BANDS - 1} delays at once`);
@@ -146,8 +157,8 @@ function shapeLines(peers: readonly Peer[]): string[] {
  * Returns a filter that routes an ssh connection through the first band, which has no delay. The filter added last
  * takes precedence.
  */
-function spareLine({ other, port, isOwn }: SshConnection): string {
-  const match = `match ${family(other)} dst ${other} match ${family(other)} ${isOwn ? 'sport' : 'dport'} ${port} 0xffff`;
+function exemptSshCommand({ other, port, isServerSide }: SshConnection): string {
+  const match = `match ${family(other)} dst ${other} match ${family(other)} ${isServerSide ? 'sport' : 'dport'} ${port} 0xffff`;
   return `tc filter add dev "$(towards ${other})" parent ${HANDLE} protocol ${protocol(other)} u32 ${match} flowid ${HANDLE}1 || exit`;
 }
 

@@ -62,20 +62,20 @@ export class RemoteNetwork {
     this.hasRules = true;
     const { table } = this;
     const undo = undoNetwork(table);
-    const printed = await Promise.all(
+    const outputs = await Promise.all(
       [...this.hosts.values()].map((host) => {
         const { remote, session, traits } = host;
-        const script = networkScript(table, this.peersOf(host), this.waysAt(traits.address));
+        const script = networkScript(table, this.peersOf(host), this.sshConnectionsAt(traits.address));
         return session.run(`later network ${quoted(remote.inNetwork(undo))}\n${remote.inNetwork(script)}`);
       }),
     );
-    const all = printed.join('\n');
+    const output = outputs.join('\n');
     const lost = Object.entries({
-      lostToCuts: packetsLost(all, 'cut'),
-      lostByChance: packetsLost(all, 'loss'),
+      lostToCuts: packetsLost(output, 'cut'),
+      lostByChance: packetsLost(output, 'loss'),
     });
-    const some = lost.filter(([, count]) => count > 0);
-    return some.length === 0 ? null : Object.fromEntries(some);
+    const nonZero = lost.filter(([, count]) => count > 0);
+    return nonZero.length === 0 ? null : Object.fromEntries(nonZero);
   }
 
   private peersOf({ id, traits: { client } }: RemoteHost): Peer[] {
@@ -94,13 +94,14 @@ export class RemoteNetwork {
   }
 
   /** Lists the ssh connections that start or end at an address. A host may be the jump host of another. */
-  private waysAt(address: string): SshConnection[] {
+  private sshConnectionsAt(address: string): SshConnection[] {
     return [...this.hosts.values()].flatMap(({ traits }): SshConnection[] => {
       const { entrance } = traits;
       if (entrance === undefined) return [];
-      if (traits.address === address) return [{ other: entrance.client, port: entrance.port, isOwn: true }];
+      if (traits.address === address)
+        return [{ other: entrance.client, port: entrance.port, isServerSide: true }];
       return entrance.client === address
-        ? [{ other: traits.address, port: entrance.port, isOwn: false }]
+        ? [{ other: traits.address, port: entrance.port, isServerSide: false }]
         : [];
     });
   }
@@ -114,7 +115,7 @@ export class RemoteNetwork {
     // Spare ssh connections, since a host may be the jump host of another.
     const ports = new Set([...this.hosts.values()].map(({ traits }) => traits.entrance?.port ?? '22'));
     const notSsh = [...ports].map((port) => `and sport != :${port} and dport != :${port}`).join(' ');
-    const broken = await Promise.all(
+    const killedCounts = await Promise.all(
       [...this.hosts.values()].map(async (host) => {
         const { id, remote, session, traits } = host;
         const others = new Set(pairs.flatMap(([from, to]) => (from === id ? [to] : [])));
@@ -130,6 +131,6 @@ export class RemoteNetwork {
         return Number(ends);
       }),
     );
-    return { ends: broken.reduce((sum, one) => sum + one, 0) };
+    return { ends: killedCounts.reduce((sum, count) => sum + count, 0) };
   }
 }

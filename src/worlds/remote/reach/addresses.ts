@@ -4,17 +4,20 @@ import { inQuotes } from '../../../core/text/in-quotes.ts';
 import { own } from '../../../core/world/own.ts';
 import { containerRemote } from './containers.ts';
 import { podRemote } from './pods.ts';
-import type { Parameter, Place, Reached, Remote } from './remote.ts';
+import type { HostUrl, Parameter, Remote, TransportParts } from './remote.ts';
 import { sshRemote } from './ssh.ts';
 
 /** The transports by URL scheme, with the parameters that they accept besides `address` and `clients`. */
-const REMOTES: Readonly<
-  Record<string, { readonly open: (place: Place) => Reached; readonly takes?: readonly Parameter[] }>
+const TRANSPORTS: Readonly<
+  Record<
+    string,
+    { readonly open: (hostUrl: HostUrl) => TransportParts; readonly extraParameters?: readonly Parameter[] }
+  >
 > = {
-  ssh: { open: sshRemote, takes: ['data'] },
+  ssh: { open: sshRemote, extraParameters: ['data'] },
   docker: { open: containerRemote('docker') },
   podman: { open: containerRemote('podman') },
-  kubectl: { open: podRemote, takes: ['context', 'namespace', 'container'] },
+  kubectl: { open: podRemote, extraParameters: ['context', 'namespace', 'container'] },
 };
 
 /**
@@ -28,11 +31,11 @@ export function isRemote(address: unknown): boolean {
 /** Parses a host URL such as `ssh://root@db1.test`, `docker://shop-api-1` or `kubectl://pod/db-0`. Does not connect. */
 export function remoteAt(url: string): Remote {
   const [scheme = ''] = url.split('://');
-  const remote = own(REMOTES, scheme);
-  const schemes = Object.keys(REMOTES);
-  if (remote === undefined)
+  const transport = own(TRANSPORTS, scheme);
+  const schemes = Object.keys(TRANSPORTS);
+  if (transport === undefined)
     throw new UsageError(
-      `${inQuotes(url)}: hosts are reached by ${schemes.map((one) => `${one}://`).join(', ')}${didYouMean(scheme, schemes)}`,
+      `${inQuotes(url)}: hosts are reached by ${schemes.map((name) => `${name}://`).join(', ')}${didYouMean(scheme, schemes)}`,
     );
   let parts: URL;
   try {
@@ -45,17 +48,17 @@ export function remoteAt(url: string): Remote {
   if (hostname === '' || /^-/.test(decodeURIComponent(hostname)) || username.startsWith('-'))
     throw new UsageError(`${inQuotes(url)} names no host`);
   if (password !== '') throw new UsageError('a host address must not contain a password: use an ssh key');
-  const known = ['address', 'clients', ...(remote.takes ?? [])];
+  const allowed = ['address', 'clients', ...(transport.extraParameters ?? [])];
   for (const name of searchParams.keys())
-    if (!known.includes(name))
-      throw new UsageError(`${inQuotes(url)}: unknown parameter "${name}"${didYouMean(name, known)}`);
-  const parameters: Place['parameters'] = Object.fromEntries(searchParams);
+    if (!allowed.includes(name))
+      throw new UsageError(`${inQuotes(url)}: unknown parameter "${name}"${didYouMean(name, allowed)}`);
+  const parameters: HostUrl['parameters'] = Object.fromEntries(searchParams);
   const { clients, data } = parameters;
   if (data !== undefined && !data.startsWith('/'))
     throw new UsageError(
       `${inQuotes(url)}: "data" must be the absolute path of a directory, as in /var/lib/etcd`,
     );
-  const place = {
+  const hostUrl = {
     url,
     port,
     parameters,
@@ -63,5 +66,5 @@ export function remoteAt(url: string): Remote {
     user: decodeURIComponent(username),
     path: decodeURIComponent(pathname.slice(1)),
   };
-  return { url, clients, data, ...remote.open(place) };
+  return { url, clients, data, ...transport.open(hostUrl) };
 }

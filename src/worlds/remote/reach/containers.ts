@@ -1,11 +1,11 @@
-import type { Place, Reached } from './remote.ts';
+import type { HostUrl, TransportParts } from './remote.ts';
 import { fail, quoted } from './shell.ts';
 
 /**
- * The transport for a container on this machine. Its network is changed from outside, through the PID of its first
- * process, because images lack the tools and containers the privileges.
+ * The transport for a container on this machine. Its network is changed from outside, with `nsenter` and the PID of its
+ * first process, because images usually lack the tools and containers lack the privileges.
  */
-export function containerRemote(engine: 'docker' | 'podman'): (place: Place) => Reached {
+export function containerRemote(engine: 'docker' | 'podman'): (hostUrl: HostUrl) => TransportParts {
   return ({ host, parameters }) => {
     const name = quoted(host);
     const inspect = (format: string) => `${engine} inspect --format ${quoted(format)} ${name}`;
@@ -17,8 +17,8 @@ export function containerRemote(engine: 'docker' | 'podman'): (place: Place) => 
         parameters.address === undefined
           ? `found=$(${inspect(addresses)}) || exit; set -- $found; echo "$1"`
           : `echo ${quoted(parameters.address)}`,
-      // Verify the PID, since a remote engine's could belong to an unrelated local process. Also make sure that the
-      // rules do not end up in the machine's own network.
+      // Verify that the PID belongs to the container: with a remote engine, it could match an unrelated local process.
+      // Also make sure that the rules do not end up in the machine's own network.
       inNetwork: (script) =>
         [
           `set -- $(${inspect('{{.State.Pid}} {{.Id}}')})`,

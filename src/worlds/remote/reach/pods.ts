@@ -1,6 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
-import type { Place, Reached } from './remote.ts';
+import type { HostUrl, TransportParts } from './remote.ts';
 import { fail, lineOf, quoted } from './shell.ts';
 
 /** How long a pod may take to become ready again, in s. The kubelet delays repeated restarts by up to five minutes. */
@@ -9,11 +9,14 @@ const RESTART_TIMEOUT_S = 400;
 /** How long the kubelet may take to report a kill, in s. */
 const KILL_REPORT_TIMEOUT_S = 30;
 
-/** Prints the name of process 1 and fails, unless it only supervises other processes. Linux ignores a SIGKILL for process 1 from inside its namespace. */
-const HAS_INIT = `read -r name </proc/1/comm; case $name in pause | tini | tini-static | dumb-init | docker-init | catatonit) ;; *) echo "$name"; exit 3 ;; esac`;
+/**
+ * Fails, printing the name of PID 1, unless PID 1 is an init that only supervises other processes. Linux ignores a
+ * SIGKILL sent to PID 1 from inside its namespace, so a server that runs as PID 1 cannot be killed.
+ */
+const REQUIRE_INIT = `read -r name </proc/1/comm; case $name in pause | tini | tini-static | dumb-init | docker-init | catatonit) ;; *) echo "$name"; exit 3 ;; esac`;
 
 /** A script for a container that kills all of its processes but the init, which then exits. */
-export const KILL_ALL = `${HAS_INIT}; kill -s KILL -- -1`;
+export const KILL_ALL = `${REQUIRE_INIT}; kill -s KILL -- -1`;
 
 /** The names that kubectl has for the resource type Pod. */
 const POD_TYPES: readonly string[] = ['pod', 'pods', 'po'];
@@ -22,17 +25,17 @@ const POD_TYPES: readonly string[] = ['pod', 'pods', 'po'];
 const POD_NAME = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
 /** The transport for a Kubernetes pod, such as `kubectl://pod/db-0?namespace=shop&context=staging`. */
-export function podRemote(place: Place): Reached {
-  const { context, namespace, container, address } = place.parameters;
-  const pod = podIn(place);
-  const asked = Object.entries({ context, namespace }).flatMap(([name, value]) =>
+export function podRemote(hostUrl: HostUrl): TransportParts {
+  const { context, namespace, container, address } = hostUrl.parameters;
+  const pod = podIn(hostUrl);
+  const globalFlags = Object.entries({ context, namespace }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
-  const kubectl = lineOf(['kubectl', ...asked]);
-  const within = container === undefined ? '' : ` --container=${quoted(container)}`;
-  const unable = { why: 'Kubernetes cannot pause a pod' };
+  const kubectl = lineOf(['kubectl', ...globalFlags]);
+  const containerFlag = container === undefined ? '' : ` --container=${quoted(container)}`;
+  const cannotPause = { why: 'Kubernetes cannot pause a pod' };
   const get = (fields: string) => `${kubectl} get ${pod} --output=jsonpath=${quoted(fields)}`;
-  const exec = (script: string) => `${kubectl} exec ${pod}${within} -- sh -c ${quoted(script)}`;
+  const exec = (script: string) => `${kubectl} exec ${pod}${containerFlag} -- sh -c ${quoted(script)}`;
   const states = get(
     `{.status.containerStatuses[${container === undefined ? '*' : `?(@.name=="${container}")`}].state}`,
   );
@@ -61,8 +64,8 @@ export function podRemote(place: Place): Reached {
       ].join('\n'),
       // The kubelet restarts the container.
       start: `end=$(($(date +%s) + ${RESTART_TIMEOUT_S})); until ${kubectl} wait ${pod} --for=condition=Ready --timeout=${RESTART_TIMEOUT_S}s; do [ "$(date +%s)" -lt "$end" ] || exit 1; sleep 1; done`,
-      pause: unable,
-      resume: unable,
+      pause: cannotPause,
+      resume: cannotPause,
     },
     irreversibleKill: [
       `found=$(${get('{.spec.restartPolicy},{.spec.hostPID},{.metadata.ownerReferences[?(@.controller==true)].kind}')}) || exit`,
@@ -74,7 +77,7 @@ export function podRemote(place: Place): Reached {
       'esac',
       `found=$(${states}) || exit`,
       exitIfDown('found'),
-      `first=$(${exec(HAS_INIT)})`,
+      `first=$(${exec(REQUIRE_INIT)})`,
       'case $? in',
       '  0) ;;',
       `  3) echo "$first is process 1 of ${pod}, which cannot be killed from inside; set shareProcessNamespace: true, or start it with an init such as tini" ;;`,
@@ -94,7 +97,7 @@ function exitIfDown(variable: string): string {
 }
 
 /** Returns `pod/NAME`. Any other resource is rejected, because it may refer to several pods. */
-function podIn({ url, host, path }: Place): string {
+function podIn({ url, host, path }: HostUrl): string {
   const [type, name] = path === '' ? ['pod', host] : [host.toLowerCase(), path];
   if (!POD_TYPES.includes(type))
     throw new UsageError(

@@ -1,7 +1,7 @@
 import type { Command } from './shell.ts';
 
 /** The parts of a host's URL. Absent parts are empty. */
-export interface Place {
+export interface HostUrl {
   readonly url: string;
   readonly host: string;
   readonly user: string;
@@ -24,9 +24,9 @@ export type ServiceChange = 'kill' | 'start' | 'pause' | 'resume';
 export interface Remote {
   /** The URL as the user gave it, such as `ssh://root@db1.test`. */
   readonly url: string;
-  /** The address for clients, such as `localhost:3000`, if it differs from the one that other hosts use. */
+  /** The address for clients, such as `localhost:3000`, if it differs from the address that other hosts use. */
   readonly clients: string | undefined;
-  /** A directory on the disk that faults fill. */
+  /** A directory on the file system that `disk/enospc` fills. */
   readonly data: string | undefined;
   /**
    * A local script that prints further names of the host, such as its context, for the production check. The names of a
@@ -34,8 +34,8 @@ export interface Remote {
    */
   readonly names: string;
   /**
-   * Returns the local command that runs a script where faults are injected: on the host, or next to the engine that
-   * runs it.
+   * Returns the local command that runs a script where faults are injected: on the host itself for ssh, and on this
+   * machine for containers and pods.
    */
   shell(script: string): Command;
   /** Prints the IP address at which the other hosts reach it. */
@@ -44,7 +44,7 @@ export interface Remote {
   inNetwork(script: string): string;
   /** The script for each action on its programs, or the reason why it is not possible. */
   readonly service: Readonly<Record<ServiceChange, string | { readonly why: string }>>;
-  /** Prints why these actions would have no effect, for tools that would not report that themselves. */
+  /** Prints why the `service` actions would have no effect. Needed for tools that report success even then. */
   readonly unfitService?: string | undefined;
   /** Prints why a kill is impossible or cannot be undone; otherwise prints nothing. */
   readonly irreversibleKill?: string | undefined;
@@ -53,4 +53,4 @@ export interface Remote {
 }
 
 /** The transport-specific part of a `Remote`. */
-export type Reached = Omit<Remote, 'url' | 'clients' | 'data'>;
+export type TransportParts = Omit<Remote, 'url' | 'clients' | 'data'>;

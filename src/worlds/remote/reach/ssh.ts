@@ -1,6 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
-import type { Place, Reached } from './remote.ts';
+import type { HostUrl, TransportParts } from './remote.ts';
 import { quoted } from './shell.ts';
 
 /** The ssh keep-alive interval. A host counts as lost after three missed responses. */
@@ -12,10 +12,10 @@ if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then exec sudo -n env "SSH_C
 exec sh -c "$0"`;
 
 /**
- * Prints why `$unit` has no processes. systemd silently accepts a signal for such a unit, and some services, such as
- * Debian's postgresql, only group other units.
+ * Prints why `$unit` has no processes. The check is needed because systemd silently accepts a signal for a unit without
+ * processes. Some services, such as Debian's postgresql, only group other units.
  */
-const WITHOUT_PROCESSES = `
+const EXPLAIN_NO_PROCESSES = `
 shown() { systemctl show --value --property="$1" "$unit"; }
 state=$(shown LoadState) || exit
 [ "$state" != not-found ] || { echo "systemd knows no service $unit there"; exit; }
@@ -25,7 +25,7 @@ parts=$(shown ConsistsOf)
 [ -z "$parts" ] && echo "the service $unit does not run there" || echo "the service $unit has no processes of its own; name one of its parts: $parts"`;
 
 /** Prints why `$unit` cannot be started again after a kill: systemd unloads a transient unit once it has stopped. */
-const TRANSIENT = `
+const EXPLAIN_TRANSIENT = `
 transient=$(systemctl show --value --property=Transient "$unit") || exit
 [ "$transient" != yes ] || echo "$unit is a transient unit (systemd-run), so a kill would delete it"`;
 
@@ -33,7 +33,7 @@ transient=$(systemctl show --value --property=Transient "$unit") || exit
  * The transport for a machine that runs sshd. Users, keys, ports and jump hosts come from the user's ssh configuration.
  * The URL's path names the systemd service that faults hit.
  */
-export function sshRemote({ url, host, user, port, path, parameters }: Place): Reached {
+export function sshRemote({ url, host, user, port, path, parameters }: HostUrl): TransportParts {
   // Reject patterns, which systemctl would expand, and units such as slices that contain other services.
   if (
     !/^([\w:.@\\][\w:.@\\-]*)?$/.test(path) ||
@@ -54,7 +54,7 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
       ...(port === '' ? [] : ['-p', port]),
       ...['--', target, `exec sh -c ${quoted(AS_ROOT)} ${quoted(script)}`],
     ],
-    // Ask the host itself, because behind a jump host its address differs from the one used here.
+    // Ask the host for its address, because behind a jump host it differs from the address that this machine connects to.
     address:
       parameters.address === undefined
         ? 'set -- $SSH_CONNECTION; echo "$3"'
@@ -66,8 +66,8 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
       pause: systemctl('kill --signal=STOP'),
       resume: systemctl('kill --signal=CONT'),
     },
-    unfitService: path === '' ? undefined : `unit=${quoted(path)}${WITHOUT_PROCESSES}`,
-    irreversibleKill: path === '' ? undefined : `unit=${quoted(path)}${TRANSIENT}`,
+    unfitService: path === '' ? undefined : `unit=${quoted(path)}${EXPLAIN_NO_PROCESSES}`,
+    irreversibleKill: path === '' ? undefined : `unit=${quoted(path)}${EXPLAIN_TRANSIENT}`,
     isMachine: true,
   };
 }
@@ -76,9 +76,11 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
  * Whether `ssh` exited because it lost its connection. The last output line is checked too, since a remote program can
  * also exit with code 255.
  */
-export function isLostConnection(code: number | null | undefined, last = ''): boolean {
+export function isLostConnection(code: number | null | undefined, lastLine = ''): boolean {
   return (
     code === 255 &&
-    /^(client_loop: |Timeout, server |Connection (to|reset by|closed by) |Read from remote host )/.test(last)
+    /^(client_loop: |Timeout, server |Connection (to|reset by|closed by) |Read from remote host )/.test(
+      lastLine,
+    )
   );
 }

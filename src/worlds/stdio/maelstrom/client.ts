@@ -8,7 +8,7 @@ import {
 import type { MessageBody, MessageClientContext } from '../../../core/world/message-deployment.ts';
 import { errorOf } from './errors.ts';
 import { BrokenRule, type Exchange } from './exchange.ts';
-import { committed } from './logs.ts';
+import { commitRequest } from './logs.ts';
 
 /** A client of one node. It translates operations to the messages of a Maelstrom workload. */
 export class MaelstromClient implements Client {
@@ -28,18 +28,18 @@ export class MaelstromClient implements Client {
   async invoke(operation: Invocation): Promise<Completion> {
     const exchange = this.functions[operation.f]!;
     const request = exchange.request(operation);
-    const answer = await this.ask(request);
-    if (answer instanceof ConnectionError)
-      return { type: answer.code === 'refused' || exchange.reads ? 'fail' : 'info', error: answer.code };
-    if (answer.type === 'error') return failed(answer, exchange);
-    const value = this.valueOf(request, answer, () => exchange.result(answer, operation));
+    const response = await this.send(request);
+    if (response instanceof ConnectionError)
+      return { type: response.code === 'refused' || exchange.reads ? 'fail' : 'info', error: response.code };
+    if (response.type === 'error') return errorCompletion(response, exchange);
+    const value = this.valueOf(request, response, () => exchange.result(response, operation));
     if (operation.f === 'poll') await this.commit(value);
     return { type: 'ok', value };
   }
 
   async close(): Promise<void> {}
 
-  private async ask(request: MessageBody): Promise<MessageBody | ConnectionError> {
+  private async send(request: MessageBody): Promise<MessageBody | ConnectionError> {
     try {
       return await this.context.request(this.node, request);
     } catch (error) {
@@ -50,23 +50,23 @@ export class MaelstromClient implements Client {
 
   /** Commits the offsets of a poll. The outcome is ignored, because it does not affect what was read. */
   private async commit(polled: unknown): Promise<void> {
-    const request = committed(polled);
-    if (request !== null) await this.ask(request);
+    const request = commitRequest(polled);
+    if (request !== null) await this.send(request);
   }
 
-  private valueOf(request: MessageBody, answer: MessageBody, read: () => unknown): unknown {
+  private valueOf(request: MessageBody, response: MessageBody, read: () => unknown): unknown {
     try {
-      if (answer.type !== `${request.type}_ok`)
+      if (response.type !== `${request.type}_ok`)
         throw new BrokenRule(`its type must be "${request.type}_ok" or "error"`);
       return read();
     } catch (error) {
       if (!(error instanceof BrokenRule)) throw error;
-      return this.context.refuse(this.node, request, answer, error.message);
+      return this.context.refuse(this.node, request, response, error.message);
     }
   }
 }
 
-function failed({ code, text }: MessageBody, { means = {}, reads = false }: Exchange): Completion {
+function errorCompletion({ code, text }: MessageBody, { means = {}, reads = false }: Exchange): Completion {
   const number = Number(code);
   if (Object.hasOwn(means, number)) return { type: 'ok', value: means[number] };
   const { name, definite } = errorOf(number);

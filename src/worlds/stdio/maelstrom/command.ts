@@ -1,7 +1,9 @@
 /** Splits a command line into words. A quoted string is one word. */
 export function wordsOf(text: string): string[] {
   const words = text.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|\S+/g);
-  return [...words].map(([whole, doubly, singly]) => doubly?.replace(/\\(.)/g, '$1') ?? singly ?? whole);
+  return [...words].map(
+    ([whole, doubleQuoted, singleQuoted]) => doubleQuoted?.replace(/\\(.)/g, '$1') ?? singleQuoted ?? whole,
+  );
 }
 
 /** Joins words into a command line. The inverse of `wordsOf`. */

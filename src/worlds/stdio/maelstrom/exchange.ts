@@ -10,7 +10,7 @@ export class BrokenRule extends Error {
 export interface Exchange {
   request(operation: Invocation): MessageBody;
   /** Decodes the operation's value. Throws a `BrokenRule` for an invalid response. */
-  result(answer: MessageBody, operation: Invocation): unknown;
+  result(response: MessageBody, operation: Invocation): unknown;
   /** Error codes that count as success, with their values. For example, a read of a missing key returns null. */
   readonly means?: Readonly<Record<number, unknown>>;
   /** Whether the operation is read-only, so that any failure is definite. */
@@ -18,17 +18,17 @@ export interface Exchange {
 }
 
 /**
- * Reads a field of a response. Throws a `BrokenRule` if it is missing or fails the check `is`. `what` describes the expected value.
+ * Reads a field of a response. Throws a `BrokenRule` if it is missing or fails the check `isValid`. `expected` describes the expected value.
  */
 export function field<T>(
-  answer: MessageBody,
+  response: MessageBody,
   name: string,
-  is: (value: unknown) => value is T,
-  what: string,
+  isValid: (value: unknown) => value is T,
+  expected: string,
 ): T {
-  const value = answer[name];
-  if (value === undefined) throw new BrokenRule(`it lacks "${name}", ${what}`);
-  if (!is(value)) throw new BrokenRule(`its "${name}" must be ${what}`);
+  const value = response[name];
+  if (value === undefined) throw new BrokenRule(`it lacks "${name}", ${expected}`);
+  if (!isValid(value)) throw new BrokenRule(`its "${name}" must be ${expected}`);
   return value;
 }
 

@@ -13,9 +13,9 @@ export const send: Exchange = {
     const [[, log, message]] = value as readonly [Send];
     return { type: 'send', key: toNumber(log), msg: message };
   },
-  result(answer, { value }) {
+  result(response, { value }) {
     const [[, log, message]] = value as readonly [Send];
-    return [['send', log, [field(answer, 'offset', isInteger, 'a whole number'), message]]];
+    return [['send', log, [field(response, 'offset', isInteger, 'a whole number'), message]]];
   },
 };
 
@@ -24,23 +24,23 @@ export const poll: Exchange = {
   reads: true,
   request({ value }) {
     const [[, offsets]] = value as readonly [Poll];
-    return { type: 'poll', offsets: renamed(offsets, toNumber) };
+    return { type: 'poll', offsets: mapRecord(offsets, toNumber) };
   },
-  result(answer, { value }) {
+  result(response, { value }) {
     const [[, offsets]] = value as readonly [Poll];
-    const found = field(answer, 'msgs', isObject, 'an object with the messages of each key');
-    for (const [key, messages] of Object.entries(found)) validateMessages(key, messages, offsets);
+    const messagesByKey = field(response, 'msgs', isObject, 'an object with the messages of each key');
+    for (const [key, messages] of Object.entries(messagesByKey)) validateMessages(key, messages, offsets);
     // The response may omit a log that has no new messages.
     return [
       [
         'poll',
         {
-          ...renamed(
+          ...mapRecord(
             offsets,
             (log) => log,
             () => [],
           ),
-          ...renamed(found, toLog),
+          ...mapRecord(messagesByKey, toLog),
         },
       ],
     ];
@@ -64,32 +64,32 @@ export const assign: Exchange = {
     type: 'list_committed_offsets',
     keys: (value as readonly string[]).map(toNumber),
   }),
-  result(answer, { value }) {
-    field(answer, 'offsets', isObject, 'an object with the offset of each key');
+  result(response, { value }) {
+    field(response, 'offsets', isObject, 'an object with the offset of each key');
     return value;
   },
 };
 
-/** The request that commits the offsets of polled messages, or null if the poll was empty. */
-export function committed(
+/** Returns the request that commits the offsets of polled messages, or null if the poll was empty. */
+export function commitRequest(
   polled: unknown,
 ): { readonly type: 'commit_offsets'; readonly offsets: object } | null {
   const [[, logs]] = polled as readonly [
     readonly ['poll', Readonly<Record<string, readonly (readonly [number, unknown])[]>>],
   ];
-  const seen = Object.entries(logs).filter(([, messages]) => messages.length > 0);
-  if (seen.length === 0) return null;
-  const offsets = seen.map(([log, messages]) => [
+  const nonEmpty = Object.entries(logs).filter(([, messages]) => messages.length > 0);
+  if (nonEmpty.length === 0) return null;
+  const offsets = nonEmpty.map(([log, messages]) => [
     toNumber(log),
     Math.max(...messages.map(([offset]) => offset)),
   ]);
   return { type: 'commit_offsets', offsets: Object.fromEntries(offsets) };
 }
 
-function renamed<T, U = T>(
+function mapRecord<T, U = T>(
   record: Readonly<Record<string, T>>,
-  name: (key: string) => string,
-  value: (value: T) => U = (same) => same as unknown as U,
+  mapKey: (key: string) => string,
+  value: (value: T) => U = (unchanged) => unchanged as unknown as U,
 ): Record<string, U> {
-  return Object.fromEntries(Object.entries(record).map(([key, item]) => [name(key), value(item)]));
+  return Object.fromEntries(Object.entries(record).map(([key, item]) => [mapKey(key), value(item)]));
 }

@@ -14,28 +14,28 @@ const SHEBANGS: Readonly<Record<string, string>> = {
   '.sh': '#!/bin/sh',
 };
 
-/** The absolute path of a node's executable. Throws a `UsageError` with advice if it cannot be run. */
+/** Returns the absolute path of a node's executable. Throws a `UsageError` with advice if it cannot be run. */
 export function programAt(path: string): string {
   if (path === '') throw new UsageError('maelstrom: specify the executable of a node: --param bin=./my-node');
   const file = resolve(path);
-  const shown = shownFile(file);
-  const found = statsAt(file);
-  if (found === undefined) throw new UsageError(`maelstrom: bin: no such file: ${shown}`);
-  if (!found.isFile())
-    throw new UsageError(`maelstrom: bin: ${shown} is a directory; specify an executable file`);
-  const firstLine = SHEBANGS[extname(file)];
-  if (firstLine !== undefined && !hasInterpreter(file))
-    throw new UsageError(`maelstrom: bin: ${shown} has no shebang line; start it with ${firstLine}`);
+  const displayPath = shownFile(file);
+  const stats = statsAt(file);
+  if (stats === undefined) throw new UsageError(`maelstrom: bin: no such file: ${displayPath}`);
+  if (!stats.isFile())
+    throw new UsageError(`maelstrom: bin: ${displayPath} is a directory; specify an executable file`);
+  const shebang = SHEBANGS[extname(file)];
+  if (shebang !== undefined && !hasShebang(file))
+    throw new UsageError(`maelstrom: bin: ${displayPath} has no shebang line; start it with ${shebang}`);
   try {
     accessSync(file, constants.X_OK);
   } catch {
-    throw new UsageError(`maelstrom: bin: ${shown} is not executable; run chmod +x ${shown}`);
+    throw new UsageError(`maelstrom: bin: ${displayPath} is not executable; run chmod +x ${displayPath}`);
   }
   return file;
 }
 
 /** Whether the file begins with `#!`. */
-function hasInterpreter(path: string): boolean {
+function hasShebang(path: string): boolean {
   const file = openSync(path, 'r');
   try {
     const bytes = Buffer.alloc(2);

@@ -16,28 +16,28 @@ export function services(random: RandomStream): Readonly<Record<string, MessageS
 
 /** The effect of a request on a key-value store: its response, and the value that it writes, if any. */
 interface Effect {
-  readonly answer: MessageBody;
+  readonly response: MessageBody;
   readonly write?: { readonly value: unknown };
 }
 
 /** Evaluates a `read`, `write` or `cas` against a key's current entry, which is undefined if the key does not exist. */
 function effectOn(current: { readonly value: unknown } | undefined, request: MessageBody): Effect {
   const { type, key, value, from, to } = request;
-  if (key === undefined) return { answer: error(12, `${type} needs a key`) };
+  if (key === undefined) return { response: error(12, `${type} needs a key`) };
   switch (type) {
     case 'read':
-      return { answer: current === undefined ? MISSING : { type: 'read_ok', value: current.value } };
+      return { response: current === undefined ? MISSING : { type: 'read_ok', value: current.value } };
     case 'write':
-      return { answer: { type: 'write_ok' }, write: { value } };
+      return { response: { type: 'write_ok' }, write: { value } };
     case 'cas':
-      if (current === undefined && request.create_if_not_exists !== true) return { answer: MISSING };
+      if (current === undefined && request.create_if_not_exists !== true) return { response: MISSING };
       if (current !== undefined && !isDeepStrictEqual(current.value, from)) {
         const text = `current value ${JSON.stringify(current.value)} is not ${JSON.stringify(from)}`;
-        return { answer: error(PRECONDITION_FAILED, text) };
+        return { response: error(PRECONDITION_FAILED, text) };
       }
-      return { answer: { type: 'cas_ok' }, write: { value: to } };
+      return { response: { type: 'cas_ok' }, write: { value: to } };
     default:
-      return { answer: error(10, `there is no ${type} here; there are read, write and cas`) };
+      return { response: error(10, `there is no ${type} here; there are read, write and cas`) };
   }
 }
 
@@ -48,7 +48,7 @@ function error(code: number, text: string): MessageBody {
 const MISSING = error(KEY_DOES_NOT_EXIST, 'key does not exist');
 
 /** Serializes a request's key, which may be any JSON value, for use in a `Map`. */
-function nameOf({ key }: MessageBody): string {
+function serializeKey({ key }: MessageBody): string {
   return JSON.stringify(key) ?? '';
 }
 
@@ -56,10 +56,10 @@ function nameOf({ key }: MessageBody): string {
 function linearizable(): MessageService {
   const values = new Map<string, { readonly value: unknown }>();
   return (_, request) => {
-    const name = nameOf(request);
-    const { answer, write } = effectOn(values.get(name), request);
+    const name = serializeKey(request);
+    const { response, write } = effectOn(values.get(name), request);
     if (write !== undefined) values.set(name, write);
-    return answer;
+    return response;
   };
 }
 
@@ -72,28 +72,35 @@ const MAX_STALENESS = 32;
  */
 function sequential(random: RandomStream): MessageService {
   const versions = new Map<string, { readonly at: number; readonly value: unknown }[]>();
-  const seenBy = new Map<NodeId, number>();
-  let last = 0;
+  const lastSeenVersion = new Map<NodeId, number>();
+  let lastVersion = 0;
   return (from, request) => {
-    const name = nameOf(request);
-    const known = versions.get(name) ?? [];
-    const at = random.between(Math.max(seenBy.get(from) ?? 0, last - MAX_STALENESS), last);
-    const old = effectOn(
-      known.findLast((version) => version.at <= at),
+    const name = serializeKey(request);
+    const history = versions.get(name) ?? [];
+    const snapshot = random.between(
+      Math.max(lastSeenVersion.get(from) ?? 0, lastVersion - MAX_STALENESS),
+      lastVersion,
+    );
+    // Evaluate the request against a random snapshot first. If it would write, evaluate it again on the latest version.
+    const staleEffect = effectOn(
+      history.findLast((version) => version.at <= snapshot),
       request,
     );
-    if (old.write === undefined) {
-      seenBy.set(from, at);
-      return old.answer;
+    if (staleEffect.write === undefined) {
+      lastSeenVersion.set(from, snapshot);
+      return staleEffect.response;
     }
-    const { answer, write } = effectOn(known.at(-1), request);
+    const { response, write } = effectOn(history.at(-1), request);
     if (write !== undefined) {
-      last++;
-      const older = known.findLastIndex((version) => version.at <= last - MAX_STALENESS);
-      versions.set(name, [...known.slice(Math.max(older, 0)), { at: last, value: write.value }]);
+      lastVersion++;
+      const oldestNeeded = history.findLastIndex((version) => version.at <= lastVersion - MAX_STALENESS);
+      versions.set(name, [
+        ...history.slice(Math.max(oldestNeeded, 0)),
+        { at: lastVersion, value: write.value },
+      ]);
     }
-    seenBy.set(from, last);
-    return answer;
+    lastSeenVersion.set(from, lastVersion);
+    return response;
   };
 }
 
@@ -111,17 +118,17 @@ function lastWriteWins(random: RandomStream): MessageService {
   return (_, request) => {
     merge(random.pick(replicas), random.pick(replicas));
     const replica = random.pick(replicas);
-    const name = nameOf(request);
-    const { answer, write } = effectOn(replica.values.get(name), request);
+    const name = serializeKey(request);
+    const { response, write } = effectOn(replica.values.get(name), request);
     if (write !== undefined) replica.values.set(name, { time: replica.clock++, value: write.value });
-    return answer;
+    return response;
   };
 }
 
 function merge(from: Replica, into: Replica): void {
   into.clock = Math.max(into.clock, from.clock);
-  for (const [name, theirs] of from.values)
-    if (theirs.time > (into.values.get(name)?.time ?? -1)) into.values.set(name, theirs);
+  for (const [name, incoming] of from.values)
+    if (incoming.time > (into.values.get(name)?.time ?? -1)) into.values.set(name, incoming);
 }
 
 /** `lin-tso`: strictly increasing timestamps, starting at 0. */

@@ -69,10 +69,10 @@ const PARAMETERS = {
 type Settings = ParameterValues<typeof PARAMETERS>;
 
 /** The Maelstrom workload whose messages implement a Momus workload. */
-function messagesOf({ messages }: Settings, workload: string): MaelstromName {
+function maelstromWorkloadOf({ messages }: Settings, workload: string): MaelstromName {
   if (messages !== BY_WORKLOAD) return messages as MaelstromName;
-  const fitting = Object.entries(MAELSTROM_WORKLOADS).find(([, dialect]) => dialect.workload === workload);
-  return (fitting?.[0] ?? 'lin-kv') as MaelstromName;
+  const match = Object.entries(MAELSTROM_WORKLOADS).find(([, dialect]) => dialect.workload === workload);
+  return (match?.[0] ?? 'lin-kv') as MaelstromName;
 }
 
 /** Programs in any language that speak Maelstrom's protocol. */
@@ -94,7 +94,7 @@ export const maelstrom: System = {
   promises(parameters, workload) {
     const settings = parameters as Settings;
     return (
-      MAELSTROM_WORKLOADS[messagesOf(settings, workload)].promises ??
+      MAELSTROM_WORKLOADS[maelstromWorkloadOf(settings, workload)].promises ??
       [settings.consistency].filter(isGuarantee)
     );
   },
@@ -106,7 +106,7 @@ export const maelstrom: System = {
   tries: [
     ['--param bin=./my-node --workload set --nemesis partition', 'the broadcast workload of Maelstrom'],
   ],
-  serves: served(),
+  serves: servedWorkloads(),
   parameters: PARAMETERS,
   worlds: ['stdio', 'virtual'],
   firstNode: 0,
@@ -118,7 +118,7 @@ function isGuarantee(consistency: string): consistency is Guarantee {
   return consistency !== 'read-uncommitted';
 }
 
-function served(): Record<string, readonly string[]> {
+function servedWorkloads(): Record<string, readonly string[]> {
   return Object.fromEntries(
     Object.values(MAELSTROM_WORKLOADS).map(({ workload, functions }) => [workload, Object.keys(functions)]),
   );
@@ -126,7 +126,7 @@ function served(): Record<string, readonly string[]> {
 
 function deploy({ workload, parameters }: DeployOptions): MessageDeployment {
   const settings = parameters as Settings;
-  const messages = messagesOf(settings, workload);
+  const messages = maelstromWorkloadOf(settings, workload);
   const dialect: MaelstromWorkload = MAELSTROM_WORKLOADS[messages];
   if (workload !== dialect.workload)
     throw new UsageError(
@@ -135,7 +135,7 @@ function deploy({ workload, parameters }: DeployOptions): MessageDeployment {
   return {
     requires: [],
     nodes: { default: 5, min: 1, max: 100 },
-    defaults: { settle: settleOf(dialect) },
+    defaults: { settle: settleTimeOf(dialect) },
     startsWithin: 10 * SECOND,
     processes: () => [{ name: 'node', command: [programAt(settings.bin), ...wordsOf(settings.args)] }],
     greetings({ id }, nodes) {
@@ -151,8 +151,11 @@ function deploy({ workload, parameters }: DeployOptions): MessageDeployment {
   };
 }
 
-/** The settle time. Eventually consistent workloads get as long as in Maelstrom. The others need at most time to elect a leader. */
-function settleOf({ workload, promises }: MaelstromWorkload): Nanos {
+/**
+ * Returns the time to wait before the final reads. Eventually consistent workloads get 10 s, as in Maelstrom. Other
+ * workloads need at most enough time to elect a leader.
+ */
+function settleTimeOf({ workload, promises }: MaelstromWorkload): Nanos {
   if (promises?.some((promise) => promise === 'eventual')) return 10 * SECOND;
   return workload === 'echo' || workload === 'unique-ids' ? 0 : 5 * SECOND;
 }

@@ -15,7 +15,7 @@ const SHAPES = {
   tree2: (count) => tree(count, 2),
   tree3: (count) => tree(count, 3),
   tree4: (count) => tree(count, 4),
-  total: pairs,
+  total: allPairs,
 } as const satisfies Readonly<Record<string, (count: number) => Link[]>>;
 
 export const TOPOLOGIES = Object.keys(SHAPES) as (keyof typeof SHAPES)[];
@@ -31,14 +31,14 @@ export function topologyOf(shape: keyof typeof SHAPES, nodes: readonly string[])
 }
 
 /** Links each node `i` to the node `before(i)`, unless that is negative. */
-function chain(count: number, before: (i: number) => number): Link[] {
-  return Array.from({ length: count }, (_, i): Link => [before(i), i]).filter(([a]) => a >= 0);
+function chain(count: number, parentOf: (i: number) => number): Link[] {
+  return Array.from({ length: count }, (_, i): Link => [parentOf(i), i]).filter(([a]) => a >= 0);
 }
 
 function tree(count: number, branches: number): Link[] {
   return chain(count, (i) => (i === 0 ? -1 : Math.floor((i - 1) / branches)));
 }
 
-function pairs(count: number): Link[] {
+function allPairs(count: number): Link[] {
   return Array.from({ length: count }, (_, i) => i).flatMap((i) => chain(i, () => i));
 }

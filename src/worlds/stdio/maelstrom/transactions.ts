@@ -11,22 +11,26 @@ export const transaction: Exchange = {
     type: 'txn',
     txn: (value as readonly MicroOperation[]).map(([f, key, argument]) => [f, numberOf(key), argument]),
   }),
-  result(answer, { value }) {
+  result(response, { value }) {
     const requested = value as readonly MicroOperation[];
-    const parts = field(answer, 'txn', isList, 'the transaction with the results of its reads');
+    const parts = field(response, 'txn', isList, 'the transaction with the results of its reads');
     if (parts.length !== requested.length)
       throw new BrokenRule(
         `its "txn" has ${parts.length} operations, but the request had ${requested.length}`,
       );
-    return parts.map((part, i) => completed(part, requested[i]!, i));
+    return parts.map((part, i) => validateMicroOperation(part, requested[i]!, i));
   },
 };
 
-function completed(part: unknown, [f, key, argument]: MicroOperation, i: number): MicroOperation {
+function validateMicroOperation(
+  part: unknown,
+  [f, key, argument]: MicroOperation,
+  i: number,
+): MicroOperation {
   if (!isList(part) || part.length !== 3)
     throw new BrokenRule(`operation ${i + 1} of its "txn" must be [${JSON.stringify(f)}, key, value]`);
-  const [answered, number, value] = part;
-  if (answered !== f || keyOf(number) !== key)
+  const [returnedF, number, value] = part;
+  if (returnedF !== f || keyOf(number) !== key)
     throw new BrokenRule(`operation ${i + 1} of its "txn" differs from the requested operation`);
   if (f !== 'r' && !isDeepStrictEqual(value, argument))
     throw new BrokenRule(`operation ${i + 1} of its "txn" must repeat the value that the request wrote`);

@@ -20,11 +20,11 @@ function update(type: string, name: string): Exchange {
 }
 
 /** A read of the whole state, which the response carries in the field `name`. */
-function read(name: string, is: (value: unknown) => value is unknown, what: string): Exchange {
+function read(name: string, isValid: (value: unknown) => value is unknown, expected: string): Exchange {
   return {
     reads: true,
     request: () => ({ type: 'read' }),
-    result: (answer) => field(answer, name, is, what),
+    result: (response) => field(response, name, isValid, expected),
   };
 }
 
@@ -50,7 +50,7 @@ export const MAELSTROM_WORKLOADS = {
     functions: {
       echo: {
         request: ({ value }) => ({ type: 'echo', echo: value }),
-        result: (answer) => field(answer, 'echo', isAnything, 'what was sent'),
+        result: (response) => field(response, 'echo', isAnything, 'what was sent'),
       },
     },
   },
@@ -60,7 +60,7 @@ export const MAELSTROM_WORKLOADS = {
     functions: {
       generate: {
         request: () => ({ type: 'generate' }),
-        result: (answer) => field(answer, 'id', isAnything, 'the new id'),
+        result: (response) => field(response, 'id', isAnything, 'the new id'),
       },
     },
   },
@@ -86,7 +86,7 @@ export const MAELSTROM_WORKLOADS = {
       read: {
         reads: true,
         request: keyed(() => ({}), 'read'),
-        result: (answer) => field(answer, 'value', isAnything, 'the value of the key'),
+        result: (response) => field(response, 'value', isAnything, 'the value of the key'),
         means: { [KEY_DOES_NOT_EXIST]: null },
       },
       write: {
