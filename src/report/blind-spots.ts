@@ -3,15 +3,15 @@ import type { SharedBlindSpot } from '../core/spec/blind-spots.ts';
 import { counted } from '../core/text/counts.ts';
 import { cutMiddle } from './layout.ts';
 
-/** Maximum displayed length of a sentence, which may contain long user-defined names. */
-const LONGEST_SENTENCE = 400;
+/** The maximum displayed length of a sentence, which may contain long user-defined names. */
+const MAX_SENTENCE_LENGTH = 400;
 
-/** A blind spot with the name by which a test can accept it. */
+/** Formats one blind spot as `text [name]`. A test uses the name to accept the blind spot. */
 export function blindSpotText({ name, text }: BlindSpot): string {
   return `${text} [${name}]`;
 }
 
-/** The blind spots of a record, each with its name. Records of earlier releases have no names. */
+/** Formats all blind spots of a run record with `blindSpotText`. Records of earlier releases have no names, so only their text is shown. */
 export function blindSpotTexts({
   blindSpots = [],
   blindSpotNames: names = [],
@@ -24,12 +24,12 @@ export function blindSpotTexts({
   );
 }
 
-/** An accepted blind spot with its reason. */
+/** Formats a blind spot that the test has accepted, with the test's reason. */
 function acceptedText({ name, text, reason }: AcceptedBlindSpot): string {
-  return `accepted [${name}]: ${cutMiddle(text, LONGEST_SENTENCE)}; reason: ${cutMiddle(reason, LONGEST_SENTENCE)}`;
+  return `accepted [${name}]: ${cutMiddle(text, MAX_SENTENCE_LENGTH)}; reason: ${cutMiddle(reason, MAX_SENTENCE_LENGTH)}`;
 }
 
-/** Lines for unverified things that need no warning: accepted blind spots, and inherent limits of the world. */
+/** Formats the accepted blind spots and the inherent limits of the world. Unlike other blind spots, they are not shown as warnings. */
 export function remarkLines({
   accepted = [],
   limits = [],
@@ -40,17 +40,17 @@ export function remarkLines({
   return [...accepted.map(acceptedText), ...[...limits].map((limit) => `note: ${limit}`)];
 }
 
-/** A line for a blind spot of several runs. `nameOf` identifies a run: `seed 3`. */
+/** Formats a blind spot that several runs share, with the number of runs. `nameOf` names a run, as in `seed 3`. */
 export function blindSpotLine<Run>(
   { name, text, runs, first, isUnreached }: SharedBlindSpot<Run>,
   nameOf: (run: Run) => string,
 ): string {
-  const sentence = cutMiddle(text, LONGEST_SENTENCE);
+  const sentence = cutMiddle(text, MAX_SENTENCE_LENGTH);
   const line = isUnreached
     ? `! ${sentence} in ${counted(runs, 'run')}, so a pass proves little`
     : `! ${counted(runs, 'run')} (${nameOf(first)}${runs > 1 ? ' ...' : ''}): ${sentence}, so the pass proves little`;
-  return blindSpotText({ name: cutMiddle(name, LONGEST_SENTENCE), text: line });
+  return blindSpotText({ name: cutMiddle(name, MAX_SENTENCE_LENGTH), text: line });
 }
 
-/** The line above a list of blind spots. */
+/** The heading of a list of blind spots. */
 export const BLIND_SPOTS = 'blind spots:';

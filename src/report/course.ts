@@ -12,14 +12,14 @@ import { rowOf } from './proof-row.ts';
 import { answerOf, askedOf } from './proof-table.ts';
 import type { Style } from './style.ts';
 
-/** Functions in the history that mark the repair of every fault, and the exception of a test. */
+/** The `f` values of the history events for the repair of all faults, and for a test's exception. */
 const HEAL = 'heal';
 const FAILED = 'test/failed';
 
-/** The most lines that are shown; of a longer run there are none. */
+/** A run that needs more lines than this gets no timeline at all. */
 const MAX_LINES = 30;
 
-/** All that happened in a small run, a line each: when, where, what. Nothing for a longer one. */
+/** Formats a short run as a timeline, with one line (time, node, event) per operation or fault. Returns '' for a longer run. */
 export function courseOf(history: History, { paint, width }: Style, indent = ''): string {
   const lines: [time: string, where: string, what: string][] = [];
   for (let i = 0; i < history.length; i++) {
@@ -30,18 +30,18 @@ export function courseOf(history: History, { paint, width }: Style, indent = '')
   return `${indent}${paint.dim('what happened (s)')}\n${cutTable(lines, width, indent)}`;
 }
 
-/** Where something began or was noticed, and what; null for the end of what has a line already. */
+/** Describes event `i` as a node and a description. Returns null for a completion, since the line of its invocation covers it. */
 function lineOf(history: History, i: number): [where: string, what: string] | null {
   const isNemesis = history.process[i] === NEMESIS;
   if (history.type[i] !== INVOKE) {
-    // The report explains elsewhere why the test failed, and what a power loss took.
+    // Skip the test's failure and the data lost in a power loss, which the report explains elsewhere.
     if (!isNemesis || history.pair[i]! >= 0 || [FAILED, LATE_LOSS].includes(history.fName(i))) return null;
     return [history.node(i) ?? '', `${history.fName(i)}: ${history.error(i) ?? ''}`];
   }
   if (isNemesis) {
     const { site, ...fault } = (history.value(i) ?? {}) as Aim;
     const { on } = fault;
-    const [where, what] = inWords(history.fName(i), site === undefined ? history.value(i) : fault);
+    const [where, what] = faultInWords(history.fName(i), site === undefined ? history.value(i) : fault);
     if (site !== undefined) return [where, `${what} at ${describeSite(site)}`];
     return [where, on === undefined ? what : `${what} (aimed ${FAULT_EVENTS[on]})`];
   }
@@ -49,7 +49,7 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
   return [row.node ?? '', `${askedOf(row)}: ${answerOf(row)}`];
 }
 
-const LOSES: Readonly<Record<UnsyncedFate, string>> = {
+const LOSS_DESCRIPTIONS: Readonly<Record<UnsyncedFate, string>> = {
   lost: 'unsynced writes are lost',
   prefix: 'the latest unsynced writes are lost',
   torn: 'the latest unsynced writes are lost, and one is torn',
@@ -60,7 +60,7 @@ function afterCalls({ afterCalls: calls }: { readonly afterCalls?: number }): st
   return calls === undefined ? '' : ` after ${counted(calls, 'more system call')} for files`;
 }
 
-function inWords(f: string, value: unknown): [where: string, what: string] {
+function faultInWords(f: string, value: unknown): [where: string, what: string] {
   if (f === HEAL) return ['', 'all faults end'];
   const fault = { kind: f, ...(value as object) } as Fault;
   switch (fault.kind) {
@@ -73,7 +73,7 @@ function inWords(f: string, value: unknown): [where: string, what: string] {
     case 'process/resume':
       return [fault.node, 'is resumed'];
     case 'disk/lose-unsynced':
-      return [fault.node, `loses power${afterCalls(fault)}: ${LOSES[fault.fate]}`];
+      return [fault.node, `loses power${afterCalls(fault)}: ${LOSS_DESCRIPTIONS[fault.fate]}`];
     case 'disk/enospc':
       return [fault.node, 'has a full disk'];
     case 'disk/eio':

@@ -5,8 +5,8 @@ import { HEAL } from '../core/controller/interpreter.ts';
 import type { Nanos } from '../core/world/nanos.ts';
 
 /**
- * The events that date a violation. Final reads only reveal what went wrong earlier, so they count only if the counterexample has nothing else.
- * An entry of a node's log counts as the operation that it is about.
+ * Returns the events that determine when a violation happened. Final reads only reveal what went wrong earlier, so they count only
+ * if the counterexample has nothing else. An entry of a node's log counts as the operation that it refers to.
  */
 export function decisiveEvents({ ops, entries = [] }: Anomaly, history: History): readonly number[] {
   const healed = healedAt(history);
@@ -19,7 +19,7 @@ export function decisiveEvents({ ops, entries = [] }: Anomaly, history: History)
 
 /** A history may have hundreds of anomalies, so its index and its time of healing are computed once. */
 const indexes = new WeakMap<History, OperationsByValue>();
-const healings = new WeakMap<History, Nanos>();
+const healTimes = new WeakMap<History, Nanos>();
 
 function operationsIn(history: History, healed: Nanos): OperationsByValue {
   let index = indexes.get(history);
@@ -28,37 +28,42 @@ function operationsIn(history: History, healed: Nanos): OperationsByValue {
 }
 
 function healedAt(history: History): Nanos {
-  let healed = healings.get(history);
-  if (healed === undefined) healings.set(history, (healed = findHealing(history)));
+  let healed = healTimes.get(history);
+  if (healed === undefined) healTimes.set(history, (healed = findHealing(history)));
   return healed;
 }
 
 /** An index of the client operations before the final reads, by their arguments and results. */
 class OperationsByValue {
-  /** The last operation with a value, by its JSON. */
-  private readonly last = new Map<string, number>();
-  /** Values of more than one operation, which identify none: an order such as `attack`, unlike a council's number. */
-  private readonly shared = new Set<string>();
+  /** Maps the JSON of a value to the last operation that has this value. */
+  private readonly lastOperation = new Map<string, number>();
+  /** Values that occur in several operations, and so identify none of them, such as the order `attack` of the Byzantine generals. */
+  private readonly ambiguousValues = new Set<string>();
 
   constructor(history: History, until: Nanos) {
     for (let i = 0; i < history.length && history.time[i]! < until; i++) {
       if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
       const end = history.pair[i]!;
       const answer = end < 0 ? null : history.value(end);
-      // Skip list results: they contain other operations' values and do not identify this one.
+      // Skip list results, which contain other operations' values and so do not identify this operation.
       const values = [history.value(i), ...(Array.isArray(answer) ? [] : partsOf(answer))];
       for (const key of new Set(values.map((value) => JSON.stringify(value)))) {
-        if (this.last.has(key)) this.shared.add(key);
-        this.last.set(key, i);
+        if (this.lastOperation.has(key)) this.ambiguousValues.add(key);
+        this.lastOperation.set(key, i);
       }
     }
   }
 
-  /** The operation that a log entry refers to: the only one that shares a part of it, or else the last with its last part. */
+  /**
+   * Finds the operation that a log entry refers to. That is the only operation with one of the entry's values or, if no value is
+   * unique, the last operation with the entry's last value.
+   */
   about(entry: unknown): number[] {
     const keys = partsOf(entry).map((part) => JSON.stringify(part));
-    const key = keys.find((one) => this.last.has(one) && !this.shared.has(one)) ?? keys.at(-1)!;
-    const found = this.last.get(key);
+    const key =
+      keys.find((candidate) => this.lastOperation.has(candidate) && !this.ambiguousValues.has(candidate)) ??
+      keys.at(-1)!;
+    const found = this.lastOperation.get(key);
     return found === undefined ? [] : [found];
   }
 }

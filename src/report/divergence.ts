@@ -5,7 +5,7 @@ import { SECOND } from '../core/world/nanos.ts';
 import { cut, table } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** Events that are shown before the divergence, and of each history after it. */
+/** The number of events that are shown before the divergence, and after it for each history. */
 const BEFORE = 3;
 const AFTER = 3;
 

@@ -17,8 +17,8 @@ export function entryList(entries: readonly Entry[], { paint, width }: Style): s
   return entries
     .map(({ name, about, details, group }, i) => {
       const beside = wrap(about, width, indent).slice(column);
-      const first = group !== undefined && group !== entries[i - 1]?.group;
-      const lines = first ? [`${i === 0 ? '' : '\n'}${paint.underline(group)}`] : [];
+      const startsGroup = group !== undefined && group !== entries[i - 1]?.group;
+      const lines = startsGroup ? [`${i === 0 ? '' : '\n'}${paint.underline(group)}`] : [];
       lines.push(`${paint.bold(name)}${' '.repeat(column - name.length)}${beside}`);
       for (const detail of details) lines.push(paint.dim(hanging(detail, width, indent)));
       return lines.join('\n');
@@ -26,7 +26,7 @@ export function entryList(entries: readonly Entry[], { paint, width }: Style): s
     .join('\n');
 }
 
-/** Wraps a text with a hanging indent. */
+/** Wraps text with a hanging indent. */
 function hanging(text: string, width: number, indent: string): string {
   const [first, ...rest] = wrap(text, width - 2, indent).split('\n');
   return [first, ...rest.map((line) => `  ${line}`)].join('\n');

@@ -9,15 +9,15 @@ import { cutTable } from './layout.ts';
 import type { Proof, ProofFault } from './proof.ts';
 import type { Style } from './style.ts';
 
-/** The faults that were active during a counterexample, one per line; empty if there were none. */
+/** Formats the faults that were active during a counterexample, one per line. Returns '' if there were none. */
 export function faultTable(proof: Proof, { paint, width }: Style, indent: string): string {
   const { faults, moreFaults, faultsTitle } = proof;
   if (faults.length === 0) return '';
-  const others =
+  const omitted =
     faultsTitle === undefined
       ? `, after ${moreFaults} earlier`
       : `, ${faults.length} of ${faults.length + moreFaults}`;
-  const title = `${faultsTitle ?? 'faults meanwhile'} (s)${moreFaults === 0 ? '' : others}`;
+  const title = `${faultsTitle ?? 'faults meanwhile'} (s)${moreFaults === 0 ? '' : omitted}`;
   const rows = faults.map(({ kind, value, begin, end, damage }) => {
     const time = `${seconds(begin)} - ${end === undefined ? 'the end' : seconds(end)}`;
     const damaged = damage === undefined ? '' : `; damaged ${damage.map(describeDamage).join(', ')}`;
@@ -26,7 +26,7 @@ export function faultTable(proof: Proof, { paint, width }: Style, indent: string
   return `${indent}${paint.dim(title)}\n${cutTable(rows, width, indent)}`;
 }
 
-/** A damaged file with its first two byte ranges. The history has the rest. */
+/** Describes a damaged file with its first two byte ranges. The history has all ranges. */
 function describeDamage({ file, ranges }: FileRanges): string {
   const shown = ranges.slice(0, 2).map(([from, to]) => (to - from === 1 ? from : `${from}-${to - 1}`));
   return ranges.length === 0
@@ -34,10 +34,11 @@ function describeDamage({ file, ranges }: FileRanges): string {
     : `${basename(file)} (bytes ${shown.join(', ')}${ranges.length > 2 ? ', …' : ''})`;
 }
 
-/** A fault in a few words. */
+/** Describes a fault's parameters in a few words. */
 export function describeFault({ kind, value }: Pick<ProofFault, 'kind' | 'value'>): string {
   // Histories from other tools describe a fault with a word or a list.
-  if (typeof value !== 'object' || Array.isArray(value)) return value === undefined ? '' : bare(value);
+  if (typeof value !== 'object' || Array.isArray(value))
+    return value === undefined ? '' : unquotedJson(value);
   const { site, within: _, ...fault } = (value ?? {}) as Aim;
   if (typeof site === 'string') return `${describeFault({ kind, value: fault })} at ${describeSite(site)}`;
   const { node, grudge, mode, by, ...rest } = (value ?? {}) as Readonly<Record<string, unknown>>;
@@ -46,30 +47,30 @@ export function describeFault({ kind, value }: Pick<ProofFault, 'kind' | 'value'
   const words = [node, typeof by === 'number' ? signedSeconds(by) : undefined, mode].filter(
     (word) => word !== undefined,
   );
-  const others = Object.entries(withTimes(kind, rest, spanText)).map(
-    ([name, what]) => `${name} ${bare(what)}`,
+  const parameters = Object.entries(withTimes(kind, rest, spanText)).map(
+    ([name, what]) => `${name} ${unquotedJson(what)}`,
   );
-  return [...words, others.join(', ')].join(' ').trim();
+  return [...words, parameters.join(', ')].join(' ').trim();
 }
 
 function spanText(time: unknown): unknown {
   return typeof time === 'number' ? formatTime(time) : time;
 }
 
-/** A value as JSON without its quotes. */
-function bare(value: unknown): string {
+/** Formats a value as JSON without quotes. */
+function unquotedJson(value: unknown): string {
   return JSON.stringify(value).replaceAll('"', '');
 }
 
-/** `n1 - n2, n1 - n3`: connections have no direction. */
+/** Formats links as `n1 - n2, n1 - n3`. Connections have no direction, so each pair appears once. */
 function describeLinks(links: readonly Link[]): string {
   return [...new Set(links.map((link) => [...link].sort().join(' - ')))].join(', ');
 }
 
-/** `n1 n2 | n3 n4 n5` where no message crosses the cut; otherwise the directions in which messages are dropped. */
+/** Formats a clean partition as `n1 n2 | n3 n4 n5`. For any other grudge, lists the directions in which messages are dropped. */
 function describeGrudge(grudge: Grudge): string {
   const drops = Object.entries(grudge).filter(([, senders]) => senders.length > 0);
-  const parts = partsOf(grudge);
+  const parts = componentsOf(grudge);
   if (parts !== undefined) return parts.map((part) => part.join(' ')).join(' | ');
   return drops
     .map(([to, senders]) => `${[...senders].sort().join(' ')} → ${to}`)
@@ -78,7 +79,7 @@ function describeGrudge(grudge: Grudge): string {
 }
 
 /** The components into which a grudge partitions the nodes, or undefined if it is not a clean partition. */
-function partsOf(grudge: Grudge): NodeId[][] | undefined {
+function componentsOf(grudge: Grudge): NodeId[][] | undefined {
   const nodes = [...new Set([...Object.keys(grudge), ...Object.values(grudge).flat()])].sort();
   const drops = (to: NodeId, from: NodeId) => grudge[to]?.includes(from) ?? false;
   const parts: NodeId[][] = [];

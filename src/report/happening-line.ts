@@ -4,15 +4,15 @@ import { describeFault } from './fault-table.ts';
 import { cut, padded, widthOf } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** Formats a trace event of a simulated run as a line: time (s), place, event. Client process 7 appears as `p7`. */
+/** Formats a trace event of a simulated run as a line: time (s), node, event. Client process 7 appears as `p7`. */
 export function happeningLine(happening: Happening, { paint, width }: Style): string {
-  const place = padded(placeOf(happening), PLACE_WIDTH);
+  const location = padded(locationOf(happening), LOCATION_WIDTH);
   const time = (happening.time / 1e9).toFixed(6).padStart(11);
-  const text = cut(happeningText(happening), width - time.length - widthOf(place) - 4);
-  return `${paint.dim(time)}  ${paint.bold(place)}  ${isWrong(happening) ? paint.red(text) : text}`;
+  const text = cut(happeningText(happening), width - time.length - widthOf(location) - 4);
+  return `${paint.dim(time)}  ${paint.bold(location)}  ${isFailure(happening) ? paint.red(text) : text}`;
 }
 
-const PLACE_WIDTH = 4;
+const LOCATION_WIDTH = 4;
 
 /** Whether a trace event involves this endpoint: a node, or a client process. */
 export function concerns(happening: Happening, node: Endpoint): boolean {
@@ -29,12 +29,12 @@ export function concerns(happening: Happening, node: Endpoint): boolean {
   }
 }
 
-function placeOf(happening: Happening): string {
+function locationOf(happening: Happening): string {
   switch (happening.what) {
     case 'sent':
-      return endName(happening.from);
+      return endpointName(happening.from);
     case 'received':
-      return endName(happening.to);
+      return endpointName(happening.to);
     case 'fault':
       return 'node' in happening.fault ? happening.fault.node : '-';
     case 'healed':
@@ -44,19 +44,19 @@ function placeOf(happening: Happening): string {
   }
 }
 
-function endName(end: Endpoint): string {
-  return typeof end === 'number' ? `p${end}` : end;
+function endpointName(endpoint: Endpoint): string {
+  return typeof endpoint === 'number' ? `p${endpoint}` : endpoint;
 }
 
-/** A trace event in words: `process is killed`. */
+/** Describes a trace event in words: `process is killed`. */
 export function happeningText(happening: Happening): string {
   switch (happening.what) {
     case 'sent': {
       const { message, to, arrives, content } = happening;
-      return `sends #${message} to ${endName(to)}${arrives === null ? ', LOST' : ''}: ${json(content)}`;
+      return `sends #${message} to ${endpointName(to)}${arrives === null ? ', LOST' : ''}: ${json(content)}`;
     }
     case 'received':
-      return `gets #${happening.message} from ${endName(happening.from)}: ${json(happening.content)}`;
+      return `gets #${happening.message} from ${endpointName(happening.from)}: ${json(happening.content)}`;
     case 'timer':
       return `timer ${happening.name}`;
     case 'disk': {
@@ -96,7 +96,7 @@ export function happeningText(happening: Happening): string {
   }
 }
 
-function isWrong({ what }: Happening): boolean {
+function isFailure({ what }: Happening): boolean {
   return what === 'crashed' || what === 'stopped' || what === 'lost';
 }
 

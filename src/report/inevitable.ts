@@ -5,19 +5,19 @@ import { wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
 /** At or above this probability, the answer is stated without qualification. */
-const SURE = 0.9;
+const MIN_CERTAINTY = 0.9;
 
-/** When a violation became inevitable, in sentences for a terminal. */
-export function inevitableText(found: Inevitability, { paint, width }: Style): string {
-  const [first, ...others] = sentencesOf(found);
-  return [paint.bold(wrap(first!, width)), ...others.map((text) => wrap(text, width))].join('\n');
+/** Formats the result of `momus why` for a terminal: when the violation became inevitable. */
+export function inevitableText(result: Inevitability, { paint, width }: Style): string {
+  const [first, ...rest] = sentencesOf(result);
+  return [paint.bold(wrap(first!, width)), ...rest.map((text) => wrap(text, width))].join('\n');
 }
 
 /** Describes when the violation became inevitable, in plain sentences with the answer first. */
-export function sentencesOf(found: Inevitability): string[] {
-  const { needsNoFault, ownFault, isPartial } = found;
+export function sentencesOf(result: Inevitability): string[] {
+  const { needsNoFault, ownFault, isPartial } = result;
   return [
-    ...answerOf(found),
+    ...answerOf(result),
     ...(needsNoFault ? ['It also happens with the faults of the nemeses removed.'] : []),
     ...(ownFault
       ? [`The test itself injects a fault in every branch: at ${inSeconds(ownFault.time)} ${ownFault.text}.`]
@@ -26,32 +26,32 @@ export function sentencesOf(found: Inevitability): string[] {
   ];
 }
 
-function answerOf(found: Inevitability): string[] {
-  const { answer, event, before, after, violation, removal } = found;
-  const shown = `${violation.kind} at ${inSeconds(violation.time ?? violation.complete)}`;
-  if (answer === 'unclear' && found.shares.length === 0)
-    return [`No branch finished, so the cause of ${shown} is unknown.`];
+function answerOf(result: Inevitability): string[] {
+  const { answer, event, before, after, violation, removal } = result;
+  const violationText = `${violation.kind} at ${inSeconds(violation.time ?? violation.complete)}`;
+  if (answer === 'unclear' && result.shares.length === 0)
+    return [`No branch finished, so the cause of ${violationText} is unknown.`];
   if (answer === 'always')
     return [
       'This failure happens under every seed tried: look at the code, not at this run.',
-      `${share(after)} branches fail in the same way (${shown}), even with different randomness from the start.`,
+      `${rateText(after)} branches fail in the same way (${violationText}), even with different randomness from the start.`,
     ];
   if (answer === 'unclear')
     return [
       'No single moment made this failure inevitable: it had several small causes, or a random operation exposed it.',
-      ...found.shares.map((one) => `  from ${inSeconds(one.at)} on ${share(one)} branches fail`),
+      ...result.shares.map((point) => `  from ${inSeconds(point.at)} on ${rateText(point)} branches fail`),
     ];
   const cause = `At ${inSeconds(event!.time)} ${event!.text}.`;
-  // The cause was found by fault removal alone.
-  if (removal !== undefined && found.certainty === 1)
-    return [cause, removalText(removal, `the failure (${shown})`)];
+  // The cause was found by removing faults alone, so there are no branch statistics to report.
+  if (removal !== undefined && result.certainty === 1)
+    return [cause, removalText(removal, `the failure (${violationText})`)];
   const doubt =
-    found.certainty < SURE && removal === undefined
-      ? `Probably, though it may lie between ${range(found)}. `
+    result.certainty < MIN_CERTAINTY && removal === undefined
+      ? `Probably, though it may lie between ${range(result)}. `
       : '';
   return [
     cause,
-    `${doubt}From then on ${share(after)} branches fail in the same way (${shown}); just before it, ${share(before)} do.`,
+    `${doubt}From then on ${rateText(after)} branches fail in the same way (${violationText}); just before it, ${rateText(before)} do.`,
     ...(removal === undefined ? [] : [removalText(removal, 'the failure')]),
   ];
 }
@@ -60,14 +60,14 @@ function removalText({ with: withIt, without, needsLater }: Removal, failure: st
   if (needsLater) return `Confirmed by removing this fault: ${failure} needs it, and also a later fault.`;
   if (withIt.runs === 1)
     return `Confirmed by removing this fault: ${failure} happens with it, and not without it.`;
-  return `Confirmed by removing this fault: ${failure} happens in ${share(withIt)} runs with it, and in ${share(without)} without it.`;
+  return `Confirmed by removing this fault: ${failure} happens in ${rateText(withIt)} runs with it, and in ${rateText(without)} without it.`;
 }
 
 function range({ between: [from, to] }: Inevitability): string {
   return `${inSeconds(from)} and ${inSeconds(to)}`;
 }
 
-/** `all 12`, `1 of 12`. */
-function share({ failed, runs }: FailureRate): string {
+/** Formats a failure rate as `all 12` or `1 of 12`. */
+function rateText({ failed, runs }: FailureRate): string {
   return failed === runs ? `all ${runs}` : `${failed} of ${runs}`;
 }

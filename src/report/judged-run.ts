@@ -25,16 +25,16 @@ function blame({ beyond, model, spec }: RunRecord): string | undefined {
     : `violated beyond its model: ${spec.system} does not assume ${beyond.join(', ')}`;
 }
 
-/** The figures of a run in a line. */
-function figures({ model, counts, fingerprint, spec }: RunRecord): string {
+/** Formats the statistics of a run in one line. */
+function statisticsLine({ model, counts, fingerprint, spec }: RunRecord): string {
   const { operations = 0, ok = 0, fail = 0, info = 0, faults = 0, nanos = 0 } = counts;
   const fingerprintPart = fingerprint === undefined ? '' : ` · fingerprint ${fingerprint}`;
   if (model === undefined && operations === 0)
     return `${seconds(nanos)}${isSimulated(spec.world as WorldKind) ? ' of virtual time' : ''} · ${counted(faults, 'fault')}${fingerprintPart}`;
-  const all = counted(operations, 'operation');
-  const messagePart = !counts.messages ? '' : ` · ${messagesEach(counts.messages, operations)}`;
-  const ended = `${grouped(ok)} ok, ${grouped(fail)} failed, ${grouped(info)} unknown`;
-  return `${all}: ${ended} · ${counted(faults, 'fault')}${messagePart}${fingerprintPart}`;
+  const total = counted(operations, 'operation');
+  const messagePart = !counts.messages ? '' : ` · ${messageCost(counts.messages, operations)}`;
+  const outcomes = `${grouped(ok)} ok, ${grouped(fail)} failed, ${grouped(info)} unknown`;
+  return `${total}: ${outcomes} · ${counted(faults, 'fault')}${messagePart}${fingerprintPart}`;
 }
 
 /** The faults that swarm testing chose for this seed, or undefined without swarm testing. */
@@ -45,9 +45,9 @@ function drawnBySwarm({ spec: { nemeses }, injected }: RunRecord): string | unde
 }
 
 /** The number of messages between nodes, in total and per operation, as a measure of an algorithm's cost. */
-function messagesEach(messages: number, operations: number): string {
-  const each = operations === 0 ? '' : `, ${(messages / operations).toFixed(1)} an operation`;
-  return `${counted(messages, 'message')}${each}`;
+function messageCost(messages: number, operations: number): string {
+  const perOperation = operations === 0 ? '' : `, ${(messages / operations).toFixed(1)} an operation`;
+  return `${counted(messages, 'message')}${perOperation}`;
 }
 
 /** Says where a run ended early at its first violation; undefined if it ran to completion. */
@@ -55,8 +55,8 @@ function earlyEnd({ endedBy, model }: RunRecord): string | undefined {
   if (endedBy === undefined) return undefined;
   const { checker, event, time, timeLimit } = endedBy;
   // A function test normally finishes long before its time limit, so the limit is not worth mentioning.
-  const left = model !== undefined && timeLimit > time ? ` of ${formatDuration(timeLimit)}` : '';
-  return `ended at ${seconds(time)}${left}, event ${grouped(event)}, as soon as ${checker} found this`;
+  const ofTimeLimit = model !== undefined && timeLimit > time ? ` of ${formatDuration(timeLimit)}` : '';
+  return `ended at ${seconds(time)}${ofTimeLimit}, event ${grouped(event)}, as soon as ${checker} found this`;
 }
 
 /** A label and the path or command that it introduces. */
@@ -74,17 +74,24 @@ export function pointers({ folder, report, commands, why }: RunRecord): Pointer[
 
 /** The full report of a run: verdict, statistics and pointers. */
 export function wholeRun(record: RunRecord, style: Style): string {
-  const look = pointers(record).map(([name, what]) => `  ${style.paint.dim(name)}  ${what}`);
+  const pointerLines = pointers(record).map(([name, what]) => `  ${style.paint.dim(name)}  ${what}`);
   const cause = record.why === undefined ? [] : [inevitableText(record.why, style), ''];
   const trail = record.trail === undefined ? [] : [trailText(record.trail, style), ''];
-  return [judgedRun(record, style), '', ...trail, ...cause, runFacts(record, style), ...look].join('\n');
+  return [judgedRun(record, style), '', ...trail, ...cause, runFacts(record, style), ...pointerLines].join(
+    '\n',
+  );
 }
 
 /** The statistics of a run, and where it ended if it ended early. */
 export function runFacts(record: RunRecord, { paint, width }: Style): string {
-  const facts = [serversText([record.servers]), figures(record), drawnBySwarm(record), earlyEnd(record)];
-  const known = facts.filter((fact) => fact !== undefined);
-  return paint.dim(known.map((fact) => wrap(fact, width, '  ')).join('\n'));
+  const facts = [
+    serversText([record.servers]),
+    statisticsLine(record),
+    drawnBySwarm(record),
+    earlyEnd(record),
+  ];
+  const presentFacts = facts.filter((fact) => fact !== undefined);
+  return paint.dim(presentFacts.map((fact) => wrap(fact, width, '  ')).join('\n'));
 }
 
 function seconds(time: Nanos): string {

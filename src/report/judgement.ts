@@ -10,7 +10,7 @@ import type { Check, Finding, Judged } from './record/judged.ts';
 import type { Style } from './style.ts';
 
 /** Checkers that are not listed if they pass without notes, as they do in most runs. */
-const QUIET: ReadonlySet<string> = new Set([
+const QUIET_CHECKERS: ReadonlySet<string> = new Set([
   'attempts',
   'crashes',
   'integrity',
@@ -31,12 +31,12 @@ const QUIET: ReadonlySet<string> = new Set([
   'errors',
 ]);
 
-/** The most lines of details to show. The run's record has all of them. */
+/** The maximum number of detail lines to show. The run's record has all lines. */
 const MAX_DETAILS = 50;
-/** The most columns of a message to show. The record has the whole message. */
-const LONGEST_MESSAGE = 2_000;
+/** The maximum width of a message, in columns. The record has the whole message. */
+const MAX_MESSAGE_WIDTH = 2_000;
 
-/** `reason`: why there is no verdict. */
+/** `reason` explains why there is no verdict. */
 type JudgedRecord = Judged & { readonly reason?: string | undefined };
 
 /** Formats the checkers' results: the violations with their counterexamples, then each verdict. `remark` follows the headline. */
@@ -46,20 +46,20 @@ export function judgement(judged: JudgedRecord, style: Style, remark?: string): 
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-/** The kinds of violation, by the field's names: `stale-read`, `divergence; liveness: undelivered`. */
+/** Lists the kinds of violation by their standard names: `stale-read`, `divergence; liveness: undelivered`. */
 export function kindsOf({ findings }: Pick<Judged, 'findings'>): string {
   // Safety is the default, so only liveness is labelled.
-  const of = (wanted: Finding['property']) => [
+  const kindsFor = (wanted: Finding['property']) => [
     ...new Set(findings.flatMap(({ kind, property }) => (property === wanted ? [nameText(kind)] : []))),
   ];
-  const [safety, liveness] = [of('safety').join(', '), of('liveness').join(', ')];
+  const [safety, liveness] = [kindsFor('safety').join(', '), kindsFor('liveness').join(', ')];
   return [safety, liveness === '' ? '' : `liveness: ${liveness}`].filter((part) => part !== '').join('; ');
 }
 
 function headline(judged: JudgedRecord, remark: string | undefined, { paint }: Style): string {
   if (judged.valid === true) {
-    const weak = judged.blindSpots.length > 0;
-    return `${paint.green('✓ valid')}${weak ? paint.yellow(', but this pass proves little') : ''}`;
+    const hasBlindSpots = judged.blindSpots.length > 0;
+    return `${paint.green('✓ valid')}${hasBlindSpots ? paint.yellow(', but this pass proves little') : ''}`;
   }
   if (judged.valid === 'unknown')
     return paint.yellow(
@@ -68,7 +68,7 @@ function headline(judged: JudgedRecord, remark: string | undefined, { paint }: S
   return paint.red(`${paint.bold(`✗ ${kindsOf(judged)}`)}${remark === undefined ? '' : ` - ${remark}`}`);
 }
 
-/** A violation with its message and its counterexample. */
+/** Formats a violation with its message and its counterexample. */
 function explanation(finding: Finding, output: LastOutput, style: Style): string[] {
   const { message, stack = [], operations, checker } = finding;
   // The message ends with the location, so a stack with only that frame adds nothing.
@@ -87,7 +87,7 @@ function explanation(finding: Finding, output: LastOutput, style: Style): string
   return [text, table, faultTable(finding, style, '    '), ...printed];
 }
 
-/** Java and Go indent stack frames with tabs, which would be shown as escapes. */
+/** Replaces the tabs with which Java and Go indent stack frames, because tabs would be shown as escapes. */
 function withoutTabs(line: string): string {
   return line.replace(/^\t+/, (tabs) => '  '.repeat(tabs.length));
 }
@@ -120,12 +120,12 @@ export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, 
   );
 }
 
-/** A line for each checker that judged something, and one for each blind spot. */
+/** Formats a line for each checker that judged something, and a line for each blind spot. */
 function summary(judged: Judged, { paint, width }: Style): string {
   const { checks, blindSpots, acceptedBlindSpots: accepted, limits } = judged;
   const lines: string[] = [];
   for (const { checker, valid, property, found, compared, reason, notes = [] } of checks) {
-    if (valid === true && notes.length === 0 && QUIET.has(checker)) continue;
+    if (valid === true && notes.length === 0 && QUIET_CHECKERS.has(checker)) continue;
     const mark = valid === true ? paint.green('✓') : valid === false ? paint.red('✗') : paint.yellow('?');
     const kind = property === undefined ? '' : paint.dim(` (${property})`);
     const amount =
@@ -147,11 +147,11 @@ function summary(judged: Judged, { paint, width }: Style): string {
 export function sentences(text: string): string {
   return text
     .split('\n')
-    .map((line) => cutMiddle(line, LONGEST_MESSAGE))
+    .map((line) => cutMiddle(line, MAX_MESSAGE_WIDTH))
     .join('\n');
 }
 
-/** `: 3 stale-read, 1 lost`, or nothing. */
+/** Formats the anomaly counts as `: 3 stale-read, 1 lost`, or returns '' if there are none. */
 function tally(found: Check['found']): string {
   const kinds = Object.entries(found).map(([kind, n]) => `${n} ${nameText(kind)}`);
   return kinds.length === 0 ? '' : `: ${kinds.join(', ')}`;

@@ -23,15 +23,15 @@ export interface LostWrite {
   readonly isCertain: boolean;
 }
 
-const LOSSES: ReadonlySet<string> = new Set(['lost', 'lost-write', 'missing']);
+const LOSS_KINDS: ReadonlySet<string> = new Set(['lost', 'lost-write', 'missing']);
 
-/** The write that a violation is about; undefined if it is not about missing data. */
+/** Finds the lost write that a violation is about. Returns undefined if the violation is not about missing data. */
 export function lostWriteOf(anomaly: Anomaly, history: History): LostWrite | undefined {
   const event = eventOf(anomaly, history);
   if (event !== undefined) return anomaly.kind === 'crashed' ? undefined : namedByCheck(event, history);
   const rows = anomaly.ops.filter((i) => history.process[i] !== NEMESIS).map((i) => rowAround(history, i));
-  const shown = violationTime(anomaly, history);
-  if (!LOSSES.has(anomaly.kind) && !(anomaly.kind === 'lost-update' && rows.at(-1)?.f === 'read'))
+  const violatedAt = violationTime(anomaly, history);
+  if (!LOSS_KINDS.has(anomaly.kind) && !(anomaly.kind === 'lost-update' && rows.at(-1)?.f === 'read'))
     return lostAppend(rows, history);
   // Checkers list the operation that misses the write last.
   const write = rows.slice(0, -1).findLast(({ f }) => f !== 'read');
@@ -39,12 +39,13 @@ export function lostWriteOf(anomaly: Anomaly, history: History): LostWrite | und
   const { f, asked, key } = write;
   const value = longest(scalarsIn(f === 'cas' && Array.isArray(asked) ? asked[1] : asked));
   if (value === undefined) return undefined;
-  const { seen, missed = shown } = sightings(history, write, value, (read) =>
+  const { seen, missed = violatedAt } = findReads(history, write, value, (read) =>
     read.f === 'read' && read.key === key && Array.isArray(read.answered) ? read.answered : undefined,
   );
-  return { ...located(write), value, key, seen, missed: Math.min(missed, shown), isCertain: true };
+  return { ...originOf(write), value, key, seen, missed: Math.min(missed, violatedAt), isCertain: true };
 }
 
+/** Finds the write whose value a failed check or assertion names. */
 function namedByCheck(event: number, history: History): LostWrite | undefined {
   const subjects = subjectsOf(history, event);
   const missed = history.time[event]!;
@@ -54,21 +55,21 @@ function namedByCheck(event: number, history: History): LostWrite | undefined {
   if (write === undefined)
     return subjects[0] === undefined ? undefined : { value: subjects[0], missed, isCertain: false };
   const value = longest(scalarsIn([write.key, write.asked]).filter((part) => subjects.includes(part)))!;
-  // The node of a recorded operation is the client's own host.
-  return { operation: located(write).operation, value, missed, isCertain: false };
+  // Omit the node: for an operation from `record`, it is the client's own host and not the server.
+  return { operation: originOf(write).operation, value, missed, isCertain: false };
 }
 
-/** An acknowledged append among the transactions of a counterexample that the last reads of its list lack. */
+/** Finds an acknowledged append, among the transactions of a counterexample, that is missing from the last reads of its list. */
 function lostAppend(rows: readonly ProofRow[], history: History): LostWrite | undefined {
   for (const write of rows.filter(({ f, outcome }) => f === 'txn' && outcome === 'ok'))
     for (const [f, key, element] of microOperations(write.asked)) {
       if (f !== 'append') continue;
       const value = String(element);
-      const { seen, missed } = sightings(history, write, value, (read) => {
+      const { seen, missed } = findReads(history, write, value, (read) => {
         const list = microOperations(read.answered).findLast((micro) => micro[0] === 'r' && micro[1] === key);
         return list && ((list[2] ?? []) as readonly unknown[]);
       });
-      if (missed !== undefined) return { ...located(write), value, key, seen, missed, isCertain: false };
+      if (missed !== undefined) return { ...originOf(write), value, key, seen, missed, isCertain: false };
     }
   return undefined;
 }
@@ -77,8 +78,11 @@ function microOperations(value: unknown): readonly (readonly [f: string, key: Ke
   return Array.isArray(value) ? value.filter(Array.isArray).map(([f, key, part]) => [f, key, part]) : [];
 }
 
-/** The last read that returned a value, and the first read after it that did not. `elementsOf` is undefined for other operations. */
-function sightings(
+/**
+ * Finds the last read that returned a value (`seen`), and the first later read that did not (`missed`). `elementsOf` returns the
+ * elements that a read returned, or undefined if the operation is not a relevant read.
+ */
+function findReads(
   history: History,
   write: ProofRow,
   value: string,
@@ -97,7 +101,7 @@ function sightings(
   return missed === undefined ? {} : { missed };
 }
 
-function located({ node, start, end = start }: ProofRow): Pick<LostWrite, 'node' | 'operation'> {
+function originOf({ node, start, end = start }: ProofRow): Pick<LostWrite, 'node' | 'operation'> {
   return { node, operation: { start, end } };
 }
 

@@ -1,6 +1,6 @@
 import { readablePart } from '../core/text/readable-part.ts';
 
-/** Names a message after its type or its first words; empty if it has neither. */
+/** Names a message after its type or its first words. Returns '' if it has neither. */
 export function messageName(content: unknown): string {
   if (typeof content === 'string') return textName(content);
   if (typeof content !== 'object' || content === null || ArrayBuffer.isView(content)) return '';
@@ -16,9 +16,9 @@ export function messageName(content: unknown): string {
   return '';
 }
 
-const LONGEST = 24;
+const MAX_NAME_LENGTH = 24;
 
-/** The name of a packet by its first bytes, given in Latin-1. Binary packets share one name. */
+/** Names a packet after its first bytes, which are given in Latin-1. All binary packets get the same name. */
 function packetName(data: string): string {
   const text = /^[ -~]*HTTP\/\d/.test(data) ? data : readablePart(Buffer.from(data, 'latin1'));
   return text === null ? 'binary data' : textName(text);
@@ -31,7 +31,7 @@ function textName(text: string): string {
   const words = request ?? status ?? (/^\*\d+$/.test(line) ? redisCommand(text) : line);
   // Remove control characters.
   const plain = words.replace(/[^\x20-\uffff]+/g, ' ').trim();
-  return plain.length > LONGEST ? `${plain.slice(0, LONGEST - 1)}…` : plain;
+  return plain.length > MAX_NAME_LENGTH ? `${plain.slice(0, MAX_NAME_LENGTH - 1)}…` : plain;
 }
 
 /** Decodes a Redis command: `*3\r\n$3\r\nSET\r\n$1\r\nx\r\n$1\r\n1\r\n` gives `SET x 1`. */

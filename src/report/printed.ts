@@ -6,23 +6,24 @@ import { SECOND } from '../core/world/nanos.ts';
 import { table } from './layout.ts';
 import type { Style } from './style.ts';
 
-/** Formats at most `most` lines of program output, with time and host. `rest` says how to see the remaining lines. */
+/** Formats at most `maxLines` lines of program output, with time and host. `howToSeeRest` says how to see the remaining lines. */
 export function printedText(
   { lines, more }: Printed,
-  most: number,
-  rest: string,
+  maxLines: number,
+  howToSeeRest: string,
   { paint }: Pick<Style, 'paint'>,
 ): string {
   const rows = lines
-    .slice(0, most)
+    .slice(0, maxLines)
     .map(({ host, at, text }) => [
       paint.dim((at / SECOND).toFixed(3)),
       paint.dim(host),
       withSourcePaths(stripVTControlCharacters(text)),
     ]);
-  const left = more + lines.length - rows.length;
-  const last = left === 0 ? '' : `\n  ${paint.dim(`and ${counted(left, 'more line')}: ${rest}`)}`;
-  return `${table(rows, '  ')}${last}`;
+  const omitted = more + lines.length - rows.length;
+  const footer =
+    omitted === 0 ? '' : `\n  ${paint.dim(`and ${counted(omitted, 'more line')}: ${howToSeeRest}`)}`;
+  return `${table(rows, '  ')}${footer}`;
 }
 
 /** A source location in the project, as in a stack trace of Node.js or Python. */

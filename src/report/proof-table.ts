@@ -14,14 +14,14 @@ const MIN_OPERATION_WIDTH = 20;
 /** Spaces between two columns of a table. */
 const GAP = 2;
 
-/** The most operations shown of a counterexample. The last ones are kept, since the violation is at the end. */
+/** The maximum number of operations shown of a counterexample. The last operations are kept, since the violation is at the end. */
 const MAX_ROWS = 24;
 
-/** The operations of a counterexample, one per line, earliest first. */
+/** Formats the operations of a counterexample as a table, earliest first. */
 export function proofTable(proof: Proof, { paint, width }: Style, indent: string): string {
   const { lines, left } = proofLines(proof);
   const text = table(
-    fitted(withRoom(lines, width - indent.length), width - indent.length).map((line, i) =>
+    fitted(dropColumnsToFit(lines, width - indent.length), width - indent.length).map((line, i) =>
       i === 0 ? line.map((name) => paint.dim(name)) : line,
     ),
     indent,
@@ -29,7 +29,7 @@ export function proofTable(proof: Proof, { paint, width }: Style, indent: string
   return left === 0 ? text : `${indent}${paint.dim(earlier(left))}\n${text}`;
 }
 
-/** The cells of the table, header row first. `left`: how many earlier operations are omitted. */
+/** Returns the cells of the table, header row first. `left` is the number of earlier operations that are omitted. */
 export function proofLines({ operations: all, untimed, key }: Proof): {
   readonly lines: readonly string[][];
   readonly left: number;
@@ -57,19 +57,19 @@ export function proofLines({ operations: all, untimed, key }: Proof): {
 }
 
 /** The line that replaces the omitted operations of a long counterexample. */
-export function earlier(left: number): string {
-  return `${grouped(left)} earlier operations, and then`;
+export function earlier(omitted: number): string {
+  return `${grouped(omitted)} earlier operations, and then`;
 }
 
 /** Drops the node and process columns if the terminal is too narrow for the operations. The message names both anyway. */
-function withRoom(lines: readonly string[][], width: number): readonly string[][] {
+function dropColumnsToFit(lines: readonly string[][], width: number): readonly string[][] {
   const room = roomFor(lines, width);
   const longest = Math.max(...lines.map((line) => widthOf(line.at(-2)!)));
   const [header] = lines;
-  const spare = ['node', 'process'].map((name) => header!.indexOf(name)).find((column) => column >= 0);
-  if (room >= Math.min(longest, MIN_OPERATION_WIDTH) || spare === undefined) return lines;
-  return withRoom(
-    lines.map((line) => line.toSpliced(spare, 1)),
+  const droppable = ['node', 'process'].map((name) => header!.indexOf(name)).find((column) => column >= 0);
+  if (room >= Math.min(longest, MIN_OPERATION_WIDTH) || droppable === undefined) return lines;
+  return dropColumnsToFit(
+    lines.map((line) => line.toSpliced(droppable, 1)),
     width,
   );
 }
@@ -81,7 +81,7 @@ function roomFor(lines: readonly string[][], width: number): number {
   return width - others - Math.min(LONGEST_ANSWER, widths.at(-1)!) - GAP;
 }
 
-/** Lines whose last two columns, operation and answer, are cut so that all fit. */
+/** Truncates the last two columns, operation and answer, so that every line fits `width`. */
 function fitted(lines: readonly string[][], width: number): string[][] {
   const room = roomFor(lines, width);
   return lines.map((line) => [
@@ -114,14 +114,14 @@ function timeScale(rows: readonly ProofRow[], untimed: boolean): TimeScale {
   return { name: 'time (s)', show: (t) => (t / 1e9).toFixed(decimals) };
 }
 
-/** Formats an invocation: `write x0 7`, `txn append x 1, r y`. A transaction is reduced to its accesses to `about`, if any. */
-export function askedOf({ f, key, asked: value, answered, outcome }: ProofRow, about?: Key): string {
+/** Formats an invocation: `write x0 7`, `txn append x 1, r y`. A transaction is reduced to its accesses to `focusKey`, if it has any. */
+export function askedOf({ f, key, asked: value, answered, outcome }: ProofRow, focusKey?: Key): string {
   if (isTransaction(value)) {
-    const done = isTransaction(answered) && outcome === 'ok' ? answered : value;
-    const concerned = done.filter(([, object]) => object === about);
-    return concerned.length === 0 || concerned.length === done.length
-      ? `${f} ${transaction(done)}`
-      : `${f} ${transaction(concerned)}, ...`;
+    const microOps = isTransaction(answered) && outcome === 'ok' ? answered : value;
+    const relevant = microOps.filter(([, object]) => object === focusKey);
+    return relevant.length === 0 || relevant.length === microOps.length
+      ? `${f} ${transaction(microOps)}`
+      : `${f} ${transaction(relevant)}, ...`;
   }
   const parts = [f];
   if (key !== undefined) parts.push(String(key));
@@ -151,9 +151,9 @@ function isPresent(value: unknown): boolean {
   return value !== null && value !== undefined;
 }
 
-type Micro = readonly [f: string, key: unknown, value?: unknown];
+type MicroOperation = readonly [f: string, key: unknown, value?: unknown];
 
-function isTransaction(value: unknown): value is readonly Micro[] {
+function isTransaction(value: unknown): value is readonly MicroOperation[] {
   return (
     Array.isArray(value) &&
     value.length > 0 &&
@@ -161,7 +161,7 @@ function isTransaction(value: unknown): value is readonly Micro[] {
   );
 }
 
-function transaction(micros: readonly Micro[]): string {
+function transaction(micros: readonly MicroOperation[]): string {
   return micros.map(([f, key, value]) => microOperation(f, key, value)).join(', ');
 }
 

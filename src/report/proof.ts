@@ -26,17 +26,17 @@ export interface Proof {
   readonly operations: readonly ProofRow[];
   /** Whether the times are no more than the indices of the events. */
   readonly untimed: boolean;
-  /** The faults that most likely caused the anomaly, in the order of time. */
+  /** The faults that most likely caused the anomaly, in time order. */
   readonly faults: readonly ProofFault[];
   /** The number of further faults in the same period. */
   readonly moreFaults: number;
-  /** Describes that period, unless it is the duration of the operations. */
+  /** The heading for `faults`. Absent if they are simply the faults that were active during the operations. */
   readonly faultsTitle?: string | undefined;
 }
 
 const MAX_FAULTS = 4;
 
-/** Builds the counterexample of an anomaly. `spans`: the faults of the history. */
+/** Builds the counterexample of an anomaly. `spans` are all faults of the history. */
 export function proofOf(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): Proof {
   const { spans: relevant, title, likely = MAX_FAULTS } = relevantFaults(anomaly, history, spans);
   const shown = relevant.slice(0, Math.min(likely, MAX_FAULTS)).sort((a, b) => a.from - b.from);
@@ -64,7 +64,7 @@ function proofFault({ kind, from, begin, end }: FaultSpan, history: History): Pr
   };
 }
 
-/** The outcome of a power loss that struck some system calls after its invocation. */
+/** Finds the outcome of a delayed power loss (`afterCalls`), which the history records in a later event. */
 function lateLoss(history: History, invocation: number): unknown {
   const { node } = history.value(invocation) as { readonly node?: string };
   for (let i = invocation; i < history.length; i++)
@@ -72,7 +72,7 @@ function lateLoss(history: History, invocation: number): unknown {
   return null;
 }
 
-/** The files and bytes that the outcome of a fault names. Histories of other tools may have anything there. */
+/** Extracts the damaged files and byte ranges from the outcome of a fault. In histories of other tools, the outcome may have any shape. */
 function damageIn(outcome: unknown): FileRanges[] {
   if (Array.isArray(outcome)) return outcome.flatMap(damageIn);
   const { lost, file, ranges } = (outcome ?? {}) as Readonly<Record<string, unknown>>;

@@ -9,11 +9,11 @@ import { eventOf } from './violation-time.ts';
 
 /** The faults that may have caused a violation. */
 export interface RelevantFaults {
-  /** The most likely cause first. */
+  /** The faults, ordered with the most likely cause first. */
   readonly spans: readonly FaultSpan[];
-  /** Which faults these are, if they are not simply those that were active during the counterexample. */
+  /** A heading that says how the faults were selected. Absent if they are simply the faults that were active during the counterexample. */
   readonly title?: string;
-  /** How many of them are worth showing; default: all. */
+  /** How many of the faults are worth showing. Default: all. */
   readonly likely?: number;
 }
 
@@ -43,7 +43,7 @@ export function relevantFaults(
   if (lost?.operation !== undefined) {
     const between = afterWrite(lost, lost.operation.start, history, spans);
     const missedBy = event === undefined ? 'the first read that missed it' : 'the check';
-    // A lost update is a conflict between writes, so the faults before the second write matter too.
+    // A lost update is a conflict between writes, so it is not treated as a loss: the faults before the second write matter too.
     const isLoss = lost.isCertain && anomaly.kind !== 'lost-update' && between.spans.length > 0;
     if (isLoss || between.spans.some(({ kind }) => destroysData(kind)))
       return { ...between, title: `faults between the write and ${missedBy}` };
@@ -54,9 +54,12 @@ export function relevantFaults(
 }
 
 /**
- * The faults that were active during the operations, the latest of each kind first. Damage outlasts its fault, so any other kind adds its latest
- * earlier fault on the network or on a node involved; if no fault was active, on any node. If only final reads reveal the violation, the next fault
- * that destroyed data is a suspect too.
+ * Selects the faults around the operations of a counterexample, in this order:
+ * 1. For each kind, the latest fault that was active during the operations. Damage outlasts its fault, so a kind without an active
+ * fault contributes its latest earlier fault on the network or on an involved node.
+ * 2. If no fault was active, the latest earlier fault of each kind on any node.
+ * 3. If only final reads reveal the violation, the next fault that destroyed data.
+ * 4. The remaining active faults.
  */
 function aroundOperations(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): RelevantFaults {
   const rowsOf = (events: readonly number[]) =>
@@ -65,7 +68,7 @@ function aroundOperations(anomaly: Anomaly, history: History, spans: readonly Fa
   if (rows.length === 0) return { spans: [] };
   const endOf = (all: typeof rows) => Math.max(...all.map((row) => row.end ?? row.start));
   const [begin, end] = [Math.min(...rows.map(({ start }) => start)), endOf(rows)];
-  const revealed = endOf(rowsOf(anomaly.ops));
+  const revealedAt = endOf(rowsOf(anomaly.ops));
   const nodes = new Set(rows.map(({ node }) => node));
   const isInvolved = ({ node }: FaultSpan) => node === undefined || nodes.has(node);
 
@@ -73,7 +76,7 @@ function aroundOperations(anomaly: Anomaly, history: History, spans: readonly Fa
   const effective = spans.filter((span) => hadEffect(span, history));
   const earlier = effective.filter((span) => span.end < begin).reverse();
   const later = effective.filter(
-    (span) => span.begin > end && span.begin < revealed && destroysData(span.kind),
+    (span) => span.begin > end && span.begin < revealedAt && destroysData(span.kind),
   );
   const next = later.find(isInvolved) ?? later[0];
   const suspects = new Set([
@@ -82,8 +85,8 @@ function aroundOperations(anomaly: Anomaly, history: History, spans: readonly Fa
     ...(next === undefined ? [] : [next]),
     ...active,
   ]);
-  const isPlain = end === revealed && [...suspects].every((span, i) => span === active[i]);
-  return { spans: [...suspects], ...(!isPlain && { title: 'most relevant faults' }) };
+  const areJustActive = end === revealedAt && [...suspects].every((span, i) => span === active[i]);
+  return { spans: [...suspects], ...(!areJustActive && { title: 'most relevant faults' }) };
 }
 
 function firstOfEachKind(spans: readonly FaultSpan[]): FaultSpan[] {
@@ -97,9 +100,12 @@ function activeIn(spans: readonly FaultSpan[], from: Nanos, to: Nanos): FaultSpa
 }
 
 /**
- * A write is most vulnerable at first, before it is synced and replicated, so earlier faults rank higher. Among them, a fault that was active
- * during the write or destroys data comes first, and on the node that took the write before any other. A repetition of the same
- * destructive fault finds nothing left to destroy.
+ * Ranks the faults between a write and the read that missed it. The scores are:
+ * - 5: the first destructive fault on the node that took the write; 4: the first on any other node.
+ * - 3: another kind of fault that was active during the write; 1 if it began later.
+ * - 2: a further destructive fault of a different kind on a node; 0 if it repeats the kind, since nothing is left to destroy.
+ * - 0: any fault that ended before the value was last read.
+ * Among equal scores, earlier faults come first, because a write is most vulnerable before it is synced and replicated.
  */
 function afterWrite(
   lost: LostWrite,
@@ -110,19 +116,23 @@ function afterWrite(
   const { seen = start, missed, node } = lost;
   const acknowledged = lost.operation?.end ?? start;
   const active = activeIn(spans, start, missed).filter((span) => hadEffect(span, history));
-  const firstOn = (span: FaultSpan) =>
+  const firstDestructiveOnNode = (span: FaultSpan) =>
     active.find((other) => destroysData(other.kind) && other.node === span.node && other.end >= seen);
   const score = (span: FaultSpan) => {
     if (span.end < seen) return 0;
     if (!destroysData(span.kind)) return span.begin <= acknowledged ? 3 : 1;
-    if (firstOn(span) !== span) return span.kind === firstOn(span)?.kind ? 0 : 2;
+    if (firstDestructiveOnNode(span) !== span)
+      return span.kind === firstDestructiveOnNode(span)?.kind ? 0 : 2;
     return span.node === node ? 5 : 4;
   };
   const likely = active.filter((span) => score(span) > 0).length;
   return { spans: ranked(active, score), ...(likely > 0 && { likely }) };
 }
 
-/** The faults since an invariant last held, or else all earlier faults: those on the node of a crash first, then the latest of each kind. */
+/**
+ * Selects the faults since an invariant last held or, if there were none, all earlier faults. The latest fault of each kind on each
+ * node ranks higher, and highest if it hit the node of the event.
+ */
 function beforeEvent(
   event: number,
   since: Nanos,
@@ -141,13 +151,13 @@ function beforeEvent(
   );
 }
 
-/** Highest score first; equal scores keep their order. */
+/** Sorts faults by descending score. Equal scores keep their order. */
 function ranked(spans: readonly FaultSpan[], score: (span: FaultSpan) => number): FaultSpan[] {
   const scores = new Map(spans.map((span) => [span, score(span)]));
   return spans.toSorted((a, b) => scores.get(b)! - scores.get(a)!);
 }
 
 function hadEffect({ from }: FaultSpan, history: History): boolean {
-  const done = history.pair[from]!;
-  return done < 0 || history.value(done) !== 'was dead';
+  const completion = history.pair[from]!;
+  return completion < 0 || history.value(completion) !== 'was dead';
 }

@@ -4,36 +4,36 @@ import type { Seed } from '../core/world/random.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from './blind-spots.ts';
 import { harmless } from './harmless.ts';
 
-/** Aggregates the blind spots of one test in a test runner, where each seed is a test of its own, and prints them once. */
+/** Aggregates the blind spots of all seeds of a test, and prints them once. It is for test runners, where each seed is a separate test. */
 export class SeedsOfTest {
   private readonly name: string;
   private spots = new BlindSpots<Seed>();
-  private left: number;
+  private remainingSeeds: number;
 
   constructor(name: string, seeds: number) {
     this.name = name;
-    this.left = seeds;
+    this.remainingSeeds = seeds;
   }
 
   /**
-   * Adds the verdicts of a seed, and prints the blind spots after the last one. Returns the verdict that strict mode then adds for the invariants
-   * and goals that no seed reached.
+   * Adds the verdicts of a seed, and prints the blind spots after the last seed. In strict mode, the last call returns extra
+   * verdicts for the invariants and goals that no seed reached.
    */
   add(seed: Seed, verdicts: readonly Verdict[], { strict, accept }: Strictness): Verdict[] {
     this.spots.add(evidenceOf(verdicts), seed);
-    if (--this.left > 0) return [];
+    if (--this.remainingSeeds > 0) return [];
     const { unreached } = this.spots;
     this.print();
     return strict && verdicts.every(({ valid }) => valid === true) ? strictVerdicts(unreached, accept) : [];
   }
 
-  /** Prints the blind spots that have not been printed. Call it at the end too, because a filter may leave out seeds. */
+  /** Prints the blind spots that have not been printed yet. Also call it after all tests, because a test filter may skip some seeds. */
   readonly print = (): void => {
     const lines = this.spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
     const remarks = remarkLines(this.spots).map((line) => `${this.name}: ${line}`);
-    const all = [...(lines.length > 0 ? [`${this.name}: ${BLIND_SPOTS}`] : []), ...lines, ...remarks];
+    const output = [...(lines.length > 0 ? [`${this.name}: ${BLIND_SPOTS}`] : []), ...lines, ...remarks];
     this.spots = new BlindSpots();
     // Bypass `console`, whose output reporters may hide for passing tests.
-    if (all.length > 0) process.stderr.write(`${harmless(all.join('\n'))}\n`);
+    if (output.length > 0) process.stderr.write(`${harmless(output.join('\n'))}\n`);
   };
 }

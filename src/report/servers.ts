@@ -1,9 +1,9 @@
 import type { Servers } from '../core/spec/outcome.ts';
 
 /** Lists the distinct servers of some runs: `db: PostgreSQL 15.18`. Undefined if there were none. */
-export function serversText(all: readonly (Servers | undefined)[]): string | undefined {
-  const each = all.flatMap((servers = {}) =>
-    Object.entries(servers).map(([host, what]) => `${host}: ${what}`),
+export function serversText(runs: readonly (Servers | undefined)[]): string | undefined {
+  const entries = runs.flatMap((servers = {}) =>
+    Object.entries(servers).map(([host, server]) => `${host}: ${server}`),
   );
-  return each.length === 0 ? undefined : [...new Set(each)].join(' · ');
+  return entries.length === 0 ? undefined : [...new Set(entries)].join(' · ');
 }

@@ -1,8 +1,8 @@
 import type { ChalkInstance } from 'chalk';
 
-/** How a text report looks. */
+/** The colours and the width of a text report. */
 export interface Style {
   readonly paint: ChalkInstance;
-  /** Columns to fill. */
+  /** The line width, in columns. */
   readonly width: number;
 }

@@ -6,23 +6,23 @@ import { faultName } from './browser/format/names.ts';
 import { describeFault } from './fault-table.ts';
 import { messageName } from './message-name.ts';
 
-/** Which nodes reported being leader when, and when clocks were corrected. */
+/** Says which nodes reported being leader at a given time, and when clocks were corrected. */
 export interface Reigns {
   led(node: NodeId, time: Nanos): boolean;
-  /** When the clock of a node was next corrected. */
+  /** The time at which a node's clock was first corrected after `time`. */
   correctedAfter(node: NodeId, time: Nanos): Nanos | undefined;
 }
 
-/** Describes a random event in a sentence, without its time: `the network cut n5, the leader, off`. */
+/** Describes the event that made a failure inevitable, without its time: `the network cut n5, the leader, off`. */
 export function turnText(happening: Happening, reigns: Reigns): string {
-  const named = (node: NodeId) => (reigns.led(node, happening.time) ? `${node}, the leader,` : node);
+  const nodeText = (node: NodeId) => (reigns.led(node, happening.time) ? `${node}, the leader,` : node);
   switch (happening.what) {
     case 'fault': {
       const { fault, time } = happening;
-      // Correcting a fast clock makes it jump backwards, which is often the real cause.
-      const back =
+      // Mention when a fast clock was corrected: the correction makes it jump backwards, which is often the real cause.
+      const correctedAt =
         fault.kind === 'clock/step' && fault.by > 0 ? reigns.correctedAfter(fault.node, time) : undefined;
-      return `${faultText(fault, named)}${back === undefined ? '' : `, and set back at ${inSeconds(back)}`}`;
+      return `${faultText(fault, nodeText)}${correctedAt === undefined ? '' : `, and set back at ${inSeconds(correctedAt)}`}`;
     }
     case 'sent':
       return messageText(happening);
@@ -33,20 +33,20 @@ export function turnText(happening: Happening, reigns: Reigns): string {
 
 function messageText({ time, from, to, arrives, content }: Extract<Happening, { what: 'sent' }>): string {
   const name = messageName(content);
-  const message = `${name === '' ? 'a message' : `the message "${name}"`} from ${endName(from)} to ${endName(to)}`;
+  const message = `${name === '' ? 'a message' : `the message "${name}"`} from ${endpointName(from)} to ${endpointName(to)}`;
   if (arrives === null) return `the network lost ${message}`;
   return `${message} was sent, and took ${formatTime(arrives - time)}`;
 }
 
-function endName(end: Endpoint): string {
-  return typeof end === 'number' ? `client ${end}` : end;
+function endpointName(endpoint: Endpoint): string {
+  return typeof endpoint === 'number' ? `client ${endpoint}` : endpoint;
 }
 
-function faultText(fault: Fault, named: (node: NodeId) => string): string {
+function faultText(fault: Fault, nodeText: (node: NodeId) => string): string {
   switch (fault.kind) {
     case 'network/cut': {
-      const alone = isolatedNode(fault.grudge);
-      if (alone !== undefined) return `the network cut ${named(alone)} off`;
+      const isolated = isolatedNode(fault.grudge);
+      if (isolated !== undefined) return `the network cut ${nodeText(isolated)} off`;
       return `the network was cut: ${describeFault({ kind: fault.kind, value: fault })}`;
     }
     case 'network/shape': {
@@ -55,14 +55,14 @@ function faultText(fault: Fault, named: (node: NodeId) => string): string {
       return `links between ${nodes} became slow or lossy: ${policy.replace(/^policy \{(.*)\}$/, '$1')}`;
     }
     case 'process/kill':
-      return `${named(fault.node)} was killed`;
+      return `${nodeText(fault.node)} was killed`;
     case 'process/pause':
-      return `${named(fault.node)} was paused`;
+      return `${nodeText(fault.node)} was paused`;
     case 'disk/lose-unsynced':
-      return `${named(fault.node)} lost power and its unsynced data`;
+      return `${nodeText(fault.node)} lost power and its unsynced data`;
     case 'clock/step': {
       const { node, by } = fault;
-      return `the clock of ${named(node)} was set ${by < 0 ? 'back' : 'forward'} by ${formatTime(Math.abs(by))}`;
+      return `the clock of ${nodeText(node)} was set ${by < 0 ? 'back' : 'forward'} by ${formatTime(Math.abs(by))}`;
     }
     default: {
       const { kind, ...value } = fault;

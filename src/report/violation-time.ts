@@ -3,14 +3,17 @@ import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Nanos } from '../core/world/nanos.ts';
 
-/** The event that is the violation itself: a crash, a failed assertion or a failed invariant. Undefined if operations prove the violation. */
+/**
+ * Returns the event that is the violation itself: a crash, a failed assertion or a failed invariant. Returns undefined if the
+ * violation is shown by operations.
+ */
 export function eventOf({ ops }: Pick<Anomaly, 'ops'>, history: History): number | undefined {
   return ops.findLast((i) => history.process[i] === NEMESIS && history.pair[i]! < 0);
 }
 
 /**
- * The time of a violation, for every command and report: that of its event, or else the end of the last operation of its counterexample.
- * A violation without either has the time at which the run ended.
+ * The time of a violation, as every command and report uses it: the time of its event (`eventOf`), or else the end of the last
+ * operation of its counterexample. A violation with neither is dated at the end of the run.
  */
 export function violationTime(anomaly: Pick<Anomaly, 'ops'>, history: History): Nanos {
   const event = eventOf(anomaly, history);

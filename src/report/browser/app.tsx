@@ -10,7 +10,7 @@ import { States } from './states.tsx';
 import { useCopied } from './story/command.tsx';
 import { Details } from './story/details.tsx';
 import { Story } from './story/story.tsx';
-import { turnTheme } from './theme.ts';
+import { toggleTheme } from './theme.ts';
 import { player } from './view/play.ts';
 import { type Store, useView } from './view/store.ts';
 
@@ -71,16 +71,16 @@ function Header({ store }: { readonly store: Store }) {
     <header>
       <b class="brand">Momus</b>
       {store.runs.map(({ header }, i) => {
-        const [look, verdict] = VERDICTS[String(header.valid)]!;
+        const [className, verdict] = VERDICTS[String(header.valid)]!;
         const seed = header.facts.find(([name]) => name === 'seed')?.[1];
-        const about = (
+        const summary = (
           <>
             <span class="title">{header.title}</span>
             {seed !== undefined && <span class="soft">seed {seed}</span>}
-            <span class={look}>{verdict}</span>
+            <span class={className}>{verdict}</span>
           </>
         );
-        if (store.runs.length === 1) return about;
+        if (store.runs.length === 1) return summary;
         return (
           <button
             type="button"
@@ -89,7 +89,7 @@ function Header({ store }: { readonly store: Store }) {
             aria-pressed={i === side}
             onClick={() => store.open(0, i)}
           >
-            {about}
+            {summary}
           </button>
         );
       })}
@@ -102,7 +102,7 @@ function Header({ store }: { readonly store: Store }) {
       >
         {copied ? 'Copied' : 'Copy link'}
       </button>
-      <button type="button" class="plain" onClick={turnTheme} title="Light or dark (T)">
+      <button type="button" class="plain" onClick={toggleTheme} title="Light or dark (T)">
         Light / dark
       </button>
       <button type="button" class="plain" onClick={() => store.set({ help: true })} title="Keys (?)">

@@ -1,6 +1,6 @@
-/** Puts a text on the clipboard. */
+/** Copies text to the clipboard. */
 export function toClipboard(text: string): void {
-  // The Clipboard API may be unavailable to pages opened from disk.
+  // This fallback is needed because the Clipboard API may be unavailable to pages opened from disk.
   const copyWithTextarea = () => {
     const area = document.createElement('textarea');
     area.value = text;

@@ -3,10 +3,10 @@ import { type Filter, NO_FILTER } from './run/filter.ts';
 import { type Store, useView } from './view/store.ts';
 import { wholeRun } from './view/view.ts';
 
-/** The most keys that the filter offers; a list of thousands would be useless. */
+/** The maximum number of keys that the filter offers. A list of thousands would be useless. */
 const MAX_KEYS = 200;
 
-const SPOKEN = { ok: 'ok', fail: 'failed', info: 'unknown' } as const;
+const OUTCOME_LABELS = { ok: 'ok', fail: 'failed', info: 'unknown' } as const;
 
 /** Controls for the lanes: which clients are shown, the filters, and the zoom. */
 export function Controls({ store }: { readonly store: Store }) {
@@ -15,7 +15,7 @@ export function Controls({ store }: { readonly store: Store }) {
   const lanes = useView(store, (view) => view.lanes);
   const filter = useView(store, (view) => view.filter);
   const hasProof = (store.proof?.finding.ops.length ?? 0) > 0;
-  const named = (values: readonly string[]) => values.map((value) => [value, value] as const);
+  const asOptions = (values: readonly string[]) => values.map((value) => [value, value] as const);
   return (
     <div class="controls">
       {hasProof && (
@@ -33,10 +33,10 @@ export function Controls({ store }: { readonly store: Store }) {
           </button>
         </fieldset>
       )}
-      {keys.length > 1 && <Choice store={store} name="key" values={named(keys.slice(0, MAX_KEYS))} />}
+      {keys.length > 1 && <Choice store={store} name="key" values={asOptions(keys.slice(0, MAX_KEYS))} />}
       <Choice store={store} name="client" values={run.laneNames.map((name, lane) => [String(lane), name])} />
-      {nodes.length > 1 && <Choice store={store} name="node" values={named(nodes)} />}
-      <Choice store={store} name="outcome" values={OUTCOMES.map((name) => [name, SPOKEN[name]])} />
+      {nodes.length > 1 && <Choice store={store} name="node" values={asOptions(nodes)} />}
+      <Choice store={store} name="outcome" values={OUTCOMES.map((name) => [name, OUTCOME_LABELS[name]])} />
       {Object.values(filter).some((value) => value !== '') && (
         <button type="button" class="quiet" onClick={() => store.set({ filter: NO_FILTER })}>
           clear

@@ -29,12 +29,12 @@ export function Help({ store }: { readonly store: Store }) {
 function Table({ rows }: { readonly rows: readonly (readonly [string, string])[] }) {
   return (
     <dl>
-      {rows.map(([by, does]) => (
-        <div key={by}>
+      {rows.map(([input, effect]) => (
+        <div key={input}>
           <dt>
-            <kbd>{by}</kbd>
+            <kbd>{input}</kbd>
           </dt>
-          <dd>{does}</dd>
+          <dd>{effect}</dd>
         </div>
       ))}
     </dl>

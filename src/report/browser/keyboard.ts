@@ -1,4 +1,4 @@
-import { turnTheme } from './theme.ts';
+import { toggleTheme } from './theme.ts';
 import { togglePlay } from './view/play.ts';
 import type { Store } from './view/store.ts';
 import { wholeRun } from './view/view.ts';
@@ -20,19 +20,19 @@ export const KEYS: readonly (readonly [keys: string, does: string])[] = [
 /** Installs keyboard shortcuts for everything that the mouse can do. Returns a function that removes them. */
 export function keyboard(store: Store): () => void {
   const actions = actionsOn(store);
-  const press = (event: KeyboardEvent) => {
+  const onKeyDown = (event: KeyboardEvent) => {
     const { target, key } = event;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (target instanceof HTMLSelectElement || target instanceof HTMLInputElement) return;
     // Let the space bar press a focused button.
     if (key === ' ' && target instanceof HTMLButtonElement) return;
-    const act = actions[key.length === 1 ? key.toLowerCase() : key];
-    if (act === undefined) return;
+    const action = actions[key.length === 1 ? key.toLowerCase() : key];
+    if (action === undefined) return;
     event.preventDefault();
-    act();
+    action();
   };
-  addEventListener('keydown', press);
-  return () => removeEventListener('keydown', press);
+  addEventListener('keydown', onKeyDown);
+  return () => removeEventListener('keydown', onKeyDown);
 }
 
 function actionsOn(store: Store): Readonly<Record<string, () => void>> {
@@ -41,8 +41,8 @@ function actionsOn(store: Store): Readonly<Record<string, () => void>> {
   return {
     ArrowLeft: () => store.step(-1),
     ArrowRight: () => store.step(1),
-    ArrowUp: () => toOperation(store, -1),
-    ArrowDown: () => toOperation(store, 1),
+    ArrowUp: () => selectAdjacentOperation(store, -1),
+    ArrowDown: () => selectAdjacentOperation(store, 1),
     ' ': () => togglePlay(store),
     a: () => store.pan(-0.2),
     d: () => store.pan(0.2),
@@ -55,13 +55,13 @@ function actionsOn(store: Store): Readonly<Record<string, () => void>> {
     0: () => store.set({ ...wholeRun(store.run), lanes: 'all' }),
     n: () => store.open((store.view.finding + 1) % Math.max(1, store.run.header.findings.length)),
     Escape: () => store.set({ selected: null, help: false }),
-    t: turnTheme,
+    t: toggleTheme,
     '?': () => store.set({ help: !store.view.help }),
   };
 }
 
 /** Selects the next or previous operation of the counterexample, which moves the cursor to its end. */
-function toOperation(store: Store, direction: 1 | -1): void {
+function selectAdjacentOperation(store: Store, direction: 1 | -1): void {
   const { run, proof, view } = store;
   const ops = proof?.run === run ? proof.finding.ops : [];
   if (ops.length === 0) return;

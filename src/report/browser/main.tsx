@@ -3,10 +3,10 @@ import { App } from './app.tsx';
 import { setUnit } from './run/clock.ts';
 import { Run } from './run/run.ts';
 import { NewerPageError, unpack } from './run/unpack.ts';
-import { followSystem } from './theme.ts';
+import { followSystemTheme } from './theme.ts';
 import { Store } from './view/store.ts';
 
-followSystem();
+followSystemTheme();
 const root = document.querySelector('#page')!;
 try {
   performance.mark('begun');

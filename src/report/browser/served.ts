@@ -1,10 +1,10 @@
 import { toClipboard } from './clipboard.ts';
-import { followSystem } from './theme.ts';
+import { followSystemTheme } from './theme.ts';
 
 /** The refresh interval of a live page, in ms. */
 const REFRESH_INTERVAL = 2000;
 
-followSystem();
+followSystemTheme();
 document.addEventListener('click', ({ target }) => {
   const button = (target as Element).closest('.command button');
   if (button === null) return;
@@ -17,29 +17,29 @@ document.addEventListener('click', ({ target }) => {
 });
 
 const main = document.querySelector('main')!;
-const gone = document.querySelector<HTMLElement>('#gone')!;
+const offlineNotice = document.querySelector<HTMLElement>('#gone')!;
 if ('live' in main.dataset) setInterval(refresh, REFRESH_INTERVAL);
 
-/** Fetches the page again and replaces the parts that changed, except those with the focus or a text selection. */
+/** Fetches the page again and replaces the parts that changed, unless a part has the focus or a text selection. */
 async function refresh(): Promise<void> {
   if (document.hidden) return;
   try {
-    const answer = await fetch(location.href);
-    const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+    const response = await fetch(location.href);
+    const page = new DOMParser().parseFromString(await response.text(), 'text/html');
     const parts = [...page.querySelector('main')!.children];
-    const isSame = parts.length === main.children.length;
-    if (!isSame) main.replaceChildren(...parts);
+    const hasSameShape = parts.length === main.children.length;
+    if (!hasSameShape) main.replaceChildren(...parts);
     else
       for (const [i, current] of [...main.children].entries())
         if (current.outerHTML !== parts[i]!.outerHTML && !isInUse(current)) current.replaceWith(parts[i]!);
-    gone.hidden = true;
+    offlineNotice.hidden = true;
   } catch {
-    gone.hidden = false;
+    offlineNotice.hidden = false;
   }
 }
 
 function isInUse(part: Element): boolean {
   const selection = getSelection();
-  const isMarked = selection !== null && !selection.isCollapsed && part.contains(selection.anchorNode);
-  return isMarked || part.contains(document.activeElement);
+  const hasSelection = selection !== null && !selection.isCollapsed && part.contains(selection.anchorNode);
+  return hasSelection || part.contains(document.activeElement);
 }

@@ -57,23 +57,23 @@ export function States({ store }: { readonly store: Store }) {
           )}
         </output>
       </div>
-      <Held store={store} who={event?.who} />
+      <StateTable store={store} activeNode={event?.who} />
     </section>
   );
 }
 
 /** Common names of important state fields, in the order in which they are preferred. */
-const COMMON = [
+const COMMON_FIELDS = [
   ...['role', 'term', 'view', 'ballot', 'epoch', 'leader', 'primary', 'votedFor'],
   ...['commitIndex', 'commit', 'applied', 'lastIndex', 'state', 'value', 'clock', 'time'],
 ];
-const MOST = 9;
+const MAX_FIELDS = 9;
 
 /**
- * Fields in which built-in systems track their disk writes. They say little about the algorithm, so they are shown
- * only if there are no other fields.
+ * Fields in which built-in systems track their disk writes. They say little about the algorithm, so they are shown only as a last
+ * resort.
  */
-const DISK = new Set(['written', 'safe', 'syncing', 'held']);
+const DISK_FIELDS = new Set(['written', 'safe', 'syncing', 'held']);
 
 interface Field {
   readonly name: string;
@@ -81,16 +81,16 @@ interface Field {
 }
 
 /**
- * Chooses the fields to show from those that any node has at this step. In order of preference: fields that the
- * violation is about, common fields, keys of the run, and the rest. Disk fields and constant fields are shown only if
- * there are no others. `leads` is left out, because the timeline shows the leader.
+ * Chooses the fields to show, among the fields that any node has at this step. In order of preference: fields that the violation is
+ * about, common fields, keys of the run, and the rest. Disk fields and constant fields are shown only if no other field exists.
+ * `leads` is left out, because the timeline shows the leader.
  */
-function fieldsOf({ header, memory }: Run, about: readonly string[], step: number): readonly Field[] {
+function fieldsOf({ header, memory }: Run, violationKeys: readonly string[], step: number): readonly Field[] {
   const rank = ({ name, field }: Field) => {
-    if (about.includes(name)) return 0;
+    if (violationKeys.includes(name)) return 0;
     if (!memory.varies(field)) return 200;
-    if (DISK.has(name)) return 150;
-    const common = COMMON.indexOf(name);
+    if (DISK_FIELDS.has(name)) return 150;
+    const common = COMMON_FIELDS.indexOf(name);
     if (common >= 0) return 1 + common;
     return header.keys.includes(name) ? 50 : 100;
   };
@@ -100,22 +100,28 @@ function fieldsOf({ header, memory }: Run, about: readonly string[], step: numbe
       ({ name, field }) => name !== 'leads' && header.nodes.some((_, node) => memory.at(node, field, step)),
     )
     .sort((a, b) => rank(a) - rank(b) || a.field - b.field);
-  const lively = ranked.filter((one) => rank(one) < 150);
-  const chosen = (lively.length === 0 ? ranked : lively).slice(0, MOST);
+  const informative = ranked.filter((entry) => rank(entry) < 150);
+  const chosen = (informative.length === 0 ? ranked : informative).slice(0, MAX_FIELDS);
   // Keys go on the right, sorted by name.
   const isKey = ({ name }: Field) => header.keys.includes(name);
   return [
-    ...chosen.filter((one) => !isKey(one)),
+    ...chosen.filter((entry) => !isKey(entry)),
     ...chosen.filter(isKey).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
   ];
 }
 
-function Held({ store, who }: { readonly store: Store; readonly who: string | undefined }) {
+function StateTable({
+  store,
+  activeNode,
+}: {
+  readonly store: Store;
+  readonly activeNode: string | undefined;
+}) {
   const { run } = store;
   const cursor = useView(store, (view) => view.cursor);
-  const about = useView(store, () => store.proof?.finding.keys ?? []);
+  const violationKeys = useView(store, () => store.proof?.finding.keys ?? []);
   const step = stepAt(run, cursor);
-  const fields = fieldsOf(run, about, step);
+  const fields = fieldsOf(run, violationKeys, step);
   if (fields.length === 0) return null;
   return (
     <div class="held">
@@ -123,14 +129,14 @@ function Held({ store, who }: { readonly store: Store; readonly who: string | un
         <colgroup>
           <col class="names" />
           {fields.map(({ name }) => (
-            <col key={name} class={about.includes(name) ? 'wide' : ''} />
+            <col key={name} class={violationKeys.includes(name) ? 'wide' : ''} />
           ))}
         </colgroup>
         <thead>
           <tr>
             <td />
             {fields.map(({ name }) => (
-              <th key={name} scope="col" class={about.includes(name) ? 'asked' : ''} title={name}>
+              <th key={name} scope="col" class={violationKeys.includes(name) ? 'asked' : ''} title={name}>
                 {name}
               </th>
             ))}
@@ -140,10 +146,10 @@ function Held({ store, who }: { readonly store: Store; readonly who: string | un
           {run.header.nodes.map((name, node) => {
             if (!run.memory.knows(node)) return null;
             const down = run.header.downs.find(
-              ({ node: one, begin, end }) => one === node && begin <= cursor.time && end > cursor.time,
+              ({ node: entry, begin, end }) => entry === node && begin <= cursor.time && end > cursor.time,
             );
             return (
-              <tr key={name} class={who === name ? 'here' : ''}>
+              <tr key={name} class={activeNode === name ? 'here' : ''}>
                 <th scope="row" title={name}>
                   {run.nodeNames.names.get(name)}
                 </th>
@@ -152,18 +158,19 @@ function Held({ store, who }: { readonly store: Store; readonly who: string | un
                     {down.why}
                   </td>
                 ) : (
-                  fields.map(({ name: what, field }) => {
-                    const held = run.memory.at(node, field, step);
-                    const isFresh = cursor.source === SOURCE.step && held?.step === step;
-                    const isOdd = about.includes(what) && strays(run, field, step, held?.text);
-                    const leads = held?.text === 'leader';
+                  fields.map(({ name: fieldName, field }) => {
+                    const value = run.memory.at(node, field, step);
+                    const hasJustChanged = cursor.source === SOURCE.step && value?.step === step;
+                    const isOutlier =
+                      violationKeys.includes(fieldName) && differsFromMajority(run, field, step, value?.text);
+                    const leads = value?.text === 'leader';
                     return (
                       <td
-                        key={what}
-                        class={`${isFresh ? 'fresh' : ''} ${isOdd ? 'odd' : ''} ${leads ? 'leads' : ''}`}
-                        title={held?.text ?? ''}
+                        key={fieldName}
+                        class={`${hasJustChanged ? 'fresh' : ''} ${isOutlier ? 'odd' : ''} ${leads ? 'leads' : ''}`}
+                        title={value?.text ?? ''}
                       >
-                        {held?.text ?? ''}
+                        {value?.text ?? ''}
                       </td>
                     );
                   })
@@ -178,11 +185,13 @@ function Held({ store, who }: { readonly store: Store; readonly who: string | un
 }
 
 /** Whether a majority of nodes agree on a value other than `text`. */
-function strays(run: Run, field: number, step: number, text: string | undefined): boolean {
+function differsFromMajority(run: Run, field: number, step: number, text: string | undefined): boolean {
   const { nodes } = run.header;
-  const held = nodes.map((_, node) => run.memory.at(node, field, step)?.text);
-  return held.some(
+  const values = nodes.map((_, node) => run.memory.at(node, field, step)?.text);
+  return values.some(
     (other) =>
-      other !== undefined && other !== text && held.filter((one) => one === other).length * 2 > nodes.length,
+      other !== undefined &&
+      other !== text &&
+      values.filter((entry) => entry === other).length * 2 > nodes.length,
   );
 }

@@ -21,14 +21,14 @@ const OBJECTS: Readonly<Record<string, ObjectModel>> = OBJECT_MODELS;
 export function explainObjectModel(name: string): Explanation {
   const { about, implies, source, checker } = OBJECTS[name]!;
   const stronger = Object.keys(OBJECTS).filter((other) => OBJECTS[other]!.implies.includes(name));
-  const asks = checker === 'linearizable' ? '--model register' : `--checker ${checker}`;
+  const checkerFlags = checker === 'linearizable' ? '--model register' : `--checker ${checker}`;
   return {
     name,
     kind: 'consistency model of single operations',
     about,
     sections: [
       ...neighbours(stronger, implies, (other) => OBJECTS[other]!.about),
-      commands([[`momus check history.jsonl ${asks}`, 'whether a recorded history satisfies it']]),
+      commands([[`momus check history.jsonl ${checkerFlags}`, 'whether a recorded history satisfies it']]),
       { heading: 'References', blocks: [{ items: [source] }] },
     ],
   };

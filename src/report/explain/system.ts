@@ -7,7 +7,10 @@ import type { Bug, System } from '../../core/world/system.ts';
 import { MODEL_TERMS } from '../../core/world/system-model.ts';
 import type { Block, Explanation, Section } from './explanation.ts';
 
-/** Explains a system: how it works, its guarantees and system model, and its seeded bugs. `argument`: its name or file on the command line. */
+/**
+ * Explains a system: how it works, its guarantees and system model, and its seeded bugs. `argument` is the system's name or file, as
+ * given on the command line.
+ */
 export function explainSystem(system: System, argument = system.name): Explanation {
   const { name, about, lecture, how, sources, assumes, guarantees, bugs, parameters } = system;
   return {
@@ -52,23 +55,23 @@ export function explainSystem(system: System, argument = system.name): Explanati
 }
 
 function commandsFor({ name, serves, bugs, parameters, tries = [] }: System): (readonly [string, string])[] {
-  const more = tries.map(([flags, shows]) => [`momus test ${name} ${flags}`, shows] as const);
-  // A text parameter without a default may be required, so the system's own commands replace the generic ones.
+  const ownCommands = tries.map(([flags, shows]) => [`momus test ${name} ${flags}`, shows] as const);
+  // A text parameter without a default may be required, so the generic commands might not run. Show only the system's own commands.
   const mayRequireText = Object.values(parameters).some(
     ({ type, default: value }) => type === 'text' && value === '',
   );
-  if (mayRequireText && more.length > 0) return more;
-  const [, ...others] = Object.keys(serves);
+  if (mayRequireText && ownCommands.length > 0) return ownCommands;
+  const [, ...otherWorkloads] = Object.keys(serves);
   const [bug] = Object.keys(bugs);
   return [
     [`momus test ${name} --runs 20`, 'the correct algorithm under random faults'],
-    ...others.map(
+    ...otherWorkloads.map(
       (workload) => [`momus test ${name} --workload ${workload}`, `with workload ${workload}`] as const,
     ),
     ...(bug === undefined
       ? []
       : [[`momus test ${name} --bug ${bug} --runs 20`, 'with a seeded bug'] as const]),
-    ...more,
+    ...ownCommands,
   ];
 }
 

@@ -3,7 +3,7 @@ import type { Style } from '../style.ts';
 import type { Block, Explanation, Section } from './explanation.ts';
 
 /** The maximum width of the term column in a definition list. */
-const WIDEST_TERM = 30;
+const MAX_TERM_WIDTH = 30;
 
 /** Formats an explanation for the terminal. `momus` is the command with which the user invokes the program. */
 export function explanationText(explanation: Explanation, style: Style, momus: string): string {
@@ -27,22 +27,22 @@ function blockText(block: Block, style: Style, momus: string): string {
     command.replace(/^momus/, momus),
     style.paint.dim(does),
   ]);
-  const beside = table(rows, '  ');
-  const fits = beside.split('\n').every((line) => widthOf(line) <= style.width);
-  const above = ([command, does]: readonly string[]) => `${wrap(does!, style.width, '  ')}\n    ${command}`;
-  return fits ? beside : rows.map(above).join('\n');
+  const sideBySide = table(rows, '  ');
+  const fits = sideBySide.split('\n').every((line) => widthOf(line) <= style.width);
+  const stacked = ([command, does]: readonly string[]) => `${wrap(does!, style.width, '  ')}\n    ${command}`;
+  return fits ? sideBySide : rows.map(stacked).join('\n');
 }
 
 /** A definition list: each term beside its meaning, or above it if the term is too long. */
 function termList(terms: readonly (readonly [string, string])[], { paint, width }: Style): string {
-  const column = Math.min(WIDEST_TERM, Math.max(...terms.map(([term]) => term.length))) + 4;
+  const column = Math.min(MAX_TERM_WIDTH, Math.max(...terms.map(([term]) => term.length))) + 4;
   const indent = ' '.repeat(column);
   return terms
     .map(([term, meaning]) => {
       const body = wrap(meaning, width, indent);
-      const above = term.length + 4 > column;
+      const isTermAbove = term.length + 4 > column;
       const padding = ' '.repeat(Math.max(0, column - 2 - term.length));
-      return above
+      return isTermAbove
         ? `  ${paint.cyan(term)}\n${body}`
         : `  ${paint.cyan(term)}${padding}${body.slice(column)}`;
     })

@@ -12,7 +12,7 @@ import { explainBug, explainSystem } from './system.ts';
 import { explainTestFile } from './test-file.ts';
 
 /** Synonyms of some anomalies. */
-const OTHER_NAMES: Readonly<Record<string, AnomalyName>> = {
+const ANOMALY_SYNONYMS: Readonly<Record<string, AnomalyName>> = {
   'dirty-write': 'G0',
   'dirty-read': 'G1a',
   'read-skew': 'G-single-item',
@@ -22,7 +22,7 @@ const OTHER_NAMES: Readonly<Record<string, AnomalyName>> = {
   G2: 'G2-item',
 };
 
-/** Everything that can be explained, by name; a name may stand for several things. */
+/** Maps each name that `momus explain` accepts to its explanations. A name can have several meanings. */
 export type Topics = ReadonlyMap<string, readonly (() => Explanation)[]>;
 
 export function topicsOf({ systems, functionTests = {} }: Registry & Partial<TestRegistry>): Topics {
@@ -48,8 +48,8 @@ export function topicsOf({ systems, functionTests = {} }: Registry & Partial<Tes
     add(property, () => explainLiveness(property as LivenessProperty, Object.values(systems)));
   }
   for (const anomaly of Object.keys(ANOMALIES)) add(anomaly, () => explainAnomaly(anomaly as AnomalyName));
-  for (const [other, anomaly] of Object.entries(OTHER_NAMES)) {
-    if (!topics.has(other)) add(other, () => explainAnomaly(anomaly));
+  for (const [synonym, anomaly] of Object.entries(ANOMALY_SYNONYMS)) {
+    if (!topics.has(synonym)) add(synonym, () => explainAnomaly(anomaly));
   }
   return topics;
 }
@@ -86,13 +86,13 @@ function explainLiveness(
     kind: 'liveness guarantee',
     about: LIVENESS[property].about,
     sections: [
-      { blocks: [{ text: BOUNDS }] },
+      { blocks: [{ text: TIME_BOUNDS_TEXT }] },
       ...(providers.length === 0 ? [] : [{ heading: 'Provided by', blocks: [{ terms: providers }] }]),
     ],
   };
 }
 
-const BOUNDS =
+const TIME_BOUNDS_TEXT =
   'No system can guarantee progress while faults continue: in an asynchronous network, consensus need not terminate ' +
   '(Fischer, Lynch and Paterson 1985). A time bound therefore starts when the last fault ends. After healing, the workload continues ' +
   '(--recovery), the system is left idle (--settle), and final reads decide. Nothing before the bound counts as a violation.';

@@ -6,8 +6,8 @@ interface Annotated {
 }
 
 /**
- * Gives vitest's reporters the path of a failing test's HTML report, if there is one. It is not an attachment, because
- * vitest would copy an attachment into the user's project.
+ * Gives vitest's reporters the path of a failing test's HTML report, if there is one. The report is not attached, because vitest
+ * would copy an attachment into the user's project.
  */
 export async function annotateReport(context: Annotated, { report }: RunRecord): Promise<void> {
   if (report !== undefined) await context.annotate?.(report, 'report');

@@ -13,9 +13,9 @@ const ELEMENTS: Readonly<Partial<Record<CaseState, string>>> = {
   known: 'skipped',
 };
 
-/** A suite as JUnit XML, the dialect that Jenkins, GitLab and others read. */
+/** Formats a suite as JUnit XML, in the dialect that Jenkins and GitLab read. */
 export function junit(suite: Suite): string {
-  const seconds = suite.cases.reduce((sum, one) => sum + one.seconds, 0);
+  const seconds = suite.cases.reduce((sum, testCase) => sum + testCase.seconds, 0);
   const errors = countOf(suite, 'unknown') + countOf(suite, 'crashed') + countOf(suite, 'refused');
   const totals = {
     name: suite.name,
@@ -25,36 +25,36 @@ export function junit(suite: Suite): string {
     skipped: countOf(suite, 'stopped') + countOf(suite, 'known'),
     time: seconds.toFixed(3),
   };
-  const { skipped, ...all } = totals;
+  const { skipped, ...rootTotals } = totals;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites${attributes({ ...all, name: 'momus' })}>`,
+    `<testsuites${attributes({ ...rootTotals, name: 'momus' })}>`,
     `  <testsuite${attributes(totals)}>`,
-    ...suite.cases.map((one) => testcase(suite, one)),
+    ...suite.cases.map((testCase) => caseElement(suite, testCase)),
     '  </testsuite>',
     '</testsuites>',
     '',
   ].join('\n');
 }
 
-function testcase({ name }: Suite, one: SuiteCase): string {
-  const { file, state, found, kind, explanation, seconds, remarks = [] } = one;
+function caseElement({ name }: Suite, testCase: SuiteCase): string {
+  const { file, state, found, kind, explanation, seconds, remarks = [] } = testCase;
   const element = ELEMENTS[state];
-  const open = `    <testcase${attributes({ name: nameOf(one), classname: name, file, time: seconds.toFixed(3) })}`;
+  const open = `    <testcase${attributes({ name: nameOf(testCase), classname: name, file, time: seconds.toFixed(3) })}`;
   const message = nameText(found);
-  const what = element === 'skipped' ? { message } : { message, type: nameText(kind) };
-  const text = explanation === '' ? '' : xmlText(whyOf(one));
-  const lines = [...blindSpotTexts(one).map((spot) => `blind spot: ${spot}`), ...remarks].join('\n');
+  const resultAttributes = element === 'skipped' ? { message } : { message, type: nameText(kind) };
+  const text = explanation === '' ? '' : xmlText(whyOf(testCase));
+  const lines = [...blindSpotTexts(testCase).map((spot) => `blind spot: ${spot}`), ...remarks].join('\n');
   const children = [
-    ...(element === undefined ? [] : [`<${element}${attributes(what)}>${text}</${element}>`]),
+    ...(element === undefined ? [] : [`<${element}${attributes(resultAttributes)}>${text}</${element}>`]),
     ...(lines === '' ? [] : [`<system-out>${xmlText(lines)}</system-out>`]),
   ];
   if (children.length === 0) return `${open}/>`;
   return `${open}>${children.map((child) => `\n      ${child}`).join('')}\n    </testcase>`;
 }
 
-function attributes(given: Readonly<Record<string, string | number>>): string {
-  return Object.entries(given)
+function attributes(values: Readonly<Record<string, string | number>>): string {
+  return Object.entries(values)
     .map(([name, value]) => ` ${name}="${xmlText(String(value)).replaceAll('\n', '&#10;')}"`)
     .join('');
 }

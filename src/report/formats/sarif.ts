@@ -13,7 +13,7 @@ const BLIND_SPOT = 'blind-spot';
 /** The failures and blind spots of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own. */
 export function sarif({ cases }: Suite, version: string): string {
   const reported = [
-    ...cases.filter((one) => isTrouble(one) || one.finding !== undefined),
+    ...cases.filter((testCase) => isTrouble(testCase) || testCase.finding !== undefined),
     ...cases.flatMap(blindSpotsOf),
   ];
   const kinds = [...new Set(reported.map(ruleOf))];
@@ -32,42 +32,42 @@ export function sarif({ cases }: Suite, version: string): string {
             })),
           },
         },
-        // A stopped case has no findings, which must not be mistaken for a fix.
+        // Mark the invocation as unsuccessful if a case was stopped, so that its missing findings are not mistaken for a fix.
         invocations: [{ executionSuccessful: !cases.some(({ state }) => state === 'stopped') }],
-        results: reported.map((one) => resultOf(one, kinds)),
+        results: reported.map((testCase) => resultOf(testCase, kinds)),
       },
     ],
   };
   return `${JSON.stringify(log, null, 2)}\n`;
 }
 
-/** The blind spots of a case as one finding of its own. */
-function blindSpotsOf(one: SuiteCase): SuiteCase[] {
-  const { file, blindSpots, seconds } = one;
+/** Turns the blind spots of a case into one extra case, which is reported as a note. */
+function blindSpotsOf(testCase: SuiteCase): SuiteCase[] {
+  const { file, blindSpots, seconds } = testCase;
   if (blindSpots === undefined) return [];
   return [
     {
       file,
       state: 'passed',
       kind: BLIND_SPOT,
-      found: blindSpotTexts(one).join('\n'),
+      found: blindSpotTexts(testCase).join('\n'),
       explanation: '',
       seconds,
     },
   ];
 }
 
-function resultOf(one: SuiteCase, kinds: readonly string[]) {
-  const { file, state, line, column, finding } = one;
-  const rule = ruleOf(one);
+function resultOf(testCase: SuiteCase, kinds: readonly string[]) {
+  const { file, state, line, column, finding } = testCase;
+  const rule = ruleOf(testCase);
   const region = { startLine: line ?? 1, ...(column === undefined ? {} : { startColumn: column }) };
   return {
     ruleId: rule,
     ruleIndex: kinds.indexOf(rule),
     level: state === 'passed' || state === 'known' ? 'note' : state === 'unknown' ? 'warning' : 'error',
-    message: { text: messageText(whyOf(one)) },
+    message: { text: messageText(whyOf(testCase)) },
     locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region } }],
-    // The same spec with the same finding is the same alert, run after run.
+    // A stable fingerprint lets code scanning recognize the same alert from run to run.
     partialFingerprints:
       finding === undefined ? { 'momus/v1': `${file}:${rule}` } : { 'momusFinding/v1': finding.id },
     baselineState: finding?.baseline,

@@ -2,8 +2,11 @@ import { grouped } from '../../core/text/counts.ts';
 import type { Pointer } from '../judged-run.ts';
 
 /**
- * `passed`: the result was as expected. `failed`: it was not. `refused`: the file is not a runnable spec.
- * `stopped`: the user interrupted it. `known`: a finding that a known-findings file or the system's documentation accepts.
+ * The states include:
+ * - `passed`, `failed`: the result was as expected, or was not.
+ * - `refused`: the file is not a runnable spec.
+ * - `stopped`: the user interrupted the run.
+ * - `known`: a finding that a known-findings file or the system's documentation accepts.
  */
 export type CaseState = 'passed' | 'failed' | 'unknown' | 'crashed' | 'refused' | 'stopped' | 'known';
 
@@ -46,21 +49,27 @@ export interface Suite {
 }
 
 /**
- * The text that other tools show for a failing case: the explanation, then the pointers. If it exceeds `most`
- * characters, the explanation is truncated, since the replay command prints all of it.
+ * The text that other tools show for a failing case: the explanation, then the pointers. If it exceeds `maxLength` characters, the
+ * explanation is truncated, since the replay command prints all of it.
  */
-export function whyOf({ found, explanation, look = [] }: SuiteCase, most = Number.POSITIVE_INFINITY): string {
+export function whyOf(
+  { found, explanation, look = [] }: SuiteCase,
+  maxLength = Number.POSITIVE_INFINITY,
+): string {
   const why = explanation === '' ? found : explanation;
   const pointers = look.map(([name, what]) => `\n${name}  ${what}`).join('');
-  const after = pointers === '' ? '' : `\n${pointers}`;
-  if (why.length + after.length <= most) return why + after;
-  const rest = `\n... ${grouped(why.length)} characters in all`;
-  return `${why.slice(0, Math.max(0, most - after.length - rest.length))}${rest}${after}`.slice(0, most);
+  const suffix = pointers === '' ? '' : `\n${pointers}`;
+  if (why.length + suffix.length <= maxLength) return why + suffix;
+  const truncationNote = `\n... ${grouped(why.length)} characters in all`;
+  return `${why.slice(0, Math.max(0, maxLength - suffix.length - truncationNote.length))}${truncationNote}${suffix}`.slice(
+    0,
+    maxLength,
+  );
 }
 
 /** How many cases are in this state. */
 export function countOf({ cases }: Suite, state: CaseState): number {
-  return cases.filter((one) => one.state === state).length;
+  return cases.filter((testCase) => testCase.state === state).length;
 }
 
 /** Whether a case counts as a failure. */

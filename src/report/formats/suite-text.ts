@@ -20,7 +20,7 @@ export function caseLine({ file, state, found }: SuiteCase, column: number, { pa
   return `${colour(MARKS[state])} ${padded(file, column)}  ${what}`;
 }
 
-/** `12 specs: 1 failed, 1 unknown, 10 passed`. */
+/** Formats the totals of a suite: `12 specs: 1 failed, 1 unknown, 10 passed`. */
 export function suiteTotals(suite: Suite, { paint }: Style): string {
   const part = (state: CaseState, colour: (text: string) => string): string[] => {
     const n = countOf(suite, state);

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { xmlText } from '../formats/xml.ts';
 
-/** The compiled scripts and styles of `src/report/browser`. */
-const BUILT = new URL('../browser/', import.meta.url);
+/** The directory with the compiled scripts and styles of `src/report/browser`. */
+const BUNDLE_DIRECTORY = new URL('../browser/', import.meta.url);
 
-/** An HTML page of Momus: `main` shows runs, and `served` shows the store. */
+/** An HTML page of Momus. The `main` page shows runs, and the `served` page lists the store for `momus serve`. */
 export interface Document {
   readonly name: 'main' | 'served';
   readonly title: string;
@@ -19,7 +19,7 @@ export interface Document {
  */
 export function document({ name, title, body }: Document): string {
   const [script, style] = ['js', 'css'].map((type) =>
-    readFileSync(new URL(`${name}.${type}`, BUILT), 'utf8'),
+    readFileSync(new URL(`${name}.${type}`, BUNDLE_DIRECTORY), 'utf8'),
   );
   const policy = [
     "default-src 'none'",

@@ -18,11 +18,14 @@ export function pageFaults(history: History, nodes: Names, end: number): Fault[]
     .sort((a, b) => a.begin - b.begin);
 }
 
-/** The intervals in which nodes were down, derived from the faults. `known`: the trace itself records process exits. */
-export function downsByFaults(faults: readonly Fault[], known: boolean): Down[] {
+/**
+ * Derives from the faults the intervals in which nodes were down. If the trace records process exits (`hasTracedExits`), only pauses
+ * are derived.
+ */
+export function downsByFaults(faults: readonly Fault[], hasTracedExits: boolean): Down[] {
   return faults.flatMap(({ kind, nodes, begin, end }) => {
     const why = faultCalled(kind)?.process ?? undefined;
-    return why === undefined || (known && why !== 'paused')
+    return why === undefined || (hasTracedExits && why !== 'paused')
       ? []
       : nodes.map((node) => ({ node, begin, end, why }));
   });

@@ -14,7 +14,7 @@ import type { Names } from './names.ts';
 import type { Operations } from './operations.ts';
 import { partsIn } from './stored-message.ts';
 
-/** The most violations per checker that a page shows; large numbers of them tend to be alike. */
+/** The maximum number of violations per checker that a page shows. Further violations tend to be alike. */
 const MAX_PER_CHECKER = 20;
 
 /** Converts the violations for the page, in the same order as in the terminal. */
@@ -45,9 +45,9 @@ function findingOf(
   growth: LogGrowth,
 ): Finding {
   const { kind, key, keys, message, parts, stack = [], edges = [], witnesses = [], entries } = anomaly;
-  const named = namedOf(anomaly, history, ofEvent);
+  const named = namedOperations(anomaly, history, ofEvent);
   const ops = named.map(({ op }) => op);
-  const edge = ({ from, to, kind: why, text }: NonNullable<Anomaly['edges']>[number]): Edge => ({
+  const toPageEdge = ({ from, to, kind: why, text }: NonNullable<Anomaly['edges']>[number]): Edge => ({
     from: ofEvent[from]!,
     to: ofEvent[to]!,
     kind: why,
@@ -57,10 +57,10 @@ function findingOf(
   // If log entries have their own times, the time at which the log was read is irrelevant.
   const logReads = logged.some(({ time }) => time !== null) ? logged.map(({ op }) => op) : [];
   const { since, values } = anomaly;
-  const itself = eventOf(anomaly, history);
-  const first = itself ?? (since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1));
+  const violationEvent = eventOf(anomaly, history);
+  const locatingEvent = violationEvent ?? (since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1));
   const { spans, title } = relevantFaults(anomaly, history, faultsOf(history).spans);
-  const node = first === undefined ? undefined : history.node(first);
+  const node = locatingEvent === undefined ? undefined : history.node(locatingEvent);
   return {
     checker: nameText(checker),
     kind: nameText(kind),
@@ -79,7 +79,7 @@ function findingOf(
       ops.includes(op),
     ),
     keys: (keys ?? (key === undefined ? [] : [key])).map(String),
-    edges: edges.map(edge).filter(({ from, to }) => ops.includes(from) && ops.includes(to)),
+    edges: edges.map(toPageEdge).filter(({ from, to }) => ops.includes(from) && ops.includes(to)),
     logged,
     stack,
     ...(since !== undefined && { since }),
@@ -88,21 +88,25 @@ function findingOf(
       suspects: { title, faults: spans.map((span) => faultsOf(history).spans.indexOf(span)) },
     }),
     event:
-      (ops.length > 0 && since === undefined && itself === undefined) || first === undefined
+      (ops.length > 0 && since === undefined && violationEvent === undefined) || locatingEvent === undefined
         ? null
-        : { node: node === undefined ? -1 : nodes.number(node), time: history.time[first]! },
+        : { node: node === undefined ? -1 : nodes.number(node), time: history.time[locatingEvent]! },
   };
 }
 
 /** An operation of a counterexample: its number in the page, one of its events, and its name (for a transaction). */
-interface Named {
+interface NamedOperation {
   readonly op: number;
   readonly event: number;
   readonly name: string;
 }
 
 /** The distinct operations of a counterexample, in order of invocation. */
-function namedOf({ ops, edges = [] }: Anomaly, history: History, ofEvent: Int32Array): Named[] {
+function namedOperations(
+  { ops, edges = [] }: Anomaly,
+  history: History,
+  ofEvent: Int32Array,
+): NamedOperation[] {
   const events = [...ops, ...edges.flatMap(({ from, to }) => [from, to])];
   const byOp = new Map<number, number>();
   for (const event of events)
@@ -112,7 +116,7 @@ function namedOf({ ops, edges = [] }: Anomaly, history: History, ofEvent: Int32A
     .map(([op, event]) => ({ op, event, name: nameOf(event, history) }));
 }
 
-/** The name of a transaction, after the event that completed it: `T51`. */
+/** Names a transaction after the number of the event that completed it: `T51`. Other operations get ''. */
 function nameOf(event: number, history: History): string {
   if (history.fName(event) !== 'txn') return '';
   const isInvocation = history.type[event] === INVOKE && history.pair[event]! >= 0;

@@ -1,6 +1,6 @@
 import { document } from './document.ts';
 
-/** The HTML page for one packed run, or for two, with the second shown below the first. */
+/** Builds the HTML page for one packed run, or for two runs that are shown one above the other. */
 export function html(title: string, runs: readonly Buffer[]): string {
   const packed = runs.map(
     (run) => `<script type="application/octet-stream" class="packed">${run.toString('base64')}</script>`,

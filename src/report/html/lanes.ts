@@ -7,27 +7,27 @@ interface Lifetime {
 }
 
 /**
- * Assigns a lane to each process. Successive processes on the same machine (or on none) share a lane, like Jepsen's 2,
- * 12, 22; concurrent ones never do. Lanes are sorted by the number of their first process.
+ * Assigns a lane to each process. Successive processes on the same machine (or on no machine) share a lane, like Jepsen's processes
+ * 2, 12 and 22. Concurrent processes never share a lane. Lanes are sorted by the number of their first process.
  */
 export function lanesOf(lifetimes: readonly Lifetime[], numbers: readonly number[]): number[] {
   const order = lifetimes.map((_, i) => i).sort((a, b) => lifetimes[a]!.begin - lifetimes[b]!.begin || a - b);
   /** The process that used each lane last. */
-  const holders: Lifetime[] = [];
-  const firsts: number[] = [];
+  const lastUsers: Lifetime[] = [];
+  const firstNumbers: number[] = [];
   const lanes = new Array<number>(lifetimes.length).fill(0);
   for (const i of order) {
     const lifetime = lifetimes[i]!;
-    const free = holders.findIndex(({ end, home }) => end <= lifetime.begin && home === lifetime.home);
-    const lane = free < 0 ? holders.length : free;
-    if (free < 0) firsts.push(numbers[i]!);
+    const freeLane = lastUsers.findIndex(({ end, home }) => end <= lifetime.begin && home === lifetime.home);
+    const lane = freeLane < 0 ? lastUsers.length : freeLane;
+    if (freeLane < 0) firstNumbers.push(numbers[i]!);
     lanes[i] = lane;
-    holders[lane] = lifetime;
+    lastUsers[lane] = lifetime;
   }
-  const places = new Array<number>(firsts.length);
-  const sorted = firsts.map((_, lane) => lane).sort((a, b) => firsts[a]! - firsts[b]!);
-  sorted.forEach((lane, place) => {
-    places[lane] = place;
+  const positions = new Array<number>(firstNumbers.length);
+  const sorted = firstNumbers.map((_, lane) => lane).sort((a, b) => firstNumbers[a]! - firstNumbers[b]!);
+  sorted.forEach((lane, position) => {
+    positions[lane] = position;
   });
-  return lanes.map((lane) => places[lane]!);
+  return lanes.map((lane) => positions[lane]!);
 }

@@ -3,7 +3,7 @@ import type { Mention } from '../browser/format/header.ts';
 import { cutMiddle } from '../layout.ts';
 
 /** The maximum width of a part, which may contain arbitrarily long names from the user. */
-const LONGEST = 10_000;
+const MAX_PART_WIDTH = 10_000;
 
 /**
  * Turns the operations mentioned in a checker's message into links. The times in `process 2's write("x0", 7) at n3
@@ -18,32 +18,32 @@ export function linkedMessage(
   atHome: boolean,
 ): (string | Mention)[] {
   const linked: (string | Mention)[] = [];
-  let isNamed = false;
+  let followsName = false;
   for (const part of parts) {
     const op = typeof part === 'string' ? undefined : opOf(part.event);
     if (typeof part === 'string' || op === undefined) {
-      const text = clients(partText(part));
+      const text = withClientWording(partText(part));
       const last = linked.at(-1);
       // Punctuation after a name belongs to its link, so that it never begins the next line.
-      const end = isNamed ? /^('s\b)?[.,:]?/.exec(text)![0] : '';
-      if (typeof last === 'object') linked.splice(-1, 1, { ...last, text: last.text + end });
-      linked.push(text.slice(end.length));
-      isNamed = false;
+      const punctuation = followsName ? /^('s\b)?[.,:]?/.exec(text)![0] : '';
+      if (typeof last === 'object') linked.splice(-1, 1, { ...last, text: last.text + punctuation });
+      linked.push(text.slice(punctuation.length));
+      followsName = false;
       continue;
     }
     const { by, text, node } = part;
-    isNamed = by === undefined;
+    followsName = by === undefined;
     const who = atHome && node !== undefined ? `${node}'s` : by;
-    if (who !== undefined) linked.push(clients(`${who} `));
-    linked.push({ op, text: cutMiddle(text, LONGEST) });
+    if (who !== undefined) linked.push(withClientWording(`${who} `));
+    linked.push({ op, text: cutMiddle(text, MAX_PART_WIDTH) });
     if (node !== undefined && !atHome) linked.push(` at ${node}`);
   }
   return linked.filter((part) => part !== '');
 }
 
 /** Replaces the checkers' word "process" with the page's word "client". */
-function clients(text: string): string {
-  return cutMiddle(text, LONGEST)
+function withClientWording(text: string): string {
+  return cutMiddle(text, MAX_PART_WIDTH)
     .replace(/\bProcess (?=\d)/g, 'Client ')
     .replace(/\bprocess (?=\d)/g, 'client ');
 }

@@ -6,14 +6,14 @@ import { LEVEL } from '../browser/format/tables.ts';
 import type { Names } from './names.ts';
 import type { Size, TraceTables } from './trace-tables.ts';
 
-/** The most entries shown per log. A counterexample needs two or three. */
+/** The maximum number of entries shown per log. A counterexample needs two or three. */
 const MAX_ENTRIES = 4;
 
 type Entry = readonly unknown[];
 
 /**
- * The entries of nodes' own logs (`log` operations) that an anomaly refers to, and when each was appended. A log is read
- * at the end of a run, long after the violation happened.
+ * Returns the entries of nodes' own logs (`log` operations) that an anomaly refers to, with the time at which each was appended. The
+ * time of the operation is no help, because a log is read at the end of a run, long after the violation.
  */
 export function loggedOf(
   entries: readonly LogEntry[],
@@ -27,21 +27,21 @@ export function loggedOf(
     const name = history.node(event);
     if (!Array.isArray(log) || name === undefined) return [];
     const node = nodes.number(name);
-    const places = entries.filter((entry) => entry.event === event).map(({ place }) => place);
-    if (places.length === 0) return [{ op, node, text: '', time: null }];
-    const read = history.time[event]!;
-    const timeOf = growth.of(node, log.length, read);
-    return places.slice(0, MAX_ENTRIES).map((i) => {
-      const { text, time } = partsOf(log[i] as Entry, read);
+    const indexes = entries.filter((entry) => entry.event === event).map(({ place }) => place);
+    if (indexes.length === 0) return [{ op, node, text: '', time: null }];
+    const readAt = history.time[event]!;
+    const timeOf = growth.of(node, log.length, readAt);
+    return indexes.slice(0, MAX_ENTRIES).map((i) => {
+      const { text, time } = partsOf(log[i] as Entry, readAt);
       return { op, node, text, time: timeOf(i) ?? time };
     });
   });
 }
 
 /** Splits an entry into its text and its time, if it contains a reading of the simulated clock. */
-function partsOf(entry: Entry, read: number): Pick<Logged, 'text' | 'time'> {
+function partsOf(entry: Entry, readAt: number): Pick<Logged, 'text' | 'time'> {
   const isReading = (part: unknown): part is number =>
-    typeof part === 'number' && part >= EPOCH && part <= EPOCH + read;
+    typeof part === 'number' && part >= EPOCH && part <= EPOCH + readAt;
   const reading = entry.find(isReading);
   const parts = entry.filter((part) => part !== null && !isReading(part));
   return {
@@ -54,43 +54,44 @@ function partsOf(entry: Entry, read: number): Pick<Logged, 'text' | 'time'> {
 export class LogGrowth {
   /** Sizes of each list, by node and field. */
   private readonly sizes = new Map<number, Map<string, Size[]>>();
-  /** When processes began, by node. */
+  /** The start times of each node's processes. */
   private readonly starts = new Map<number, number[]>();
 
   constructor({ sizes, logs }: Pick<TraceTables, 'sizes' | 'logs'>) {
     for (const size of sizes) {
-      const fields = at(this.sizes, size.node, () => new Map<string, Size[]>());
-      at(fields, size.field, () => []).push(size);
+      const fields = getOrCreate(this.sizes, size.node, () => new Map<string, Size[]>());
+      getOrCreate(fields, size.field, () => []).push(size);
     }
     for (let i = 0; i < logs.time.length; i++)
-      if (logs.level[i] === LEVEL.start) at(this.starts, logs.node[i]! - 1, () => []).push(logs.time[i]!);
+      if (logs.level[i] === LEVEL.start)
+        getOrCreate(this.starts, logs.node[i]! - 1, () => []).push(logs.time[i]!);
   }
 
   /**
-   * Returns a function from an entry's index to the time when it was appended. The log is taken to be the list that had
-   * `length` entries at the time `read`. Entries from before a crash that shortened the list get null, because it is
-   * unknown which entries were lost.
+   * Returns a function from an entry's index to the time when it was appended. The log is assumed to be the list that had `length`
+   * entries at `readAt`. Entries from before a crash that shortened the list get null, because it is unknown which entries were
+   * lost.
    */
-  of(node: number, length: number, read: number): (place: number) => number | null {
-    for (const all of this.sizes.get(node)?.values() ?? []) {
-      const sizes = all.filter(({ time }) => time <= read);
+  of(node: number, length: number, readAt: number): (place: number) => number | null {
+    for (const fieldSizes of this.sizes.get(node)?.values() ?? []) {
+      const sizes = fieldSizes.filter(({ time }) => time <= readAt);
       if (sizes.at(-1)?.size !== length) continue;
-      const shortened = this.starts.get(node)?.findLast((start) => {
+      const shortenedAt = this.starts.get(node)?.findLast((start) => {
         const before = sizes.findLast(({ time }) => time < start)?.size ?? 0;
         return (sizes.find(({ time }) => time >= start)?.size ?? before) < before;
       });
       return (place) => {
         const { time } = sizes[sizes.findLastIndex(({ size }) => size <= place) + 1]!;
-        return shortened === undefined || time > shortened ? time : null;
+        return shortenedAt === undefined || time > shortenedAt ? time : null;
       };
     }
     return () => null;
   }
 }
 
-/** Gets the value for a key, inserting a new one if there is none. */
-function at<K, V>(map: Map<K, V>, key: K, make: () => V): V {
+/** Gets the value for a key, inserting the result of `create` if the key is absent. */
+function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   let value = map.get(key);
-  if (value === undefined) map.set(key, (value = make()));
+  if (value === undefined) map.set(key, (value = create()));
   return value;
 }

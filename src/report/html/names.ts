@@ -1,4 +1,4 @@
-/** Numbers names in order of first appearance. */
+/** Assigns consecutive numbers to names, in order of first appearance. */
 export class Names<T = string> {
   private readonly numbers = new Map<T, number>();
 

@@ -2,7 +2,7 @@ import type { Finding } from '../browser/format/header.ts';
 import { type Filling, STEP } from '../browser/format/tables.ts';
 
 /** The tables of a run that may be too large for a page. */
-export interface Crowd {
+export interface LargeTables {
   readonly messages: Filling<'message'>;
   readonly steps: Filling<'step'>;
   readonly changes: Filling<'change'>;
@@ -14,38 +14,39 @@ export interface Crowd {
  * counterexample within which nothing was dropped, in ns, or null if nothing was dropped at all.
  */
 export function keepNearest(
-  crowd: Crowd,
+  tables: LargeTables,
   findings: readonly Finding[],
   operations: Filling<'op'>,
-  most: number,
-): Crowd & { readonly near: number | null } {
-  const { messages, steps, changes } = crowd;
-  if (messages.sent.length <= most && steps.time.length <= 3 * most) return { ...crowd, near: null };
+  maxMessages: number,
+): LargeTables & { readonly near: number | null } {
+  const { messages, steps, changes } = tables;
+  if (messages.sent.length <= maxMessages && steps.time.length <= 3 * maxMessages)
+    return { ...tables, near: null };
   const windows = findings.map((finding) => windowOf(finding, operations));
   const distance = (time: number) =>
     windows.length === 0
       ? time
       : Math.min(...windows.map(([begin, end]) => Math.max(0, begin - time, time - end)));
   const near = Math.min(
-    nearestOf(messages.sent.map(distance), most),
-    nearestOf(steps.time.map(distance), 3 * most),
+    nthSmallest(messages.sent.map(distance), maxMessages),
+    nthSmallest(steps.time.map(distance), 3 * maxMessages),
   );
-  const places = new Map<number, number>();
-  const keptMessages = rowsOf(messages, (i) => distance(messages.sent[i]!) <= near, places);
+  const messageIndexes = new Map<number, number>();
+  const keptMessages = filterRows(messages, (i) => distance(messages.sent[i]!) <= near, messageIndexes);
   const changed = new Set(changes.step);
-  const stepPlaces = new Map<number, number>();
-  const keptSteps = rowsOf(
+  const stepIndexes = new Map<number, number>();
+  const keptSteps = filterRows(
     steps,
     (i) => steps.kind[i] === STEP.log || changed.has(i) || distance(steps.time[i]!) <= near,
-    stepPlaces,
+    stepIndexes,
   );
   keptSteps.ref.forEach((ref, i) => {
-    if (keptSteps.kind[i] === STEP.message) keptSteps.ref[i] = (places.get(ref - 1) ?? -1) + 1;
+    if (keptSteps.kind[i] === STEP.message) keptSteps.ref[i] = (messageIndexes.get(ref - 1) ?? -1) + 1;
   });
   return {
     messages: keptMessages,
     steps: keptSteps,
-    changes: { ...changes, step: changes.step.map((step) => stepPlaces.get(step)!) },
+    changes: { ...changes, step: changes.step.map((step) => stepIndexes.get(step)!) },
     near,
   };
 }
@@ -56,29 +57,31 @@ function windowOf(
   { start, took }: Filling<'op'>,
 ): readonly [number, number] {
   if (event !== null) return [event.time, event.time];
-  const entered = logged.flatMap(({ time }) => time ?? []);
+  const logTimes = logged.flatMap(({ time }) => time ?? []);
   const core = ops.filter((op) => !witnesses.includes(op));
   return [
-    Math.min(...entered, ...core.map((op) => start[op]!)),
-    Math.max(...entered, ...core.map((op) => start[op]! + took[op]!)),
+    Math.min(...logTimes, ...core.map((op) => start[op]!)),
+    Math.max(...logTimes, ...core.map((op) => start[op]! + took[op]!)),
   ];
 }
 
-function nearestOf(distances: readonly number[], most: number): number {
-  return distances.length <= most ? Number.POSITIVE_INFINITY : Float64Array.from(distances).sort()[most - 1]!;
+function nthSmallest(distances: readonly number[], count: number): number {
+  return distances.length <= count
+    ? Number.POSITIVE_INFINITY
+    : Float64Array.from(distances).sort()[count - 1]!;
 }
 
-/** The rows of a table for which `keep` holds. Fills `places` with the new index of each kept row. */
-function rowsOf<T extends Readonly<Record<string, number[]>>>(
+/** Returns the rows of a table for which `keep` is true. Fills `newIndexes` with the new index of each kept row. */
+function filterRows<T extends Readonly<Record<string, number[]>>>(
   table: T,
   keep: (row: number) => boolean,
-  places: Map<number, number>,
+  newIndexes: Map<number, number>,
 ): T {
-  const [any] = Object.values(table);
+  const [firstColumn] = Object.values(table);
   const rows: number[] = [];
-  for (let i = 0; i < any!.length; i++) {
+  for (let i = 0; i < firstColumn!.length; i++) {
     if (!keep(i)) continue;
-    places.set(i, rows.length);
+    newIndexes.set(i, rows.length);
     rows.push(i);
   }
   return Object.fromEntries(

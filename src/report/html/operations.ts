@@ -19,7 +19,7 @@ export interface Operations {
   processOf(number: number): number;
 }
 
-/** Builds the table of operations. `atHome`: whether processes run on the nodes that their events name. */
+/** Builds the table of operations. `atHome` means that processes run on the nodes that their events name, as in function tests. */
 export function operationsOf(history: History, nodes: Names, texts: Texts, atHome: boolean): Operations {
   const table = emptyTable('op');
   const ofEvent = new Int32Array(history.length).fill(-1);
@@ -29,33 +29,33 @@ export function operationsOf(history: History, nodes: Names, texts: Texts, atHom
   const lifetimes: { begin: number; end: number; home: number }[] = [];
   for (let i = 0; i < history.length; i++) {
     const number = history.process[i]!;
-    const other = history.pair[i]!;
+    const pair = history.pair[i]!;
     const isInvocation = history.type[i] === INVOKE;
     // A completion without a recorded invocation counts as an operation of its own.
-    if (number === NEMESIS || (!isInvocation && other >= 0)) continue;
-    const last = isInvocation ? other : i;
+    if (number === NEMESIS || (!isInvocation && pair >= 0)) continue;
+    const completion = isInvocation ? pair : i;
     const begin = history.time[i]!;
-    const end = last < 0 ? Number.POSITIVE_INFINITY : history.time[last]!;
+    const end = completion < 0 ? Number.POSITIVE_INFINITY : history.time[completion]!;
     ofEvent[i] = table.start.length;
-    if (last >= 0) ofEvent[last] = table.start.length;
+    if (completion >= 0) ofEvent[completion] = table.start.length;
     const process = processes.number(number);
-    const node = history.node(last < 0 ? i : last) ?? history.node(i);
+    const node = history.node(completion < 0 ? i : completion) ?? history.node(i);
     const home = atHome && node !== undefined ? nodes.number(node) : -1;
     lifetimes[process] ??= { begin, end, home };
     lifetimes[process].end = end;
     const key = history.key(i);
     const asked = isInvocation ? history.value(i) : undefined;
-    for (const name of objectsOf(asked)) keys.number(name);
+    for (const name of transactionKeys(asked)) keys.number(name);
     table.start.push(begin);
-    table.took.push(last < 0 ? 0 : end - begin + 1);
+    table.took.push(completion < 0 ? 0 : end - begin + 1);
     table.process.push(process);
     table.node.push(node === undefined ? 0 : nodes.number(node) + 1);
     table.f.push(functions.number(history.fName(i)));
     table.key.push(key === undefined ? 0 : keys.number(String(key)) + 1);
-    table.outcome.push(last < 0 ? OUTCOMES.indexOf('info') : outcomeOf(history.type[last]!));
+    table.outcome.push(completion < 0 ? OUTCOMES.indexOf('info') : outcomeOf(history.type[completion]!));
     table.asked.push(texts.json(asked));
-    table.answered.push(last < 0 ? 0 : texts.json(essence(history.value(last))));
-    table.error.push(last < 0 ? 0 : texts.number(history.error(last) ?? ''));
+    table.answered.push(completion < 0 ? 0 : texts.json(essence(history.value(completion))));
+    table.error.push(completion < 0 ? 0 : texts.number(history.error(completion) ?? ''));
   }
   const lanes = lanesOf(lifetimes, processes.all);
   return {
@@ -77,7 +77,7 @@ function outcomeOf(type: number): number {
 }
 
 /** The keys that a transaction accesses: x and y in `[["append", "x", 1], ["r", "y", null]]`. */
-function objectsOf(value: unknown): string[] {
+function transactionKeys(value: unknown): string[] {
   if (!Array.isArray(value) || !value.every((part) => Array.isArray(part) && part.length === 3)) return [];
   return value.map(([, name]) => String(name));
 }

@@ -21,7 +21,7 @@ function printableStrings(_: string, value: unknown): unknown {
 
 export type Tables = { readonly [T in TableName]: Filling<T> };
 
-/** A run in one gzip stream: the length of the header (32 bits), the header as JSON, the columns of all tables, and all texts. */
+/** Packs a run into one gzip stream: the length of the header (32 bits), the header as JSON, the columns of all tables, and all strings. */
 export function pack(
   header: Omit<Header, 'tables' | 'texts' | 'version'>,
   tables: Tables,
@@ -37,13 +37,13 @@ export function pack(
     'plain',
   );
   const bytes = Buffer.concat(encoded);
-  const whole: Header = {
+  const fullHeader: Header = {
     ...header,
     version: PAGE_VERSION,
     tables: packed,
     texts: { rows: texts.length, lengths: lengths.length, bytes: bytes.length },
   };
-  const head = Buffer.from(JSON.stringify(whole, printableStrings));
+  const head = Buffer.from(JSON.stringify(fullHeader, printableStrings));
   const size = Buffer.alloc(4);
   size.writeUInt32LE(head.length);
   return gzipSync(Buffer.concat([size, head, ...parts, lengths, bytes]), { level: 9 });

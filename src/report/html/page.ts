@@ -20,10 +20,10 @@ import { pack } from './pack.ts';
 import { Texts } from './texts.ts';
 import { TraceTables } from './trace-tables.ts';
 
-/** The most messages in a page. If a run has more, those nearest to a counterexample are kept. */
+/** The maximum number of messages in a page. If a run has more, the messages nearest to a counterexample are kept. */
 const MAX_MESSAGES = 40_000;
 
-/** A run as a page shows it. */
+/** The data about a run that a page shows. */
 export interface Shown {
   readonly title: string;
   readonly facts: readonly Fact[];
@@ -45,7 +45,7 @@ export class PageMaker {
   private readonly nodes: Names;
   readonly trace: TraceTables;
 
-  /** `nodes`: the nodes known in advance. Others are added when the trace first names them. */
+  /** `nodes` are the nodes that are known in advance. Further nodes are added when the trace first names them. */
   constructor(nodes: readonly string[]) {
     this.nodes = new Names(nodes);
     this.trace = new TraceTables(this.nodes, this.texts);
@@ -71,10 +71,10 @@ export class PageMaker {
       MAX_MESSAGES,
     );
     const names = nodes.all;
-    const endpointIndex = (place: number) =>
-      place >= 0
-        ? place
-        : names.length + placeOf(operations.processOf(-1 - place), operations.processes.length);
+    const endpointIndex = (endpoint: number) =>
+      endpoint >= 0
+        ? endpoint
+        : names.length + processIndex(operations.processOf(-1 - endpoint), operations.processes.length);
     const messages = {
       ...near.messages,
       from: near.messages.from.map(endpointIndex),
@@ -118,8 +118,8 @@ function turnOf(why: Inevitability): Turn {
   return { time, text: sentencesOf(why), shares: why.shares };
 }
 
-/** A process's index among the endpoints after the nodes. Processes without operations share the index after the last. */
-function placeOf(process: number, processes: number): number {
+/** A process's index among the endpoints that follow the nodes. All processes without operations share one extra index at the end. */
+function processIndex(process: number, processes: number): number {
   return process < 0 ? processes : process;
 }
 

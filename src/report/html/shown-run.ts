@@ -20,7 +20,7 @@ export interface Origin {
   readonly versions: readonly Fact[];
 }
 
-/** A run of a spec as a page shows it. */
+/** Collects the data that a page shows about a run of a spec. */
 export function shownRun(resolved: ResolvedSpec, outcome: Outcome, history: History, origin: Origin): Shown {
   const { spec } = resolved;
   const name = [spec.system, ...spec.bugs].join(' with ');
@@ -64,7 +64,7 @@ function factsOf(resolved: ResolvedSpec): Fact[] {
 function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: Origin): Command[] {
   const { spec } = resolved;
   const commands: Command[] = [];
-  // A page outlives the release that wrote it, so its command names even the newest semantics.
+  // A page outlives the release that wrote it, so its command specifies `--semantics` even if that is the newest version today.
   const version =
     isSimulated(spec.world) && spec.semantics === NEWEST_SEMANTICS ? ['--semantics', spec.semantics] : [];
   if (!isChanged(spec))

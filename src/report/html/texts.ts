@@ -1,7 +1,7 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
 import { Names } from './names.ts';
 
-/** A table of interned strings. Number 0 is the empty string. */
+/** A table of interned strings. Index 0 is the empty string. */
 export class Texts extends Names {
   constructor() {
     super(['']);

@@ -11,7 +11,7 @@ import { Names } from './names.ts';
 import type { Texts } from './texts.ts';
 import { valueText, wordsOf } from './wording.ts';
 
-/** The most characters kept of a disk call and its data: enough to recognize it. */
+/** The maximum length of the description of a disk call, which is enough to recognize its data. */
 const MAX_DISK_CALL_LENGTH = 160;
 
 /** The size of a collection in a node's memory. */
@@ -22,9 +22,9 @@ export interface Size {
   readonly size: number;
 }
 
-/** Everything that happened in a simulated run besides its history, as tables. */
+/** Converts the trace of a simulated run into the tables of a page. */
 export class TraceTables {
-  /** An endpoint is a node's number, or `-1 - p` for client process p. */
+  /** In `from` and `to`, an endpoint is a node's number, or `-1 - p` for client process p. */
   readonly messages = emptyTable('message');
   readonly steps = emptyTable('step');
   readonly changes = emptyTable('change');
@@ -37,10 +37,10 @@ export class TraceTables {
   private readonly nodes: Names;
   private readonly texts: Texts;
   /** Nodes whose process is not running, and since when. */
-  private readonly ended = new Map<number, Pick<Down, 'begin' | 'why'>>();
+  private readonly downSince = new Map<number, Pick<Down, 'begin' | 'why'>>();
 
   /** The offset of each node's wall clock, ns. */
-  private readonly clocks = new Map<string, number>();
+  private readonly clockOffsets = new Map<string, number>();
   /** Whether the trace records process starts. Without them, the length of a downtime is unknown. */
   knowsStarts = false;
   /** Whether a traced program has changed a file. */
@@ -78,20 +78,20 @@ export class TraceTables {
         this.log(time, LEVEL.lost, happening.node, happeningText(happening));
         break;
       case 'started':
-        this.begin(time, happening.node);
+        this.recordStart(time, happening.node);
         this.log(time, LEVEL.start, happening.node, happeningText(happening));
         break;
       case 'killed':
-        this.end(time, happening.node, 'killed');
+        this.recordEnd(time, happening.node, 'killed');
         this.log(time, LEVEL.stop, happening.node, happeningText(happening));
         break;
       case 'stopped':
-        this.end(time, happening.node, 'stopped');
+        this.recordEnd(time, happening.node, 'stopped');
         this.log(time, LEVEL.stop, happening.node, happeningText(happening));
         break;
       case 'crashed': {
         const { node, error, at, stack } = happening;
-        this.end(time, node, 'crashed');
+        this.recordEnd(time, node, 'crashed');
         const where = at === null ? '' : ` at ${at}`;
         this.log(time, LEVEL.crash, node, [`${error}${where}`, ...stack].join('\n'));
         break;
@@ -114,7 +114,8 @@ export class TraceTables {
         this.applyClockFault(time, happening.fault);
         break;
       case 'healed':
-        for (const node of this.clocks.keys()) this.applyClockFault(time, { kind: 'clock/reset', node });
+        for (const node of this.clockOffsets.keys())
+          this.applyClockFault(time, { kind: 'clock/reset', node });
         break;
     }
   };
@@ -123,8 +124,8 @@ export class TraceTables {
     const { messages } = this;
     messages.sent.push(time);
     messages.took.push(arrives === null ? 0 : arrives - time + 1);
-    messages.from.push(this.placeOf(from));
-    messages.to.push(this.placeOf(to));
+    messages.from.push(this.endpointNumber(from));
+    messages.to.push(this.endpointNumber(to));
     messages.kind.push(this.messageKinds.number(messageName(content)));
     messages.text.push(this.texts.json(content));
     messages.fate.push(arrives === null ? FATE.lost : FATE.unmet);
@@ -133,7 +134,7 @@ export class TraceTables {
   private receive(time: Nanos, { message, to }: Extract<Happening, { what: 'received' }>): void {
     const { messages } = this;
     messages.fate[message - 1] = FATE.received;
-    // A paused process receives a message later than it arrived.
+    // Use the actual time of receipt, because a paused process receives a message later than it arrived.
     messages.took[message - 1] = time - messages.sent[message - 1]! + 1;
     if (typeof to === 'string') this.step(time, STEP.message, to, message);
   }
@@ -150,7 +151,7 @@ export class TraceTables {
   }
 
   private applyClockFault(time: Nanos, fault: Fault): void {
-    const { clocks } = this;
+    const { clockOffsets: clocks } = this;
     if (!fault.kind.startsWith('clock/') || !('node' in fault)) return;
     const before = clocks.get(fault.node) ?? 0;
     const by = 'by' in fault ? before + fault.by : fault.kind === 'clock/reset' ? 0 : before;
@@ -180,29 +181,29 @@ export class TraceTables {
     steps.ref.push(ref);
   }
 
-  private begin(time: Nanos, name: string): void {
+  private recordStart(time: Nanos, name: string): void {
     this.knowsStarts = true;
     const node = this.nodes.number(name);
-    const since = this.ended.get(node);
+    const since = this.downSince.get(node);
     if (since !== undefined) this.downs.push({ node, ...since, end: time });
-    this.ended.delete(node);
+    this.downSince.delete(node);
   }
 
-  private end(time: Nanos, node: string | undefined, why: Down['why']): void {
-    if (node !== undefined) this.ended.set(this.nodes.number(node), { begin: time, why });
+  private recordEnd(time: Nanos, node: string | undefined, why: Down['why']): void {
+    if (node !== undefined) this.downSince.set(this.nodes.number(node), { begin: time, why });
   }
 
   /** All downtimes, including those still open at the end of the run. Empty if the trace has no process starts. */
   downsUntil(end: Nanos): Down[] {
     if (!this.knowsStarts) return [];
-    return [...this.downs, ...[...this.ended].map(([node, since]) => ({ node, ...since, end }))];
+    return [...this.downs, ...[...this.downSince].map(([node, since]) => ({ node, ...since, end }))];
   }
 
   private referenceTo(node: string | undefined): number {
     return node === undefined ? 0 : this.nodes.number(node) + 1;
   }
 
-  private placeOf(end: Endpoint): number {
+  private endpointNumber(end: Endpoint): number {
     return typeof end === 'number' ? -1 - end : this.nodes.number(end);
   }
 }

@@ -1,6 +1,6 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
 
-/** The most characters kept of a value in a node's state. */
+/** The maximum displayed length of a value in a node's state. */
 const MAX_VALUE_LENGTH = 200;
 
 /** Formats a value of a node's state for reading, with strings unquoted. */
@@ -10,7 +10,7 @@ export function valueText(value: unknown): string {
   return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH)}…`;
 }
 
-/** An event of `context.trace` in words: `event election, term 3`. */
+/** Formats an event of `context.trace`: `event election, term 3`. */
 export function wordsOf(event: unknown): string {
   if (typeof event !== 'object' || event === null) return String(event);
   return Object.entries(event)

@@ -8,9 +8,9 @@ import { isSimulated } from '../../core/world/world.ts';
 
 /** Where a run is stored, and the command with which the user invokes Momus. */
 export interface Place {
-  /** The stored trail of its lost value. */
+  /** The stored trail of the value that the run lost. */
   readonly trail?: DataTrail | undefined;
-  /** `npx momus` */
+  /** The command that invokes Momus, such as `npx momus`. */
   readonly momus: string;
   readonly run?: string | undefined;
   readonly folder?: string | undefined;
@@ -46,19 +46,21 @@ export function commandsFor(
   { momus, run, folder, store, replay }: Place,
 ): Commands {
   if (replay !== undefined || run === undefined || folder === undefined) return { replay: replay ?? momus };
-  const of = (command: string) => ofRun(command, { momus, run, store });
+  const commandOnRun = (command: string) => ofRun(command, { momus, run, store });
   const isDeterministic = isSimulated(spec.world);
-  // A script applies to a single seed.
+  // Suggest more seeds only for an unscripted run, because a script applies to a single seed.
   const seeds = spec.script === undefined ? ` --runs ${runsToConfirm(spec)}` : '';
   return {
-    replay: of('replay'),
-    ...(isDeterministic ? { log: `${of('replay')} --log` } : {}),
-    ...(isDeterministic && valid === false ? { why: of('why'), shrink: of('shrink') } : {}),
+    replay: commandOnRun('replay'),
+    ...(isDeterministic ? { log: `${commandOnRun('replay')} --log` } : {}),
+    ...(isDeterministic && valid === false
+      ? { why: commandOnRun('why'), shrink: commandOnRun('shrink') }
+      : {}),
     confirm: `${momus} test --spec ${quoted(`${folder}/spec.yaml`)}${seeds}${inStore(store)}`,
   };
 }
 
-/** `momus replay raft-7 --store runs` */
+/** Builds a command on a stored run, such as `momus replay raft-7 --store runs`. */
 export function ofRun(
   command: string,
   { momus, run, store }: Pick<Place, 'momus' | 'store'> & { readonly run: string },

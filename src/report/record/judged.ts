@@ -154,7 +154,7 @@ export function judgedWith(
   };
 }
 
-/** The fields of a record that list these blind spots. */
+/** Converts blind spots to the fields of a record. */
 export function blindSpotFields(spots: readonly BlindSpot[]): Pick<Judged, 'blindSpots' | 'blindSpotNames'> {
   return { blindSpots: spots.map(({ text }) => text), blindSpotNames: spots.map(({ name }) => name) };
 }
@@ -165,16 +165,16 @@ export function tracesOf(history: History): Traces {
   });
   const injected = new Map<string, number>();
   for (const { kind } of faultsOf(history).spans) injected.set(kind, (injected.get(kind) ?? 0) + 1);
-  return { crashes, output: lastOutput(history), injected: mostFirst(injected) };
+  return { crashes, output: lastOutput(history), injected: sortByCount(injected) };
 }
 
-/** The smallest anomaly of a verdict, with its counterexample. */
+/** Converts the smallest anomaly of a verdict into a finding with its counterexample. */
 export function findingOf({ checker, anomalies: [first] }: Verdict, history: History): Finding | undefined {
   if (first === undefined) return undefined;
   const { kind, message, loss, keys, stack, since, values } = first;
   const proof = proofOf(first, history, faultsOf(history).spans);
   const event = kind === 'crashed' ? undefined : eventOf(first, history);
-  const about = event === undefined ? [] : operationsAbout(history, event);
+  const namedOperations = event === undefined ? [] : operationsAbout(history, event);
   return {
     checker,
     kind,
@@ -182,7 +182,8 @@ export function findingOf({ checker, anomalies: [first] }: Verdict, history: His
     property: propertyOf(kind),
     message: loss === undefined ? message : `${loss} ${message}`,
     time: violationTime(first, history),
-    ...(about.length > 0 && about.every((i) => first.ops.includes(i)) && { isAboutOperations: true }),
+    ...(namedOperations.length > 0 &&
+      namedOperations.every((i) => first.ops.includes(i)) && { isAboutOperations: true }),
     ...(loss !== undefined && { loss }),
     ...(stack && { stack }),
     ...(since !== undefined && { since }),
@@ -190,19 +191,22 @@ export function findingOf({ checker, anomalies: [first] }: Verdict, history: His
     ...proof,
     faults: proof.faults.map((fault) => ({ ...fault, text: describeFault(fault) })),
     ...(keys && { keys }),
-    ...placed(first, proof),
+    ...withOperationIndexes(first, proof),
   };
 }
 
 /** Converts the event indices in edges and witnesses to indices into the counterexample's operations. */
-function placed({ edges, witnesses }: Anomaly, { operations }: Proof): Pick<Finding, 'edges' | 'witnesses'> {
-  const placeOf = (event: number) =>
+function withOperationIndexes(
+  { edges, witnesses }: Anomaly,
+  { operations }: Proof,
+): Pick<Finding, 'edges' | 'witnesses'> {
+  const operationIndex = (event: number) =>
     operations.findIndex(({ first, last }) => first === event || last === event);
   return {
     ...(edges && {
-      edges: edges.map((edge) => ({ ...edge, from: placeOf(edge.from), to: placeOf(edge.to) })),
+      edges: edges.map((edge) => ({ ...edge, from: operationIndex(edge.from), to: operationIndex(edge.to) })),
     }),
-    ...(witnesses && { witnesses: witnesses.map(placeOf).sort((a, b) => a - b) }),
+    ...(witnesses && { witnesses: witnesses.map(operationIndex).sort((a, b) => a - b) }),
   };
 }
 
@@ -224,10 +228,10 @@ function checkOf(verdict: Verdict): Check {
 function tally(anomalies: readonly Anomaly[], counts: Verdict['counts']): Readonly<Record<string, number>> {
   const totals = new Map<string, number>();
   for (const { kind } of anomalies) totals.set(kind, (totals.get(kind) ?? 0) + 1);
-  const most = [...totals].map(([kind, kept]) => [kind, Math.max(kept, counts[kind] ?? 0)] as const);
-  return mostFirst(most);
+  const fullCounts = [...totals].map(([kind, kept]) => [kind, Math.max(kept, counts[kind] ?? 0)] as const);
+  return sortByCount(fullCounts);
 }
 
-function mostFirst(counts: Iterable<readonly [name: string, count: number]>): Record<string, number> {
+function sortByCount(counts: Iterable<readonly [name: string, count: number]>): Record<string, number> {
   return Object.fromEntries([...counts].sort((a, b) => b[1] - a[1]));
 }

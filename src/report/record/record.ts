@@ -56,7 +56,7 @@ export interface RunRecord extends Judged {
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
-/** The known facts of a run. A run that was cut short has a `reason` instead of verdicts. */
+/** The facts about a run from which its record is built. A run that was cut short has a `reason` instead of verdicts. */
 export type Known = Pick<
   Outcome,
   'spec' | 'beyond' | 'endedBy' | 'output' | 'counts' | 'servers' | 'programs'
@@ -67,8 +67,8 @@ export type Known = Pick<
 };
 
 /** Builds the record of a run from its outcome, its checkers' results, and its place in the store. */
-export function recordOf(known: Known, judged: Judged, place: Place): RunRecord {
-  const { spec, beyond, endedBy, counts, fingerprint, reason, servers } = known;
+export function recordOf(facts: Known, judged: Judged, place: Place): RunRecord {
+  const { spec, beyond, endedBy, counts, fingerprint, reason, servers } = facts;
   const { run, folder, report, versions } = place;
   const valid: Validity = reason === undefined ? judged.valid : 'unknown';
   return {
@@ -80,10 +80,10 @@ export function recordOf(known: Known, judged: Judged, place: Place): RunRecord 
     blindSpotNames: judged.blindSpotNames,
     ...(judged.acceptedBlindSpots && { acceptedBlindSpots: judged.acceptedBlindSpots }),
     ...(judged.limits && { limits: judged.limits }),
-    ...(known.why && { why: known.why }),
+    ...(facts.why && { why: facts.why }),
     ...(place.trail && { trail: place.trail }),
     crashes: judged.crashes,
-    output: { ...place.output, ...judged.output, ...known.output },
+    output: { ...place.output, ...judged.output, ...facts.output },
     commands: commandsFor(spec, valid, place),
     ...(run === undefined ? {} : { run }),
     ...(folder === undefined ? {} : { folder }),
@@ -96,7 +96,7 @@ export function recordOf(known: Known, judged: Judged, place: Place): RunRecord 
     ...(endedBy && { endedBy: { ...endedBy, timeLimit: spec.timeLimit } }),
     counts,
     ...(servers && { servers }),
-    ...(known.programs && { programs: known.programs }),
+    ...(facts.programs && { programs: facts.programs }),
     ...(fingerprint === undefined ? {} : { fingerprint }),
     ...(versions && { versions }),
     spec: plainSpec(spec),

@@ -9,8 +9,8 @@ export function testedOf(spec: TestSpec): string {
   const where = world === 'sim' ? '' : ` in the ${world} world`;
   if (isFunctionTest(spec)) return printable(`${system}${where}: ${workload}, seed ${seed}`);
   const names = [...new Set(nemeses.map(({ name }) => name))];
-  const drawn = names.length === 0 ? 'no nemesis' : `nemesis ${names.join(', ')}`;
-  const faults = script === undefined ? drawn : `${counted(script.faults.length, 'scripted fault')}`;
-  const what = `${[system, ...bugs].join(' with ')}${where}`;
-  return printable(`${what}: workload ${workload}, ${faults}, ${counted(nodes, 'node')}, seed ${seed}`);
+  const nemesisText = names.length === 0 ? 'no nemesis' : `nemesis ${names.join(', ')}`;
+  const faults = script === undefined ? nemesisText : `${counted(script.faults.length, 'scripted fault')}`;
+  const subject = `${[system, ...bugs].join(' with ')}${where}`;
+  return printable(`${subject}: workload ${workload}, ${faults}, ${counted(nodes, 'node')}, seed ${seed}`);
 }

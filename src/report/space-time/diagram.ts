@@ -3,7 +3,7 @@ import type { Judged } from '../record/judged.ts';
 import { type Observed, sceneOfBeginning, sceneOfProof } from './scene.ts';
 import { spaceTimeSvg } from './svg.ts';
 
-/** The space-time diagram of a run's first violation, or of its first operations if it has none. */
+/** Draws the space-time diagram of a run's first violation as SVG, or of its first operations if it has no violation. */
 export function diagramOf(
   { system, bugs, seed }: TestSpec,
   { findings }: Judged,

@@ -8,10 +8,10 @@ import { describeFault } from '../fault-table.ts';
 import type { Proof } from '../proof.ts';
 import { type ProofRow, rowOf } from '../proof-row.ts';
 
-/** The most messages in a diagram. Later ones are omitted. */
+/** The maximum number of messages in a diagram. Later messages are omitted. */
 const MAX_MESSAGES = 160;
 
-/** How many operations a diagram shows of a run without violations. */
+/** The number of operations in the diagram of a run without violations. */
 const FEW_OPERATIONS = 6;
 
 /** The part of a run to draw: its operations, messages and faults. */
@@ -41,12 +41,12 @@ export interface Observed {
   readonly nodes: readonly NodeId[];
 }
 
-/** The scene of a counterexample: its operations, and the messages sent while one of them was in flight. */
+/** Builds the scene of a counterexample: its operations, and the messages that were sent while any of them was in flight. */
 export function sceneOfProof({ operations }: Proof, observed: Observed): Scene {
   return sceneOf(operations, observed);
 }
 
-/** The first few operations that succeeded. */
+/** Builds a scene from the first few operations that succeeded. */
 export function sceneOfBeginning(observed: Observed): Scene {
   const { history } = observed;
   const rows: ProofRow[] = [];

@@ -33,27 +33,29 @@ const DOWN = { killed: '#ffd8d3', paused: '#e6e8eb' } as const;
  * for each operation, an arrow for each message, and the faults above them. Idle time is compressed.
  */
 export function spaceTimeSvg(scene: Scene, title: string): string {
-  const overhead = scene.faults.filter(({ kind, node }) => node === undefined || !faultCalled(kind)?.process);
-  const rows = overhead.slice(0, MAX_FAULT_ROWS);
+  const headerFaults = scene.faults.filter(
+    ({ kind, node }) => node === undefined || !faultCalled(kind)?.process,
+  );
+  const rows = headerFaults.slice(0, MAX_FAULT_ROWS);
   const top = 44 + rows.length * FAULT_ROW;
   const height = top + scene.lanes.length * LANE + 24;
   const x = timeAxis(scene, LEFT, RIGHT);
   const y = (lane: Endpoint) => top + scene.lanes.indexOf(lane) * LANE + LANE / 2;
-  const labels = scene.messages.length <= MAX_LABELS;
+  const hasLabels = scene.messages.length <= MAX_LABELS;
   const parts = [
     text(12, 22, cut(title, LONGEST_TITLE), INK, 14),
     ...rows.map((fault, i) => faultRow(fault, x, 34 + i * FAULT_ROW)),
-    ...scene.faults.filter((fault) => !rows.includes(fault)).map((fault) => down(fault, scene, x, y)),
+    ...scene.faults.filter((fault) => !rows.includes(fault)).map((fault) => downtimeBox(fault, scene, x, y)),
     ...scene.lanes.map((lane) => laneLine(lane, y(lane))),
     ...scene.operations.map((row) => operationBar(row, scene, x, y(row.process as Endpoint))),
-    ...scene.messages.map((message) => arrow(message, x, y, labels)),
+    ...scene.messages.map((message) => arrow(message, x, y, hasLabels)),
     ...ticks(scene, x, height - 8),
   ];
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" font-family="system-ui, sans-serif" font-size="11">`,
     `<title>${xmlText(title)}</title>`,
     `<rect width="${WIDTH}" height="${height}" fill="#ffffff"/>`,
-    `<defs>${head('m', MESSAGE)}${head('r', REQUEST)}</defs>`,
+    `<defs>${arrowMarker('m', MESSAGE)}${arrowMarker('r', REQUEST)}</defs>`,
     ...parts.filter((part) => part !== ''),
     '</svg>\n',
   ].join('\n');
@@ -67,32 +69,33 @@ function laneLine(lane: Endpoint, y: number): string {
 function operationBar(row: Scene['operations'][number], scene: Scene, x: TimeAxis, y: number): string {
   const from = x(row.start);
   const to = row.end === undefined ? RIGHT + 10 : x(row.end);
-  const said = `${askedOf(row)}: ${answerOf(row)}`;
-  const bar = `<rect x="${round(from)}" y="${round(y - 7)}" width="${round(Math.max(4, to - from))}" height="14" rx="3" fill="${OPERATION}" stroke="${REQUEST}"><title>${xmlText(said)}</title></rect>`;
+  const description = `${askedOf(row)}: ${answerOf(row)}`;
+  const bar = `<rect x="${round(from)}" y="${round(y - 7)}" width="${round(Math.max(4, to - from))}" height="14" rx="3" fill="${OPERATION}" stroke="${REQUEST}"><title>${xmlText(description)}</title></rect>`;
   // In the right half, align the label with the end of its bar, so that it is not cut off.
-  const last = from > (LEFT + RIGHT) / 2;
-  const alone = scene.operations.filter(({ process }) => process === row.process).length === 1;
-  const shown = cut(said, alone ? 60 : 24);
-  return `${bar}${text(last ? to : from, y - 11, shown, INK, 11, last ? 'end' : 'start')}`;
+  const isInRightHalf = from > (LEFT + RIGHT) / 2;
+  const isOnlyOperation = scene.operations.filter(({ process }) => process === row.process).length === 1;
+  const shown = cut(description, isOnlyOperation ? 60 : 24);
+  return `${bar}${text(isInRightHalf ? to : from, y - 11, shown, INK, 11, isInRightHalf ? 'end' : 'start')}`;
 }
 
 function arrow(
   { from, to, time, arrives, content }: Sent,
   x: TimeAxis,
   y: (lane: Endpoint) => number,
-  labels: boolean,
+  hasLabels: boolean,
 ): string {
-  const request = typeof from === 'number' || typeof to === 'number';
-  const ink = arrives === null ? LOST : request ? REQUEST : MESSAGE;
+  const involvesClient = typeof from === 'number' || typeof to === 'number';
+  const ink = arrives === null ? LOST : involvesClient ? REQUEST : MESSAGE;
   const [x0, y0, y1] = [x(time), y(from), y(to)];
   // A lost message ends halfway, at a cross.
   const x1 = arrives === null ? x0 + 10 : x(arrives);
   const end = arrives === null ? y0 + (y1 - y0) * 0.45 : y1;
-  const marker = arrives === null ? ' stroke-dasharray="3 3"' : ` marker-end="url(#${request ? 'r' : 'm'})"`;
-  const said = `${endName(from)} to ${endName(to)}: ${jsonOf(content)}`;
-  const shaft = `<line x1="${round(x0)}" y1="${round(y0)}" x2="${round(x1)}" y2="${round(end)}" stroke="${ink}"${marker}><title>${xmlText(cut(said, 300))}</title></line>`;
+  const marker =
+    arrives === null ? ' stroke-dasharray="3 3"' : ` marker-end="url(#${involvesClient ? 'r' : 'm'})"`;
+  const description = `${endpointName(from)} to ${endpointName(to)}: ${jsonOf(content)}`;
+  const shaft = `<line x1="${round(x0)}" y1="${round(y0)}" x2="${round(x1)}" y2="${round(end)}" stroke="${ink}"${marker}><title>${xmlText(cut(description, 300))}</title></line>`;
   const cross = arrives === null ? text(x1, end + 4, '×', LOST, 13, 'middle') : '';
-  const name = labels && !request ? nameOf(content) : '';
+  const name = hasLabels && !involvesClient ? nameOf(content) : '';
   return `${shaft}${cross}${name === '' ? '' : text((x0 + x1) / 2 + 3, (y0 + end) / 2, name, ink, 9)}`;
 }
 
@@ -101,8 +104,8 @@ function faultRow({ about, begin, end }: SceneFault, x: TimeAxis, y: number): st
   return `<rect x="${round(from)}" y="${y}" width="${round(Math.max(3, to - from))}" height="${FAULT_ROW - 3}" fill="#fff1c2"/>${text(from + 4, y + 10, cut(about, 110), INK, 10)}`;
 }
 
-/** A node that is dead or paused. */
-function down(
+/** Shades the time in which a node is dead or paused. */
+function downtimeBox(
   { kind, node, about, begin, end }: SceneFault,
   { lanes }: Scene,
   x: TimeAxis,
@@ -114,23 +117,23 @@ function down(
   return `<rect x="${round(from)}" y="${round(y(node) - LANE / 2 + 4)}" width="${round(Math.max(3, to - from))}" height="${LANE - 8}" fill="${DOWN[state]}"><title>${xmlText(about)}</title></rect>`;
 }
 
-/** Time labels at both ends of the diagram and of each operation, except those that would overlap. */
+/** Draws time labels at both ends of the diagram and of each operation, skipping labels that would overlap. */
 function ticks({ begin, end, operations }: Scene, x: TimeAxis, y: number): string[] {
   const out: string[] = [];
-  let free = Number.NEGATIVE_INFINITY;
+  let nextFreeX = Number.NEGATIVE_INFINITY;
   const times = [...new Set([begin, ...operations.flatMap((row) => [row.start, row.end ?? end]), end])];
   for (const time of times.sort((a, b) => a - b)) {
     const at = x(time);
-    if (at < free) continue;
+    if (at < nextFreeX) continue;
     out.push(
       `${line(at, y - 14, at, y - 10, FAINT)}${text(at, y, `${(time / 1e9).toFixed(4)} s`, FAINT, 9, 'middle')}`,
     );
-    free = at + 62;
+    nextFreeX = at + 62;
   }
   return out;
 }
 
-/** The name of a message by its type. */
+/** Names a message after its type. */
 function nameOf(content: unknown): string {
   if (typeof content !== 'object' || content === null) return '';
   const { kind, type, f } = content as Readonly<Record<string, unknown>>;
@@ -138,11 +141,11 @@ function nameOf(content: unknown): string {
   return typeof name === 'string' ? cut(name, 18) : '';
 }
 
-function endName(end: Endpoint): string {
+function endpointName(end: Endpoint): string {
   return typeof end === 'number' ? `process ${end}` : end;
 }
 
-function head(id: string, ink: string): string {
+function arrowMarker(id: string, ink: string): string {
   return `<marker id="${id}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto"><path d="M0,0.5 L8,4 L0,7.5 z" fill="${ink}"/></marker>`;
 }
 

@@ -16,15 +16,16 @@ export function timeAxis({ begin, end, operations, messages }: Scene, left: numb
     ...messages.flatMap(({ time, arrives }) => [time, arrives ?? time]),
   ];
   const times = [...new Set(moments)].filter((t) => t >= begin && t <= end).sort((a, b) => a - b);
-  const places = [0];
-  for (let i = 1; i < times.length; i++) places.push(places[i - 1]! + Math.cbrt(times[i]! - times[i - 1]!));
-  const scale = (right - left) / (places.at(-1)! || 1);
+  const positions = [0];
+  for (let i = 1; i < times.length; i++)
+    positions.push(positions[i - 1]! + Math.cbrt(times[i]! - times[i - 1]!));
+  const scale = (right - left) / (positions.at(-1)! || 1);
   return (time) => {
     let i = 0;
     while (i < times.length - 2 && times[i + 1]! <= time) i++;
     const [t0, t1 = t0!] = [times[i]!, times[i + 1]];
-    const [x0, x1 = x0!] = [places[i]!, places[i + 1]];
-    const part = t1 === t0 ? 0 : (time - t0) / (t1 - t0);
-    return left + scale * (x0 + Math.min(1.2, Math.max(0, part)) * (x1 - x0));
+    const [x0, x1 = x0!] = [positions[i]!, positions[i + 1]];
+    const fraction = t1 === t0 ? 0 : (time - t0) / (t1 - t0);
+    return left + scale * (x0 + Math.min(1.2, Math.max(0, fraction)) * (x1 - x0));
   };
 }

@@ -13,40 +13,46 @@ export interface Conclusion {
   readonly isDestroyed: boolean;
 }
 
-/** Finds the step at which a value was lost. `holders`: the nodes that received it, each with the time. */
+/** Finds the step at which a value was lost. `holders` maps each node that received the value to the time at which it did. */
 export function conclusionOf(
   lost: LostWrite,
-  seen: Observations,
+  observations: Observations,
   holders: ReadonlyMap<NodeId, Nanos>,
 ): Conclusion {
-  const { copies } = seen;
+  const { copies } = observations;
   const kept = copies.filter(({ gone }) => gone === undefined);
   const isKeptOn = (node: NodeId) => kept.some((copy) => copy.node === node && copy.isMatch);
   const gone = copies.filter((copy) => copy.gone !== undefined && !isKeptOn(copy.node));
   const main =
-    byFault(gone, lost, seen) ?? inMemory(holders, lost, seen) ?? byProgram(gone, seen) ?? intact(kept);
-  const keepers = [...new Set(kept.filter(({ isMatch }) => isMatch).map(({ node }) => node))];
-  const others =
-    main.isDestroyed && keepers.length > 0 ? [`A copy remained on the disk of ${list(keepers.sort())}.`] : [];
-  const network = byNetwork(holders, seen);
+    byFault(gone, lost, observations) ??
+    inMemory(holders, lost, observations) ??
+    byProgram(gone, observations) ??
+    intact(kept);
+  const nodesWithCopy = [...new Set(kept.filter(({ isMatch }) => isMatch).map(({ node }) => node))];
+  const remainingCopies =
+    main.isDestroyed && nodesWithCopy.length > 0
+      ? [`A copy remained on the disk of ${list(nodesWithCopy.sort())}.`]
+      : [];
+  const network = byNetwork(holders, observations);
   return {
     ...main,
-    sentences: [...main.sentences, ...others, ...(network?.sentences ?? [])],
+    sentences: [...main.sentences, ...remainingCopies, ...(network?.sentences ?? [])],
     culprit: main.culprit ?? network?.culprit,
   };
 }
 
-function byFault(gone: readonly Copy[], lost: LostWrite, seen: Observations): Conclusion | undefined {
+/** Concludes that a disk fault destroyed the last copy, if one did. */
+function byFault(gone: readonly Copy[], lost: LostWrite, observations: Observations): Conclusion | undefined {
   const destroyed = gone
     .filter((copy) => copy.gone!.how === 'lost')
     .sort((a, b) => a.gone!.time - b.gone!.time);
   if (destroyed.length === 0) return undefined;
   const last = destroyed.at(-1)!.gone!.time;
   const copy =
-    destroyed.find((one) => one.gone!.time === last && one.node === lost.node) ??
-    destroyed.find((one) => one.gone!.time === last)!;
+    destroyed.find((candidate) => candidate.gone!.time === last && candidate.node === lost.node) ??
+    destroyed.find((candidate) => candidate.gone!.time === last)!;
   const { node, synced, syncFailed, isMatch } = copy;
-  const culprit = seen.lastFault(
+  const culprit = observations.lastFault(
     last,
     (fault) =>
       fault.kind.startsWith('disk/') &&
@@ -63,7 +69,7 @@ function byFault(gone: readonly Copy[], lost: LostWrite, seen: Observations): Co
   if (syncFailed !== undefined) state = 'the sync of those bytes had failed';
   else if (synced !== undefined) state = `only the content of the file was synced, not its directory entry,`;
   const isDamage = synced !== undefined && culprit?.fault.kind !== 'disk/lose-unsynced';
-  const nodes = [...new Set(destroyed.map((one) => one.node))].filter((other) => other !== node);
+  const nodes = [...new Set(destroyed.map((candidate) => candidate.node))].filter((other) => other !== node);
   return {
     sentences: [
       isDamage
@@ -78,14 +84,15 @@ function byFault(gone: readonly Copy[], lost: LostWrite, seen: Observations): Co
   };
 }
 
+/** Concludes that a crash erased the value, if a node crashed before writing it to a file. */
 function inMemory(
   holders: ReadonlyMap<NodeId, Nanos>,
   lost: LostWrite,
-  seen: Observations,
+  observations: Observations,
 ): Conclusion | undefined {
-  const { copies } = seen;
+  const { copies } = observations;
   const crashed = [...holders].flatMap(([node, since]) => {
-    const crash = seen.crashOf(node, since, lost.missed);
+    const crash = observations.crashOf(node, since, lost.missed);
     const wasWritten = copies.some(
       (copy) => copy.node === node && copy.isMatch && copy.written <= (crash?.time ?? 0),
     );
@@ -107,23 +114,24 @@ function inMemory(
   };
 }
 
-function byProgram(gone: readonly Copy[], seen: Observations): Conclusion | undefined {
+/** Concludes that the program itself removed or overwrote the last copy, if it did. */
+function byProgram(gone: readonly Copy[], observations: Observations): Conclusion | undefined {
   const copy = gone
     .filter(({ isMatch }) => isMatch)
     .sort((a, b) => a.gone!.time - b.gone!.time)
     .at(-1);
   if (copy === undefined) return undefined;
   const { time, how } = copy.gone!;
-  const crash = seen.lastFault(time, (fault) => crashes(fault, copy.node));
+  const crash = observations.lastFault(time, (fault) => crashes(fault, copy.node));
   const culprit =
     crash !== undefined && crash.time >= gone.find(({ node }) => node === copy.node)!.written
       ? crash
       : undefined;
-  const did = how === 'overwritten' ? 'overwrote' : how;
+  const verb = how === 'overwritten' ? 'overwrote' : how;
   const after = culprit === undefined ? '' : `, after ${faultText(culprit, time)}`;
   return {
     sentences: [
-      `${copy.node} itself ${did} ${fileOf(copy)}, which held its last copy, at ${inSeconds(time)}${after}.`,
+      `${copy.node} itself ${verb} ${fileOf(copy)}, which held its last copy, at ${inSeconds(time)}${after}.`,
     ],
     culprit,
     isDestroyed: true,
@@ -139,26 +147,27 @@ function intact(kept: readonly Copy[]): Conclusion {
   return { sentences: [sentence], isDestroyed: false };
 }
 
+/** Describes the nodes that never got the value because the network dropped its messages. */
 function byNetwork(
   holders: ReadonlyMap<NodeId, Nanos>,
-  seen: Observations,
+  observations: Observations,
 ): Omit<Conclusion, 'isDestroyed'> | undefined {
-  const dropped = seen.messages.filter(({ isDelivered, node }) => !isDelivered && !holders.has(node));
+  const dropped = observations.messages.filter(({ isDelivered, node }) => !isDelivered && !holders.has(node));
   const [first] = dropped;
   if (first === undefined) return undefined;
-  const culprit = seen.lastFault(
+  const culprit = observations.lastFault(
     first.time,
     ({ kind }) => kind === 'network/cut' || kind === 'network/shape',
   );
   const nodes = list([...new Set(dropped.map(({ node }) => node))]);
-  const by = culprit === undefined ? 'the network' : faultText(culprit, first.time);
+  const cause = culprit === undefined ? 'the network' : faultText(culprit, first.time);
   return {
-    sentences: [`It did not reach ${nodes}: ${by} dropped the messages from ${first.from}.`],
+    sentences: [`It did not reach ${nodes}: ${cause} dropped the messages from ${first.from}.`],
     culprit,
   };
 }
 
-const NOUNS: Readonly<Record<string, string>> = {
+const FAULT_NOUNS: Readonly<Record<string, string>> = {
   'process/kill': 'kill',
   'disk/eio': 'disk error',
   'disk/corrupt': 'disk corruption',
@@ -168,5 +177,5 @@ const NOUNS: Readonly<Record<string, string>> = {
 function faultText(injected: InjectedFault | undefined, time: Nanos): string {
   if (injected === undefined) return `a fault at ${inSeconds(time)}`;
   const { kind } = injected.fault;
-  return `the ${NOUNS[kind] ?? faultCalled(kind)?.label ?? kind} at ${inSeconds(injected.time)}`;
+  return `the ${FAULT_NOUNS[kind] ?? faultCalled(kind)?.label ?? kind} at ${inSeconds(injected.time)}`;
 }

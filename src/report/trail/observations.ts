@@ -27,22 +27,25 @@ export class Observations {
     else this.byId.set(data.id, { ...data, node });
   };
 
-  /** The copies in files, oldest first. If the value was visible in none, these are the writes during its operation. */
+  /** The copies of the value in files, oldest first. If no file visibly contained the value, returns the writes during its operation. */
   get copies(): Copy[] {
     const arrivals = this.messages.filter(({ isDelivered, isAmbiguous }) => isDelivered && isAmbiguous);
-    const arrivalOn = (node: NodeId) => (arrivals.find((one) => one.node === node) ?? arrivals[0])?.time ?? 0;
-    const all = [...this.byId.values()].filter(({ node, written }) => written >= arrivalOn(node));
-    return all.some(({ isMatch }) => isMatch) ? all.filter(({ isMatch }) => isMatch) : all;
+    const arrivalOn = (node: NodeId) =>
+      (arrivals.find((entry) => entry.node === node) ?? arrivals[0])?.time ?? 0;
+    const candidates = [...this.byId.values()].filter(({ node, written }) => written >= arrivalOn(node));
+    return candidates.some(({ isMatch }) => isMatch)
+      ? candidates.filter(({ isMatch }) => isMatch)
+      : candidates;
   }
 
   /** The first kill or power loss of a node in a period. */
   crashOf(node: NodeId, from: Nanos, to: Nanos): InjectedFault | undefined {
-    return this.faults.find((one) => one.time >= from && one.time <= to && crashes(one.fault, node));
+    return this.faults.find((entry) => entry.time >= from && entry.time <= to && crashes(entry.fault, node));
   }
 
   /** The last matching fault at or before a time. */
-  lastFault(time: Nanos, fits: (fault: Fault) => boolean): InjectedFault | undefined {
-    return this.faults.findLast((one) => one.time <= time && fits(one.fault));
+  lastFault(time: Nanos, matches: (fault: Fault) => boolean): InjectedFault | undefined {
+    return this.faults.findLast((entry) => entry.time <= time && matches(entry.fault));
   }
 }
 

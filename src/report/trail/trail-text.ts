@@ -5,7 +5,7 @@ import { cut, table, widthOf, wrap } from '../layout.ts';
 import type { Style } from '../style.ts';
 
 const LONGEST_VALUE = 40;
-/** Columns of a row besides its node and text: the indent, the time and the gaps. */
+/** The width of a row apart from its node and text: the indent, the time and the gaps. */
 const FIXED_COLUMNS = 17;
 
 /** The heading of a trail. */
@@ -13,7 +13,7 @@ export function trailTitle({ value }: DataTrail): string {
   return `where ${cut(printable(/^-?\d+$/.test(value) ? `the value ${value}` : JSON.stringify(value)), LONGEST_VALUE)} went`;
 }
 
-/** The trail of a lost value for a terminal: a line for each step, then the conclusion. */
+/** Formats the trail of a lost value for a terminal: a line for each step, then the conclusion. */
 export function trailText(trail: DataTrail, { paint, width }: Style): string {
   const room = width - FIXED_COLUMNS - Math.max(...trail.steps.map(({ node }) => widthOf(node)));
   const rows = trail.steps.map(({ time, node, text }) => [

@@ -6,7 +6,7 @@ import { messageName } from '../message-name.ts';
 import { conclusionOf } from './conclusion.ts';
 import { type Copy, fileOf, type Message, type Observations } from './observations.ts';
 
-/** The most nodes (and dropped messages) in a trail, and the most files per node. */
+/** A trail shows at most `MAX_NODES` nodes and as many dropped messages, and at most `MAX_FILES` files per node. */
 const MAX_NODES = 5;
 const MAX_FILES = 2;
 
@@ -14,12 +14,12 @@ const MAX_FILES = 2;
  * Summarizes what happened to a lost value. Undefined if no node is known to have had it, or if a failed check merely
  * names the value and nothing shows that a fault destroyed it.
  */
-export function trailOf(lost: LostWrite, seen: Observations): DataTrail | undefined {
-  const { copies, messages } = seen;
+export function trailOf(lost: LostWrite, observations: Observations): DataTrail | undefined {
+  const { copies, messages } = observations;
   const { operation } = lost;
-  const holders = holdersOf(lost, seen);
+  const holders = holdersOf(lost, observations);
   if (holders.size === 0) return undefined;
-  const { sentences, culprit, isDestroyed } = conclusionOf(lost, seen, holders);
+  const { sentences, culprit, isDestroyed } = conclusionOf(lost, observations, holders);
   if (!lost.isCertain && (!isDestroyed || culprit === undefined)) return undefined;
   const nodes = [...holders.keys()].slice(0, MAX_NODES);
   const dropped = messages.filter(({ isDelivered, node }) => !isDelivered && !holders.has(node));
@@ -34,8 +34,8 @@ export function trailOf(lost: LostWrite, seen: Observations): DataTrail | undefi
   ];
   const crashes = nodes.flatMap((node): TrailStep[] => {
     const isCulprit = culprit !== undefined && 'node' in culprit.fault && culprit.fault.node === node;
-    const crash = isCulprit ? culprit : seen.crashOf(node, holders.get(node)!, lost.missed);
-    const text = CRASHES[crash?.fault.kind ?? ''];
+    const crash = isCulprit ? culprit : observations.crashOf(node, holders.get(node)!, lost.missed);
+    const text = CRASH_TEXTS[crash?.fault.kind ?? ''];
     return text === undefined ? [] : [{ time: crash!.time, node, text }];
   });
   const response = operation ? [{ time: operation.end, node: '', text: 'the client gets the response' }] : [];
@@ -43,15 +43,15 @@ export function trailOf(lost: LostWrite, seen: Observations): DataTrail | undefi
   return {
     value: lost.value,
     steps: [...response, ...crashes, ...steps].sort((a, b) => a.time - b.time),
-    conclusion: [...(isVisible ? [] : [ENCODED]), ...sentences],
+    conclusion: [...(isVisible ? [] : [ENCODED_NOTE]), ...sentences],
     ...(culprit && { culprit: { kind: culprit.fault.kind, time: culprit.time } }),
   };
 }
 
-const ENCODED =
+const ENCODED_NOTE =
   'The value is not visible in any message or file, so it is probably encoded. These steps follow from timing alone.';
 
-const CRASHES: Readonly<Record<string, string>> = {
+const CRASH_TEXTS: Readonly<Record<string, string>> = {
   'process/kill': 'is killed',
   'disk/lose-unsynced': 'loses power',
 };
@@ -65,12 +65,12 @@ function holdersOf({ node, operation }: LostWrite, { messages, copies }: Observa
   if (arrivals.length === 0 && node !== undefined && operation !== undefined)
     arrivals.push({ node, time: operation.start });
   const holders = new Map<NodeId, Nanos>();
-  for (const one of arrivals.sort((a, b) => a.time - b.time))
-    if (!holders.has(one.node)) holders.set(one.node, one.time);
+  for (const arrival of arrivals.sort((a, b) => a.time - b.time))
+    if (!holders.has(arrival.node)) holders.set(arrival.node, arrival.time);
   return holders;
 }
 
-/** The most informative copies on one node: the first, and the one that lasted longest. */
+/** Selects the most informative copies on one node: the first copy, and the copy that lasted longest. */
 function mostRelevant(copies: readonly Copy[]): Copy[] {
   const endOf = ({ gone }: Copy) => gone?.time ?? Number.MAX_SAFE_INTEGER;
   const isLost = ({ gone }: Copy) => Number(gone?.how === 'lost');
@@ -97,7 +97,7 @@ function copySteps(copy: Copy): TrailStep[] {
   const { node, file, isMatch, written, synced, syncFailed, renamed, gone } = copy;
   const step = (time: Nanos | undefined, text: string) => (time === undefined ? [] : [{ time, node, text }]);
   const name = fileOf(copy);
-  const ends = {
+  const endTexts = {
     lost: synced === undefined ? `loses the unsynced bytes in ${name}` : `loses its copy in ${name}`,
     removed: `removes ${name}`,
     truncated: `truncates ${name}`,
@@ -110,6 +110,6 @@ function copySteps(copy: Copy): TrailStep[] {
     ...step(synced, `syncs ${isRenamedFirst ? name : file}`),
     ...step(syncFailed, `fails to sync ${isRenamedFirst ? name : file}`),
     ...step(renamed?.time, `renames ${file} to ${name}`),
-    ...step(gone?.time, gone === undefined ? '' : ends[gone.how]),
+    ...step(gone?.time, gone === undefined ? '' : endTexts[gone.how]),
   ];
 }

@@ -1,4 +1,4 @@
-/** How a column's numbers are stored in a page: as they are, or as differences from the previous number. */
+/** How a column's numbers are stored in a page: unchanged, or as differences from the previous number. */
 export type Encoding = 'plain' | 'delta';
 
 /** Encodes integers up to 2^52 (52 days in ns) as varints, which are short for small values or small differences. */

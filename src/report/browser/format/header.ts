@@ -3,7 +3,7 @@ import type { TableName } from './tables.ts';
 /** The version of a page's data format. `momus serve` also shows pages that other releases wrote. */
 export const PAGE_VERSION = 1;
 
-/** The header of a page, read before any table is unpacked. Its texts are untrusted, and must only be displayed. */
+/** The header of a page's data, which is read before any table is unpacked. Its strings are untrusted, and must only be shown as text. */
 export interface Header {
   readonly version: typeof PAGE_VERSION;
   readonly title: string;
@@ -12,7 +12,7 @@ export interface Header {
   readonly facts: readonly Fact[];
   readonly findings: readonly Finding[];
   readonly checks: readonly Check[];
-  /** Why a run without a violation may prove little. */
+  /** The blind spots: reasons why a run without a violation may prove little. */
   readonly doubts: readonly string[];
   /** Accepted blind spots, and inherent limits of the world. */
   readonly remarks?: readonly string[];
@@ -25,7 +25,7 @@ export interface Header {
   readonly end: number;
   /** Whether times are real timestamps, as opposed to event numbers. */
   readonly timed: boolean;
-  /** Only messages within this time (ns) of a counterexample are kept. Null if all are. */
+  /** In a large run, only the messages within this time (ns) of a counterexample are kept. Null if all messages are kept. */
   readonly near: number | null;
   readonly nodes: readonly string[];
   readonly processes: readonly Process[];
@@ -39,7 +39,7 @@ export interface Header {
   /** Whether traced programs changed files. Their syncs and their output are then in the trace. */
   readonly hasTracedDisks?: true | undefined;
   readonly tables: Readonly<Record<TableName, Packed>>;
-  /** The number of texts, the size in bytes of their encoded lengths, and the size of the texts themselves. */
+  /** The layout of the string table: the number of strings, the size in bytes of their encoded lengths, and the size of their contents. */
   readonly texts: { readonly rows: number; readonly lengths: number; readonly bytes: number };
 }
 
@@ -84,9 +84,9 @@ export interface Finding {
   readonly [MESSAGE]: readonly (string | Mention)[];
   /** The indexes of the operations, in order of invocation. */
   readonly ops: readonly number[];
-  /** Names of the operations in the message, where they have any: `T51`. */
+  /** The name by which the message refers to each operation of `ops`, such as `T51`. Empty for an unnamed operation. */
   readonly names: readonly string[];
-  /** Operations that only show how the others are related, perhaps much later. */
+  /** The operations that only establish how the other operations are ordered. They may have happened much later. */
   readonly witnesses: readonly number[];
   /** The keys of the objects involved. */
   readonly keys: readonly string[];
@@ -96,7 +96,7 @@ export interface Finding {
   readonly logged: readonly Logged[];
   /** The stack trace, if a program failed. */
   readonly stack: readonly string[];
-  /** Where and when the violation showed, if it involves no operations. */
+  /** The node and time of a violation that is a single event, such as a crash or a failed invariant. Otherwise null. */
   readonly event: { readonly node: number; readonly time: number } | null;
   /** For an invariant: when it last held, in ns. `ops` are the operations since then. Absent in pages of older releases. */
   readonly since?: number | undefined;
@@ -113,7 +113,7 @@ export interface Mention {
 
 /** An entry in a node's own log. */
 export interface Logged {
-  /** The operation that read it. */
+  /** The operation that read the log. */
   readonly op: number;
   readonly node: number;
   /** For example `deliver 66`. Empty if the log has no such entry. */
@@ -137,9 +137,9 @@ export interface Check {
 
 export interface Process {
   readonly name: string;
-  /** The lane that it is drawn in. A process shares the lane of the one that it replaced. */
+  /** The lane in which the process is drawn. A process that replaces another process takes over its lane. */
   readonly lane: number;
-  /** The node that it runs on, if it is a program of a function test. -1 for a separate client. */
+  /** The index of the node on which it runs, if it is a program of a function test. It is -1 for a separate client. */
   readonly home: number;
 }
 

@@ -1,6 +1,6 @@
 import type { Finding } from './header.ts';
 
-/** Headlines of kinds whose own name says little to newcomers. */
+/** Headlines for the anomaly kinds whose names say little to newcomers. */
 const HEADLINES: Readonly<Record<string, string>> = {
   'G-single-item': 'Read skew',
   'G-nonadjacent-item': 'Long fork',
@@ -43,18 +43,18 @@ const STATES = new Set([
   ...['CyclicCF', 'CyclicHB', 'NoView', 'WriteCOInitRead', 'WriteHBInitRead'],
 ]);
 
-/** The two parts of a headline, kind and keys: `Stale read of x0`, `Agreement violated for x9`, `Not linearizable: x3`. */
+/** Returns a headline in two parts, the kind and the keys: `Stale read of x0`, `Agreement violated for x9`, `Not linearizable: x3`. */
 export function headlineOf({ kind, keys }: Pick<Finding, 'kind' | 'keys'>): readonly [string, string] {
-  const between = GUARANTEES.has(kind) ? ' for ' : STATES.has(kind) ? ': ' : ' of ';
-  return [`${headline(kind)}${keys.length === 0 ? '' : between}`, keys.join(', ')];
+  const separator = GUARANTEES.has(kind) ? ' for ' : STATES.has(kind) ? ': ' : ' of ';
+  return [`${headline(kind)}${keys.length === 0 ? '' : separator}`, keys.join(', ')];
 }
 
 /** The headline for a kind. The `-process` and `-realtime` variants of a cycle use the headline of the plain cycle. */
 export function headline(kind: string): string {
-  const known = [kind, kind.replace(/-(process|realtime)$/, '')].find((name) =>
+  const listedKind = [kind, kind.replace(/-(process|realtime)$/, '')].find((name) =>
     Object.hasOwn(HEADLINES, name),
   );
-  if (known !== undefined) return HEADLINES[known]!;
+  if (listedKind !== undefined) return HEADLINES[listedKind]!;
   const plain = kind.replaceAll('-', ' ');
   return `${plain.charAt(0).toUpperCase()}${plain.slice(1)}${GUARANTEES.has(kind) ? ' violated' : ''}`;
 }

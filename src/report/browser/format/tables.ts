@@ -1,10 +1,13 @@
 import type { Encoding } from './columns.ts';
 
 /**
- * The content of a column. `time`: a timestamp in ns. `span`: a duration in ns plus 1, where 0 means no end. `number`: a
- * small number. `near`: a number that is usually close to the previous one.
+ * The type of a column, which determines its encoding:
+ * - `time`: a timestamp in ns.
+ * - `span`: a duration in ns plus 1, where 0 means that it never ended.
+ * - `number`: a small number.
+ * - `near`: a number that is usually close to the number in the previous row.
  */
-type Content = 'time' | 'span' | 'number' | 'near';
+type ColumnType = 'time' | 'span' | 'number' | 'near';
 
 /** The tables of a page and their columns. A reference is an index plus 1, and 0 means none. */
 export const TABLES = {
@@ -33,28 +36,28 @@ export const TABLES = {
     /** One of `FATE`. */
     fate: 'number',
   },
-  /** Steps of nodes, in order. `kind` is one of `STEP`, and `ref` is the step's message, text or log line. */
+  /** The events that nodes handled, in order. `kind` is one of `STEP`, and `ref` refers to the step's message, string or log line. */
   step: { time: 'time', kind: 'number', node: 'number', ref: 'near' },
   /** Changes of the nodes' state, and the steps that made them. */
   change: { step: 'near', node: 'number', field: 'number', text: 'near' },
   /** Lines that nodes printed, and the starts and ends of their processes; `level` is one of `LEVEL`. */
   log: { time: 'time', node: 'number', level: 'number', text: 'near' },
-} as const satisfies Readonly<Record<string, Readonly<Record<string, Content>>>>;
+} as const satisfies Readonly<Record<string, Readonly<Record<string, ColumnType>>>>;
 
 export type TableName = keyof typeof TABLES;
 type ColumnsOf<T extends TableName> = (typeof TABLES)[T];
 
-/** A table that is being filled. */
+/** A table under construction, with a growable array for each column. */
 export type Filling<T extends TableName> = { readonly [C in keyof ColumnsOf<T>]: number[] };
 
-/** A table as the page reads it. */
+/** A decoded table, with a typed array for each column. */
 export type Table<T extends TableName> = {
   readonly [C in keyof ColumnsOf<T>]: ColumnsOf<T>[C] extends 'time' | 'span' ? Float64Array : Int32Array;
 };
 
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
-/** Fates of messages. `unmet`: the recipient was dead, or the message was still in flight when the run ended. */
+/** The outcomes of a message. `unmet` means that the recipient was dead, or that the message was still in flight when the run ended. */
 export const FATE = { received: 0, lost: 1, unmet: 2 } as const;
 
 /** Kinds of step. `resumed`: a program continued after an `await`. */
@@ -69,16 +72,16 @@ export function isGrave(level: number): boolean {
 }
 
 /** A table's columns, in storage order. */
-export function columnsOf(table: TableName): [name: string, content: Content][] {
+export function columnsOf(table: TableName): [name: string, content: ColumnType][] {
   return Object.entries(TABLES[table]);
 }
 
-export function encodingOf(content: Content): Encoding {
+export function encodingOf(content: ColumnType): Encoding {
   return content === 'time' || content === 'near' ? 'delta' : 'plain';
 }
 
 /** Whether a column's numbers may exceed 32 bits. */
-export function isWide(content: Content): boolean {
+export function isWide(content: ColumnType): boolean {
   return content === 'time' || content === 'span';
 }
 

@@ -5,7 +5,7 @@ import type { Frame } from './frame.ts';
 import { fitted, line, pill, widthOf, write } from './pen.ts';
 import { GUTTER, RIGHT, ticks } from './scene.ts';
 
-/** Overlapping faults merged into one band, because a darker overlap would suggest a worse fault. */
+/** A group of overlapping faults. They are drawn as one band, because a darker overlap would suggest a worse fault. */
 interface Band {
   readonly faults: readonly Fault[];
   readonly begin: number;
@@ -32,27 +32,33 @@ export function drawBackdrop(frame: Frame): void {
   drawAxis(frame);
   const right = scene.width - RIGHT;
   const { top, height, x } = scene;
-  const placeOf = ({ begin, end }: Band) =>
+  const xRangeOf = ({ begin, end }: Band) =>
     [Math.max(GUTTER, x(begin)), Math.min(right, Math.max(x(end), x(begin) + 2))] as const;
-  const seen = run.header.faults.filter(({ begin, end }) => end >= view.from && begin <= view.to);
+  const visibleFaults = run.header.faults.filter(({ begin, end }) => end >= view.from && begin <= view.to);
   pen.fillStyle = ink['fault-soft'];
-  for (const band of bandsOf(seen.filter(({ nodes }) => nodes.length === 0))) {
-    const [from, to] = placeOf(band);
+  for (const band of bandsOf(visibleFaults.filter(({ nodes }) => nodes.length === 0))) {
+    const [from, to] = xRangeOf(band);
     pen.fillRect(from, top, to - from, height - top);
   }
   for (const row of scene.rows) {
     if (row.node < 0) continue;
-    for (const band of bandsOf(seen.filter(({ nodes }) => nodes.includes(row.node)))) {
-      const [from, to] = placeOf(band);
+    for (const band of bandsOf(visibleFaults.filter(({ nodes }) => nodes.includes(row.node)))) {
+      const [from, to] = xRangeOf(band);
       pen.fillRect(from, row.y + 1, to - from, row.height - 2);
     }
   }
-  const picked = view.selected?.kind === 'fault' ? run.header.faults[view.selected.id] : undefined;
-  const bands = bandsOf(seen);
+  const selectedFault = view.selected?.kind === 'fault' ? run.header.faults[view.selected.id] : undefined;
+  const bands = bandsOf(visibleFaults);
   bands.forEach((band, i) => {
     const next = bands[i + 1];
-    const free = next === undefined ? right : placeOf(next)[0] - 6;
-    drawName(frame, band, placeOf(band), free, picked !== undefined && band.faults.includes(picked));
+    const labelLimit = next === undefined ? right : xRangeOf(next)[0] - 6;
+    drawBandLabel(
+      frame,
+      band,
+      xRangeOf(band),
+      labelLimit,
+      selectedFault !== undefined && band.faults.includes(selectedFault),
+    );
   });
 }
 
@@ -69,22 +75,25 @@ function drawAxis({ pen, view, scene, ink }: Frame): void {
   }
 }
 
-function drawName(
+function drawBandLabel(
   { pen, scene: { top }, ink }: Frame,
   { faults }: Band,
   [from, to]: readonly [number, number],
-  free: number,
-  isPicked: boolean,
+  labelLimit: number,
+  isSelected: boolean,
 ): void {
-  pill(pen, from, top - 18, to - from, 16, isPicked ? ink.fault : ink['fault-soft'], undefined, 2);
+  pill(pen, from, top - 18, to - from, 16, isSelected ? ink.fault : ink['fault-soft'], undefined, 2);
   pen.fillStyle = ink['fault-line'];
   pen.fillRect(from, top - 3, to - from, 2);
   const kinds = [...new Set(faults.map(({ kind }) => kind))];
   const brief = kinds.map(faultName).join(', ');
   const full = kinds
     .map((kind) => {
-      const those = faults.filter((fault) => fault.kind === kind);
-      const what = those.length <= 3 ? those.map(({ text }) => text).join(', ') : `${those.length} times`;
+      const faultsOfKind = faults.filter((fault) => fault.kind === kind);
+      const what =
+        faultsOfKind.length <= 3
+          ? faultsOfKind.map(({ text }) => text).join(', ')
+          : `${faultsOfKind.length} times`;
       return `${faultName(kind)}  ${what}`;
     })
     .join('; ');
@@ -92,8 +101,8 @@ function drawName(
   const hasRoom = room > 120 || widthOf(pen, full) <= room;
   const label = hasRoom ? fitted(pen, full, room) : widthOf(pen, brief) <= room ? brief : '';
   if (label !== '')
-    write(pen, label, from + 5, top - 10.5, isPicked ? ink.paper : ink.fault, 11, 'left', 500);
+    write(pen, label, from + 5, top - 10.5, isSelected ? ink.paper : ink.fault, 11, 'left', 500);
   // A band that is too narrow gets its label beside it.
-  else if (widthOf(pen, brief) < free - to - 5)
+  else if (widthOf(pen, brief) < labelLimit - to - 5)
     write(pen, brief, to + 5, top - 10.5, ink.fault, 11, 'left', 500);
 }

@@ -7,7 +7,7 @@ export type Draw = (pen: CanvasRenderingContext2D, width: number, height: number
 interface Props extends Record<string, unknown> {
   readonly store: Store;
   readonly draw: Draw;
-  /** Its name in performance measurements. */
+  /** The canvas's name in performance measurements. */
   readonly name: string;
 }
 
@@ -18,36 +18,36 @@ export function Canvas({ store, draw, name, ...rest }: Props) {
     const canvas = ref.current!;
     const pen = canvas.getContext('2d')!;
     let ink = readInk();
-    let wanted = 0;
+    let frameRequest = 0;
     const paint = () => {
-      wanted = 0;
+      frameRequest = 0;
       const { clientWidth: width, clientHeight: height } = canvas;
-      const [across, down] = [width, height].map((size) => Math.round(size * devicePixelRatio));
-      if (canvas.width !== across) canvas.width = across!;
-      if (canvas.height !== down) canvas.height = down!;
+      const [pixelWidth, pixelHeight] = [width, height].map((size) => Math.round(size * devicePixelRatio));
+      if (canvas.width !== pixelWidth) canvas.width = pixelWidth!;
+      if (canvas.height !== pixelHeight) canvas.height = pixelHeight!;
       pen.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
       pen.clearRect(0, 0, width, height);
       const start = performance.now();
       draw(pen, width, height, ink);
       performance.measure(`draw ${name}`, { start });
     };
-    const ask = () => {
-      wanted ||= requestAnimationFrame(paint);
+    const requestPaint = () => {
+      frameRequest ||= requestAnimationFrame(paint);
     };
-    const size = new ResizeObserver(ask);
+    const size = new ResizeObserver(requestPaint);
     size.observe(canvas);
-    const theme = new MutationObserver(() => {
+    const themeObserver = new MutationObserver(() => {
       ink = readInk();
-      ask();
+      requestPaint();
     });
-    theme.observe(document.documentElement, { attributes: true });
-    const unlisten = store.listen(ask);
+    themeObserver.observe(document.documentElement, { attributes: true });
+    const unlisten = store.listen(requestPaint);
     paint();
     return () => {
       unlisten();
       size.disconnect();
-      theme.disconnect();
-      cancelAnimationFrame(wanted);
+      themeObserver.disconnect();
+      cancelAnimationFrame(frameRequest);
     };
   }, [draw]);
   return <canvas ref={ref} {...rest} />;

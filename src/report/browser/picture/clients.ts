@@ -21,18 +21,18 @@ export function drawClient(frame: Frame, row: Row): void {
   // When the counterexample is shown, fade the other operations.
   pen.globalAlpha = view.lanes === 'proof' && proof !== undefined ? 0.55 : 1;
   // Adjacent narrow operations are merged into one bar.
-  let crowd = { from: 0, to: 0 };
-  const drawCrowd = () => {
+  let merged = { from: 0, to: 0 };
+  const drawMerged = () => {
     pen.fillStyle = ink['ok-soft'];
-    pen.fillRect(crowd.from, bar.y, crowd.to - crowd.from, bar.height);
+    pen.fillRect(merged.from, bar.y, merged.to - merged.from, bar.height);
   };
   forEachVisible(frame, all, (op, x0, x1) => {
     if (run.op.outcome[op] !== 0) return;
     if (x1 - x0 <= 4) {
-      if (x0 <= crowd.to + 0.6) crowd.to = x1;
+      if (x0 <= merged.to + 0.6) merged.to = x1;
       else {
-        drawCrowd();
-        crowd = { from: x0, to: x1 };
+        drawMerged();
+        merged = { from: x0, to: x1 };
       }
       return;
     }
@@ -40,13 +40,15 @@ export function drawClient(frame: Frame, row: Row): void {
     pen.fillRect(x0, bar.y, x1 - x0 - 1, bar.height);
     drawLabel(frame, op, x0, x1 - x0 - 1, bar.y + bar.height / 2 + 0.5, bar.height, ink.ink);
   });
-  drawCrowd();
+  drawMerged();
   pen.globalAlpha = 1;
-  forEachVisible(frame, bad, (op, x0, x1) => drawBad(frame, bar, op, x0, Math.max(1.5, x1 - x0 - 1)));
+  forEachVisible(frame, bad, (op, x0, x1) =>
+    drawUnsuccessful(frame, bar, op, x0, Math.max(1.5, x1 - x0 - 1)),
+  );
 }
 
-/** Draws a `fail` as a low bar and an `info` as a tall hollow one, so that they differ by more than colour. */
-function drawBad(
+/** Draws a `fail` as a low bar and an `info` as a tall hollow bar, so that they differ by more than colour. */
+function drawUnsuccessful(
   frame: Frame,
   bar: { readonly y: number; readonly height: number },
   op: number,
@@ -83,8 +85,8 @@ function drawLabel(
   // Operations of the counterexample are labelled separately.
   if (width <= 34 || height <= 11 || proof?.ops.includes(op)) return;
   const answer = answered(run, op);
-  const words = answer === 'ok' ? asked(run, op) : `${asked(run, op)}: ${answer}`;
-  write(pen, fitted(pen, words, width - 8), x + 4, y, ink);
+  const label = answer === 'ok' ? asked(run, op) : `${asked(run, op)}: ${answer}`;
+  write(pen, fitted(pen, label, width - 8), x + 4, y, ink);
 }
 
 /** Calls `draw` for each operation that is distinguishable at this zoom level. */
@@ -102,8 +104,8 @@ function forEachVisible(
     draw(op, x0, x1);
     i++;
     if (i < ops.length && x(run.end(ops[i]!)) < x1 + 0.5) {
-      const free = time(x1 + 0.5);
-      i = firstAfter(i, ops.length, (j) => run.end(ops[j]!) >= free);
+      const nextFreeTime = time(x1 + 0.5);
+      i = firstAfter(i, ops.length, (j) => run.end(ops[j]!) >= nextFreeTime);
     }
   }
 }

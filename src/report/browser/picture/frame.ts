@@ -4,7 +4,7 @@ import type { View } from '../view/view.ts';
 import type { Ink } from './ink.ts';
 import type { Scene } from './scene.ts';
 
-/** Everything that is needed to draw a part of the lanes. */
+/** The context for drawing one frame of the timeline. `ink` is the colour palette, and `scene` the layout. */
 export interface Frame {
   readonly pen: CanvasRenderingContext2D;
   readonly run: Run;

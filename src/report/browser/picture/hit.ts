@@ -9,9 +9,9 @@ import type { Arrow } from './messages.ts';
 import { GUTTER, type Row, type Scene } from './scene.ts';
 
 /** The tolerance for hit testing, in px. */
-const NEAR = 5;
+const TOLERANCE = 5;
 
-/** The shapes on the canvas, with their positions. */
+/** The shapes that were last drawn on the canvas, with their positions. */
 export interface Drawn {
   readonly run: Run;
   readonly view: Pick<View, 'filter'>;
@@ -20,10 +20,10 @@ export interface Drawn {
   readonly proof: Finding | undefined;
 }
 
-/** Hit test: the item at a point. Operations, log lines and messages take precedence over the faults behind them. */
+/** Returns the item at a point. Operations, log lines and messages take precedence over the faults behind them. */
 export function hit(drawn: Drawn, x: number, y: number): Thing | null {
   const { scene, run } = drawn;
-  const row = scene.rows.find((one) => y >= one.y && y < one.y + one.height);
+  const row = scene.rows.find((candidate) => y >= candidate.y && y < candidate.y + candidate.height);
   if (x < GUTTER) return row === undefined || row.node < 0 ? null : { kind: 'node', id: row.node };
   if (row !== undefined && row.lane >= 0 && y > barOf(row).y - 20) {
     const op = operationAt(drawn, row.lane, x);
@@ -42,20 +42,23 @@ export function hit(drawn: Drawn, x: number, y: number): Thing | null {
 
 function operationAt({ run, view, scene, proof }: Drawn, lane: number, x: number): number | undefined {
   const { start } = run.op;
-  const marked = proof?.ops.find(
-    (op) => run.laneOf(op) === lane && scene.x(start[op]!) - NEAR <= x && scene.x(run.end(op)) + NEAR >= x,
+  const proofOp = proof?.ops.find(
+    (op) =>
+      run.laneOf(op) === lane &&
+      scene.x(start[op]!) - TOLERANCE <= x &&
+      scene.x(run.end(op)) + TOLERANCE >= x,
   );
-  if (marked !== undefined) return marked;
+  if (proofOp !== undefined) return proofOp;
   const { all } = run.lanes(view.filter)[lane]!;
-  const op = all[first(all.length, (i) => scene.x(run.end(all[i]!)) >= x - NEAR / 2)];
-  return op !== undefined && scene.x(start[op]!) <= x + NEAR / 2 ? op : undefined;
+  const op = all[first(all.length, (i) => scene.x(run.end(all[i]!)) >= x - TOLERANCE / 2)];
+  return op !== undefined && scene.x(start[op]!) <= x + TOLERANCE / 2 ? op : undefined;
 }
 
 /** The log line at a point. A crash takes precedence over nearby lines, which it also covers in the picture. */
 function logAt({ run: { log }, scene }: Drawn, { node }: Row, x: number): number | undefined {
   let firstLine: number | undefined;
-  const from = first(log.time.length, (i) => scene.x(log.time[i]!) >= x - NEAR);
-  for (let i = from; i < log.time.length && scene.x(log.time[i]!) <= x + NEAR; i++) {
+  const from = first(log.time.length, (i) => scene.x(log.time[i]!) >= x - TOLERANCE);
+  for (let i = from; i < log.time.length && scene.x(log.time[i]!) <= x + TOLERANCE; i++) {
     if (log.node[i]! - 1 !== node) continue;
     if (log.level[i] === LEVEL.crash) return i;
     firstLine ??= i;
@@ -65,11 +68,11 @@ function logAt({ run: { log }, scene }: Drawn, { node }: Row, x: number): number
 
 function arrowAt(arrows: readonly Arrow[], x: number, y: number): number | undefined {
   let best: number | undefined;
-  let least = NEAR;
+  let bestDistance = TOLERANCE;
   for (const arrow of arrows) {
     const distance = distanceTo(arrow, x, y);
-    if (distance > least) continue;
-    least = distance;
+    if (distance > bestDistance) continue;
+    bestDistance = distance;
     best = arrow.message;
   }
   return best;
@@ -77,6 +80,6 @@ function arrowAt(arrows: readonly Arrow[], x: number, y: number): number | undef
 
 function distanceTo({ x0, y0, x1, y1 }: Arrow, x: number, y: number): number {
   const [dx, dy] = [x1 - x0, y1 - y0];
-  const part = Math.min(1, Math.max(0, ((x - x0) * dx + (y - y0) * dy) / (dx * dx + dy * dy || 1)));
-  return Math.hypot(x - x0 - part * dx, y - y0 - part * dy);
+  const fraction = Math.min(1, Math.max(0, ((x - x0) * dx + (y - y0) * dy) / (dx * dx + dy * dy || 1)));
+  return Math.hypot(x - x0 - fraction * dx, y - y0 - fraction * dy);
 }

@@ -1,5 +1,5 @@
-/** Colours of the canvas. They come from the style sheet, which alone distinguishes light from dark. */
-const NAMES = [
+/** The names of the canvas's colours. Their values are CSS variables, so that only the style sheet distinguishes light from dark. */
+const COLOUR_NAMES = [
   'paper',
   'ink',
   'soft',
@@ -19,11 +19,13 @@ const NAMES = [
   'lead',
 ] as const;
 
-export type Ink = Readonly<Record<(typeof NAMES)[number], string>>;
+export type Ink = Readonly<Record<(typeof COLOUR_NAMES)[number], string>>;
 
 export const FONT = '"Inter", system-ui, -apple-system, "Segoe UI", "Liberation Sans", sans-serif';
 
 export function readInk(): Ink {
   const style = getComputedStyle(document.documentElement);
-  return Object.fromEntries(NAMES.map((name) => [name, style.getPropertyValue(`--${name}`).trim()])) as Ink;
+  return Object.fromEntries(
+    COLOUR_NAMES.map((name) => [name, style.getPropertyValue(`--${name}`).trim()]),
+  ) as Ink;
 }

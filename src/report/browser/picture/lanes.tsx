@@ -12,7 +12,7 @@ import { type Drawn, hit } from './hit.ts';
 import { drawLegend } from './legend.ts';
 import { drawCursor, drawDivergence, drawNames, drawPicked } from './marks.ts';
 import { type DrawnMessages, drawMessages } from './messages.ts';
-import { drawNodes, drawWords } from './nodes.ts';
+import { drawNodes, drawStepLabels } from './nodes.ts';
 import { drawProof } from './proof.ts';
 import { GUTTER, RIGHT, sceneOf } from './scene.ts';
 import { speak } from './speak.ts';
@@ -32,14 +32,14 @@ export function Lanes({ store, side, diverged }: Props) {
   const run = store.runs[side]!;
   const draw = useMemo<Draw>(
     () => (pen, width, height, ink) => {
-      const view = side === store.view.side ? store.view : elsewhere(store.view);
+      const view = side === store.view.side ? store.view : inactiveView(store.view);
       const proof = proofOf(store, run);
       const scene = sceneOf(run, view, wantedLanes(store), width, height);
       const frame: Frame = { pen, run, view, scene, ink, proof };
       drawBackdrop(frame);
       drawNodes(frame);
       const messages = drawMessages(frame);
-      drawWords(frame);
+      drawStepLabels(frame);
       for (const row of scene.rows) if (row.lane >= 0) drawClient(frame, row);
       drawCursor(frame);
       if (diverged !== undefined) drawDivergence(frame, diverged);
@@ -53,8 +53,8 @@ export function Lanes({ store, side, diverged }: Props) {
     },
     [store, side, diverged, rows],
   );
-  const words = useSettled(store, ({ from, to }) => speak(run, { from, to }, proofOf(store, run)));
-  const moves = useMemo(() => gestures(store, side, () => drawn.current!), [store, side]);
+  const ariaLabel = useSettled(store, ({ from, to }) => speak(run, { from, to }, proofOf(store, run)));
+  const handlers = useMemo(() => gestures(store, side, () => drawn.current!), [store, side]);
   return (
     <div class="picture">
       <Tip store={store} side={side} />
@@ -64,9 +64,9 @@ export function Lanes({ store, side, diverged }: Props) {
         name="lanes"
         class="lanes"
         role="img"
-        aria-label={words}
+        aria-label={ariaLabel}
         tabIndex={0}
-        {...moves}
+        {...handlers}
       />
       {rows.all > rows.shown && <ScrollBar store={store} {...rows} />}
     </div>
@@ -78,8 +78,11 @@ function proofOf({ proof }: Store, run: Run): Finding | undefined {
   return proof?.run === run ? proof.finding : undefined;
 }
 
-/** The view for the inactive run: without the selection, hover and cursor event, which belong to the active run. */
-function elsewhere(view: View): View {
+/**
+ * Derives the view of the inactive run in a comparison. The selection, hover and cursor event belong to the active run, and are
+ * removed.
+ */
+function inactiveView(view: View): View {
   return { ...view, selected: null, hover: null, cursor: atTime(view.cursor.time) };
 }
 
@@ -119,9 +122,9 @@ function ScrollBar({
   );
 }
 
-/** Mouse gestures: the wheel zooms, a drag pans, a click shows details. */
+/** Creates the mouse handlers: the wheel zooms, a drag pans, and a click shows details. */
 function gestures(store: Store, side: number, drawn: () => Drawn) {
-  let held: { readonly x: number; readonly from: number; readonly to: number; moved: boolean } | null = null;
+  let drag: { readonly x: number; readonly from: number; readonly to: number; moved: boolean } | null = null;
   const canvasOf = (event: Event) => event.currentTarget as HTMLCanvasElement;
   return {
     onWheel(event: WheelEvent) {
@@ -140,20 +143,20 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
     },
     onPointerDown(event: PointerEvent) {
       const { from, to } = store.view;
-      held = { x: event.offsetX, from, to, moved: false };
+      drag = { x: event.offsetX, from, to, moved: false };
       canvasOf(event).setPointerCapture(event.pointerId);
     },
     onPointerMove(event: PointerEvent) {
-      if (held === null) return point(store, side, hit(drawn(), event.offsetX, event.offsetY), event);
-      const moved = event.offsetX - held.x;
-      held.moved ||= Math.abs(moved) > 3;
-      if (!held.moved) return;
-      const shift = (moved / (drawn().scene.width - GUTTER - RIGHT)) * (held.to - held.from);
-      store.window(held.from - shift, held.to - shift);
+      if (drag === null) return setHover(store, side, hit(drawn(), event.offsetX, event.offsetY), event);
+      const moved = event.offsetX - drag.x;
+      drag.moved ||= Math.abs(moved) > 3;
+      if (!drag.moved) return;
+      const shift = (moved / (drawn().scene.width - GUTTER - RIGHT)) * (drag.to - drag.from);
+      store.window(drag.from - shift, drag.to - shift);
     },
     onPointerUp(event: PointerEvent) {
-      const isDragged = held?.moved;
-      held = null;
+      const isDragged = drag?.moved;
+      drag = null;
       if (isDragged) return;
       const thing = hit(drawn(), event.offsetX, event.offsetY);
       if (thing !== null) return store.select(thing, side);
@@ -170,11 +173,11 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
   };
 }
 
-function point(store: Store, side: number, hover: View['hover'], event: PointerEvent): void {
+function setHover(store: Store, side: number, hover: View['hover'], event: PointerEvent): void {
   const canvas = event.currentTarget as HTMLCanvasElement;
   canvas.style.cursor = hover === null ? 'grab' : 'pointer';
-  const before = store.view.hover;
-  if (hover?.id === before?.id && hover?.kind === before?.kind) return;
+  const previous = store.view.hover;
+  if (hover?.id === previous?.id && hover?.kind === previous?.kind) return;
   const pointer = { x: event.offsetX, y: event.offsetY, side, width: canvas.clientWidth };
   store.set({ hover, pointer });
 }

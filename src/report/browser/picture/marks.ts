@@ -11,8 +11,8 @@ export function drawNames({ pen, run, view, scene, ink }: Frame): void {
   pen.fillRect(0, 0, GUTTER - 1, scene.height);
   scene.rows.forEach(({ name, lane, node, y, height }, i) => {
     if (height < 9 && i % 5 !== 0) return;
-    const isPicked = node >= 0 && view.selected?.kind === 'node' && view.selected.id === node;
-    const colour = isPicked ? ink.pick : node >= 0 ? ink.ink : ink.soft;
+    const isSelected = node >= 0 && view.selected?.kind === 'node' && view.selected.id === node;
+    const colour = isSelected ? ink.pick : node >= 0 ? ink.ink : ink.soft;
     const size = Math.min(12, Math.max(9, height * 0.7));
     const weight = lane < 0 ? 600 : 400;
     write(

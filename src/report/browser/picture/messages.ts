@@ -6,13 +6,13 @@ import type { Frame } from './frame.ts';
 import { arrowHead, cross, line, widthOf, writeAbove } from './pen.ts';
 import { GUTTER, RIGHT, type Scene } from './scene.ts';
 
-/** Up to this many messages in view are all drawn (more are unreadable), and up to `MAX_NAMES` are labelled. */
+/** If at most `MAX_ARROWS` messages are in view, all are drawn; more would be unreadable. At most `MAX_LABELS` arrows get labels. */
 const MAX_ARROWS = 180;
-const MAX_NAMES = 46;
-/** The most messages in view that are searched for those of the counterexample. */
-const MAX_LOOKED_AT = 60_000;
+const MAX_LABELS = 46;
+/** With more messages than this in view, no arrows are drawn, because filtering the messages would be too slow. */
+const MAX_SCANNED = 60_000;
 
-/** Above `MAX_ARROWS`, each link between two nodes gets at most one arrow per column of this width, px. */
+/** When messages are sampled, each link between two nodes gets at most one arrow per column of this width, in px. */
 const SAMPLE_WIDTH = 26;
 
 /** An arrow that was drawn, kept for hit testing. */
@@ -30,8 +30,8 @@ export interface DrawnMessages {
 }
 
 /**
- * Draws messages as arrows. When too many are in view, draws only those of the counterexample's operations and a
- * sample of the traffic between nodes.
+ * Draws messages as arrows. When too many are in view, draws only the messages of the counterexample's operations and a sample of
+ * the traffic between nodes.
  */
 export function drawMessages(frame: Frame): DrawnMessages {
   const { pen, run, view, scene } = frame;
@@ -39,8 +39,8 @@ export function drawMessages(frame: Frame): DrawnMessages {
   const slowest = Math.min(run.slowest, (view.to - view.from) * 2);
   const begin = first(sent.length, (i) => sent[i]! >= view.from - slowest);
   const end = first(sent.length, (i) => sent[i]! > view.to);
-  const isFew = end - begin <= MAX_ARROWS;
-  if (!isFew && end - begin > MAX_LOOKED_AT) return { arrows: [], hidden: end - begin };
+  const showsAll = end - begin <= MAX_ARROWS;
+  if (!showsAll && end - begin > MAX_SCANNED) return { arrows: [], hidden: end - begin };
   const isInCounterexample = counterexampleMessages(frame);
   const isSampled = sampler(frame);
   const arrows: Arrow[] = [];
@@ -49,24 +49,24 @@ export function drawMessages(frame: Frame): DrawnMessages {
   pen.rect(GUTTER, scene.top, scene.width - GUTTER - RIGHT, scene.height);
   pen.clip();
   for (let i = begin; i < end; i++) {
-    const isProof = isInCounterexample(i);
-    if (!isFew && !isProof && !isSampled(i)) continue;
+    const isHighlighted = isInCounterexample(i);
+    if (!showsAll && !isHighlighted && !isSampled(i)) continue;
     const arrow = arrowOf(run, scene, i);
     if (arrow === undefined) continue;
     arrows.push(arrow);
-    drawArrow(frame, arrow, isProof);
+    drawArrow(frame, arrow, isHighlighted);
   }
-  if (isFew && arrows.length <= MAX_NAMES) drawNames(frame, arrows);
+  if (showsAll && arrows.length <= MAX_LABELS) drawLabels(frame, arrows);
   pen.restore();
-  return { arrows, hidden: isFew ? 0 : end - begin - arrows.length };
+  return { arrows, hidden: showsAll ? 0 : end - begin - arrows.length };
 }
 
-/** Picks the first message of each link between nodes in each column of the picture. Call it in the order of the messages. */
+/** Returns a predicate that selects the first message of each link between nodes in each column. Call it on the messages in order. */
 function sampler({ run, scene }: Frame): (message: number) => boolean {
   const { sent, from, to } = run.message;
   const { nodes } = run.header;
   const clients = nodes.indexOf(CLIENTS);
-  const isNode = (end: number) => end < nodes.length && end !== clients;
+  const isNode = (endpoint: number) => endpoint < nodes.length && endpoint !== clients;
   const columns = new Map<number, number>();
   return (i) => {
     if (from[i] === to[i] || !isNode(from[i]!) || !isNode(to[i]!)) return false;
@@ -78,13 +78,14 @@ function sampler({ run, scene }: Frame): (message: number) => boolean {
   };
 }
 
-/** Returns a test for messages that the client of a counterexample operation sent or received during it. */
+/** Returns a predicate for the messages that a client sent or received during one of its operations in the counterexample. */
 function counterexampleMessages({ run, view, proof }: Frame): (message: number) => boolean {
   const ops = proof === undefined ? [] : coreOf(proof);
   if (ops.length === 0) return () => false;
-  const lasts = Math.max(...ops.map((op) => run.end(op))) - Math.min(...ops.map((op) => run.op.start[op]!));
-  // Zoomed out this far, the messages would merge into one line.
-  if (view.to - view.from > 4 * (lasts + 1e6)) return () => false;
+  const duration =
+    Math.max(...ops.map((op) => run.end(op))) - Math.min(...ops.map((op) => run.op.start[op]!));
+  // When the view is zoomed out this far, the messages would merge into one line, so none is highlighted.
+  if (view.to - view.from > 4 * (duration + 1e6)) return () => false;
   const spans = ops.map((op) => ({ client: run.callerOf(op), begin: run.op.start[op]!, end: run.end(op) }));
   const { sent, from, to } = run.message;
   return (i) =>
@@ -94,58 +95,60 @@ function counterexampleMessages({ run, view, proof }: Frame): (message: number) 
     );
 }
 
-/** The arrow from the sender's row (a client's bar or a node's line) to the receiver's. A lost message ends halfway. */
+/** Computes the arrow from the sender's row (a client's bar or a node's line) to the receiver's row. A lost message ends halfway. */
 function arrowOf({ message }: Run, scene: Scene, i: number): Arrow | undefined {
   const [a, b] = [scene.rowOf(message.from[i]!), scene.rowOf(message.to[i]!)];
   if (a === undefined || b === undefined) return undefined;
-  const down = b.y > a.y ? 1 : -1;
-  const y0 = a.y + a.height / 2 + (a.lane >= 0 ? 9 * down : 0);
-  const yb = b.y + b.height / 2 - (b.lane >= 0 ? 9 * down : 0);
+  const direction = b.y > a.y ? 1 : -1;
+  const y0 = a.y + a.height / 2 + (a.lane >= 0 ? 9 * direction : 0);
+  const yb = b.y + b.height / 2 - (b.lane >= 0 ? 9 * direction : 0);
   const x0 = scene.x(message.sent[i]!);
   if (message.took[i] !== 0)
     return { message: i, x0, y0, x1: scene.x(message.sent[i]! + message.took[i]! - 1), y1: yb };
   return { message: i, x0, y0, x1: x0 + Math.min(14, Math.abs(yb - y0) * 0.3), y1: y0 + (yb - y0) * 0.5 };
 }
 
-function drawArrow({ pen, run, view, ink }: Frame, arrow: Arrow, isProof: boolean): void {
+function drawArrow({ pen, run, view, ink }: Frame, arrow: Arrow, isHighlighted: boolean): void {
   const { message, x0, y0, x1, y1 } = arrow;
   const isLost = run.message.fate[message] !== FATE.received;
-  const isPicked = [view.selected, view.hover].some((one) => one?.kind === 'message' && one.id === message);
+  const isSelected = [view.selected, view.hover].some(
+    (item) => item?.kind === 'message' && item.id === message,
+  );
   const involvesClients = [run.message.from, run.message.to].some(
     (ends) => run.header.nodes[ends[message]!] === CLIENTS,
   );
-  const colour = isPicked ? ink.pick : isLost ? ink['fault-line'] : isProof ? ink.proof : ink.wire;
-  pen.globalAlpha = isPicked || isProof || isLost ? 1 : involvesClients ? 0.3 : 0.75;
+  const colour = isSelected ? ink.pick : isLost ? ink['fault-line'] : isHighlighted ? ink.proof : ink.wire;
+  pen.globalAlpha = isSelected || isHighlighted || isLost ? 1 : involvesClients ? 0.3 : 0.75;
   if (isLost) pen.setLineDash([3, 3]);
-  line(pen, x0, y0, x1, y1, colour, isPicked ? 2.5 : 1);
+  line(pen, x0, y0, x1, y1, colour, isSelected ? 2.5 : 1);
   pen.setLineDash([]);
   if (isLost) cross(pen, x1, y1, 3, colour);
   else arrowHead(pen, x0, y0, x1, y1, colour);
   pen.globalAlpha = 1;
   // A dot marks where the message is at the cursor's time.
   const { time } = view.cursor;
-  const [begin, lasts] = [run.message.sent[message]!, run.message.took[message]! - 1];
-  if (lasts <= 0 || time <= begin || time >= begin + lasts) return;
-  const part = (time - begin) / lasts;
+  const [begin, duration] = [run.message.sent[message]!, run.message.took[message]! - 1];
+  if (duration <= 0 || time <= begin || time >= begin + duration) return;
+  const progress = (time - begin) / duration;
   pen.fillStyle = ink.pick;
   pen.beginPath();
-  pen.arc(x0 + (x1 - x0) * part, y0 + (y1 - y0) * part, 3.5, 0, 2 * Math.PI);
+  pen.arc(x0 + (x1 - x0) * progress, y0 + (y1 - y0) * progress, 3.5, 0, 2 * Math.PI);
   pen.fill();
 }
 
 /** Labels each arrow with its message kind, about a third of the way along, unless labels would overlap. */
-function drawNames({ pen, run, ink }: Frame, arrows: readonly Arrow[]): void {
-  const taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
+function drawLabels({ pen, run, ink }: Frame, arrows: readonly Arrow[]): void {
+  const placedLabels: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x0, y0, x1, y1 } of arrows) {
     const name = run.header.messageKinds[run.message.kind[message]!]!;
     if (name === '' || run.message.took[message] === 0 || Math.abs(y1 - y0) < 24) continue;
     const [x, y] = [x0 + (x1 - x0) * 0.36 + 5, y0 + (y1 - y0) * 0.36];
     const width = widthOf(pen, name, 10);
-    const isFree = taken.every(
+    const isFree = placedLabels.every(
       (other) => Math.abs(other.y - y) >= 11 || x >= other.x + other.width + 3 || other.x >= x + width + 3,
     );
     if (!isFree) continue;
-    taken.push({ x, y, width });
+    placedLabels.push({ x, y, width });
     writeAbove(pen, ink.paper, name, x, y, ink.soft, 10);
   }
 }

@@ -47,7 +47,7 @@ function drawDowns({ pen, run, view, scene, ink }: Frame): void {
   }
 }
 
-/** Draws a square above a node's line for each completed sync, as far as there is room. */
+/** Draws a square above a node's line for each completed sync, skipping squares that would overlap. */
 function drawSyncs({ pen, run: { step }, view, scene, ink }: Frame): void {
   const drawnUntil = new Map<number, number>();
   pen.fillStyle = ink.ok;
@@ -88,46 +88,47 @@ function drawLogs({ pen, run: { log }, view, scene, ink }: Frame): void {
   }
 }
 
-/** Text is drawn only in lanes at least this high, px. With more than `MAX_STEPS` steps in view it is thinned out. */
+/** Text is drawn only in lanes that are at least this high, in px. With more than `MAX_STEPS` steps in view, fewer labels are drawn. */
 const MIN_HEIGHT_FOR_TEXT = 44;
 const MAX_STEPS = 400;
 /** Steps closer together than this share one label, px. */
-const NEAR = 4;
+const MERGE_DISTANCE = 4;
 /** The distance between labels when more than `MAX_STEPS` steps are in view, px. */
-const CROWDED_NEAR = 240;
+const CROWDED_SPACING = 240;
 
 /**
- * Writes out the nodes' log entries, and their disk calls too if the run has no messages. When several steps share a
- * label, it shows the last severe one, or else the last one.
+ * Draws the text of the nodes' log entries, and of their disk calls if the run has no messages. When several steps share a label,
+ * the label shows the last error among them, or else the last step.
  */
-export function drawWords({ pen, run, view, scene, ink }: Frame): void {
+export function drawStepLabels({ pen, run, view, scene, ink }: Frame): void {
   const { step, log } = run;
   const begin = first(step.time.length, (i) => step.time[i]! >= view.from);
   const end = first(step.time.length, (i) => step.time[i]! > view.to);
   const isCrowded = end - begin > MAX_STEPS;
   const isLog = (i: number) => step.kind[i] === STEP.log;
-  const isWrong = (i: number) => isLog(i) && isGrave(log.level[step.ref[i]! - 1]!);
+  const isError = (i: number) => isLog(i) && isGrave(log.level[step.ref[i]! - 1]!);
   const isDisk = (i: number) => step.kind[i] === STEP.disk || step.kind[i] === STEP.synced;
   const showsDisk = !isCrowded && run.message.sent.length === 0;
   for (const row of scene.rows) {
     if (row.node < 0 || row.height < MIN_HEIGHT_FOR_TEXT) continue;
-    const places: { x: number; step: number }[] = [];
+    const labels: { x: number; step: number }[] = [];
     for (let i = begin; i < end; i++) {
       if (step.node[i]! - 1 !== row.node || !(isLog(i) || (showsDisk && isDisk(i)))) continue;
       const x = scene.x(step.time[i]!);
-      const last = places.at(-1);
-      if (last === undefined || x - last.x > (isCrowded ? CROWDED_NEAR : NEAR)) places.push({ x, step: i });
-      else if (x - last.x <= NEAR && (isWrong(i) || !isWrong(last.step))) last.step = i;
+      const last = labels.at(-1);
+      if (last === undefined || x - last.x > (isCrowded ? CROWDED_SPACING : MERGE_DISTANCE))
+        labels.push({ x, step: i });
+      else if (x - last.x <= MERGE_DISTANCE && (isError(i) || !isError(last.step))) last.step = i;
     }
     const y = row.y + row.height / 2 + 15;
-    places.forEach(({ x, step: i }, place) => {
-      const colour = isWrong(i) ? ink.proof : ink.soft;
+    labels.forEach(({ x, step: i }, labelIndex) => {
+      const colour = isError(i) ? ink.proof : ink.soft;
       pen.fillStyle = colour;
       pen.fillRect(x - 1, y - 7, 1.5, 12);
-      const room = (places[place + 1]?.x ?? scene.width - RIGHT) - x - 10;
+      const room = (labels[labelIndex + 1]?.x ?? scene.width - RIGHT) - x - 10;
       const { what } = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
-      const words = what.startsWith('log: ') ? `log: ${gistOf(what.slice('log: '.length))}` : what;
-      writeAbove(pen, ink.paper, fitted(pen, words, room), x + 4, y, colour);
+      const text = what.startsWith('log: ') ? `log: ${gistOf(what.slice('log: '.length))}` : what;
+      writeAbove(pen, ink.paper, fitted(pen, text, room), x + 4, y, colour);
     });
   }
 }

@@ -10,8 +10,9 @@ import type { Ink } from './ink.ts';
 import { line, write } from './pen.ts';
 import { GUTTER, RIGHT, ticks } from './scene.ts';
 
+/** The heights in px of the time axis, and of the strip for violation markers. */
 const AXIS = 16;
-const PROOFS = 12;
+const MARKER_STRIP = 12;
 
 const LATENCIES = [
   ['1 ms', 1e6],
@@ -20,7 +21,7 @@ const LATENCIES = [
 ] as const;
 
 /** The layout of the overview, in pixels, and the context to draw it with. */
-interface Plan {
+interface Layout {
   readonly pen: CanvasRenderingContext2D;
   readonly ink: Ink;
   readonly x: (time: number) => number;
@@ -32,36 +33,38 @@ interface Plan {
   readonly height: number;
 }
 
-/** The whole run at a glance, and the part of it that the lanes show. */
+/** A chart of the whole run's latency and throughput, with a frame around the part that the lanes show. */
 export function Overview({ store, run }: { readonly store: Store; readonly run: Run }) {
   const summary = useMemo(() => summarize(run), [run]);
   const draw = useMemo<Draw>(
     () => (pen, width, height, ink) => {
       const right = width - RIGHT;
-      const plan: Plan = {
+      const layout: Layout = {
         pen,
         ink,
         x: (time) => GUTTER + (time / store.end) * (right - GUTTER),
         right,
-        top: PROOFS,
-        middle: PROOFS + (height - AXIS - PROOFS) * 0.58,
+        top: MARKER_STRIP,
+        middle: MARKER_STRIP + (height - AXIS - MARKER_STRIP) * 0.58,
         bottom: height - AXIS,
         height,
       };
-      drawFaults(plan, run);
-      if (isTimed()) drawLatencies(plan, summary);
-      drawRates(plan, summary);
-      drawAxis(plan, store.end);
-      drawWindow(plan, store.view);
-      if (store.proof?.run === run) drawFindings(plan, run, store.view.finding);
+      drawFaults(layout, run);
+      if (isTimed()) drawLatencies(layout, summary);
+      drawRates(layout, summary);
+      drawAxis(layout, store.end);
+      drawWindow(layout, store.view);
+      if (store.proof?.run === run) drawFindings(layout, run, store.view.finding);
     },
     [store, run, summary],
   );
-  const moves = useMemo(() => gestures(store), [store]);
-  return <Canvas store={store} draw={draw} name="overview" class="overview" aria-hidden="true" {...moves} />;
+  const handlers = useMemo(() => gestures(store), [store]);
+  return (
+    <Canvas store={store} draw={draw} name="overview" class="overview" aria-hidden="true" {...handlers} />
+  );
 }
 
-function drawFaults({ pen, ink, x, top, bottom }: Plan, run: Run): void {
+function drawFaults({ pen, ink, x, top, bottom }: Layout, run: Run): void {
   for (const { begin, end } of bandsOf(run.header.faults)) {
     const width = Math.max(1.5, x(end) - x(begin));
     pen.fillStyle = ink['fault-soft'];
@@ -72,7 +75,7 @@ function drawFaults({ pen, ink, x, top, bottom }: Plan, run: Run): void {
 }
 
 /** Draws the median latency as a line, and the range up to the 98th percentile as a shaded area. */
-function drawLatencies({ pen, ink, right, top, middle, x }: Plan, { median, slow, span }: Summary): void {
+function drawLatencies({ pen, ink, right, top, middle, x }: Layout, { median, slow, span }: Summary): void {
   const y = (level: number) => middle - 5 - level * (middle - top - 10);
   for (const [label, nanos] of LATENCIES) {
     const at = y(levelOf(nanos));
@@ -92,7 +95,7 @@ function drawLatencies({ pen, ink, right, top, middle, x }: Plan, { median, slow
 }
 
 /** Draws throughput as stacked bars: ok at the bottom, then failed, then unknown. */
-function drawRates({ pen, ink, middle, bottom, x }: Plan, { counts, most, span }: Summary): void {
+function drawRates({ pen, ink, middle, bottom, x }: Layout, { counts, most, span }: Summary): void {
   const room = bottom - middle - 4;
   const step = x(span) - x(0);
   const width = Math.max(1, step - (step > 3 ? 0.5 : 0));
@@ -100,10 +103,10 @@ function drawRates({ pen, ink, middle, bottom, x }: Plan, { counts, most, span }
   for (let i = 0; i < counts[0].length; i++) {
     let base = bottom;
     counts.forEach((count, outcome) => {
-      const tall = (count[i]! / most) * room;
+      const barHeight = (count[i]! / most) * room;
       pen.fillStyle = colours[outcome]!;
-      pen.fillRect(x(i * span), base - tall, width, tall);
-      base -= tall;
+      pen.fillRect(x(i * span), base - barHeight, width, barHeight);
+      base -= barHeight;
     });
   }
   // A rate is meaningless for a very short run.
@@ -112,7 +115,7 @@ function drawRates({ pen, ink, middle, bottom, x }: Plan, { counts, most, span }
   write(pen, `${rate} ops/s`, GUTTER - 14, middle + 6, ink.soft, 10, 'right');
 }
 
-function drawAxis({ pen, ink, x, right, bottom, height }: Plan, end: number): void {
+function drawAxis({ pen, ink, x, right, bottom, height }: Layout, end: number): void {
   line(pen, GUTTER, bottom, right, bottom, ink.faint);
   const { times, step } = ticks(0, end, right - GUTTER);
   for (const time of times)
@@ -121,7 +124,7 @@ function drawAxis({ pen, ink, x, right, bottom, height }: Plan, end: number): vo
 }
 
 /** Draws the window: the part of the run that the lanes show. */
-function drawWindow({ pen, ink, x, right, top, bottom }: Plan, view: View): void {
+function drawWindow({ pen, ink, x, right, top, bottom }: Layout, view: View): void {
   const [from, to] = [Math.max(GUTTER, x(view.from)), Math.min(right, x(view.to))];
   pen.fillStyle = ink.pick;
   pen.globalAlpha = 0.1;
@@ -132,7 +135,7 @@ function drawWindow({ pen, ink, x, right, top, bottom }: Plan, view: View): void
   pen.strokeRect(from, top - 1, Math.max(3, to - from), bottom - top + 1);
 }
 
-function drawFindings({ pen, ink, x }: Plan, run: Run, chosen: number): void {
+function drawFindings({ pen, ink, x }: Layout, run: Run, chosen: number): void {
   run.header.findings.forEach((finding, i) => {
     const span = spanOf(run, finding);
     if (span === undefined) return;
@@ -148,9 +151,9 @@ function drawFindings({ pen, ink, x }: Plan, run: Run, chosen: number): void {
   });
 }
 
-/** Mouse gestures: the window follows the pointer while the button is down, and the wheel zooms. */
+/** Creates the mouse handlers: the window follows the pointer while the button is down, and the wheel zooms. */
 function gestures(store: Store) {
-  let isHeld = false;
+  let isDragging = false;
   const move = (event: PointerEvent) => {
     const { from, to } = store.view;
     const width = (event.currentTarget as HTMLElement).clientWidth - GUTTER - RIGHT;
@@ -163,15 +166,15 @@ function gestures(store: Store) {
       store.zoom(1.0018 ** event.deltaY);
     },
     onPointerDown(event: PointerEvent) {
-      isHeld = true;
+      isDragging = true;
       (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
       move(event);
     },
     onPointerMove(event: PointerEvent) {
-      if (isHeld) move(event);
+      if (isDragging) move(event);
     },
     onPointerUp() {
-      isHeld = false;
+      isDragging = false;
     },
   };
 }

@@ -41,16 +41,16 @@ export function widthOf(pen: Pen, text: string, size = 11, weight = 400): number
   return pen.measureText(text).width;
 }
 
-/** Fits a text by cutting its beginning: `…eu-central-8`. */
+/** Fits text into a width by cutting its beginning: `…eu-central-8`. */
 export function fittedEnd(pen: Pen, text: string, width: number, size = 11, weight = 400): string {
   if (widthOf(pen, text, size, weight) <= width) return text;
-  // No character is narrower than a pixel, so start there instead of measuring a long name repeatedly.
+  // No character is narrower than a pixel, so at most `width` characters fit. Starting there avoids measuring a long name many times.
   let from = Math.max(1, text.length - Math.ceil(width));
   while (from < text.length && widthOf(pen, `…${text.slice(from)}`, size, weight) > width) from++;
   return `…${text.slice(from)}`;
 }
 
-/** Truncates a text to a width with an ellipsis. Returns an empty string if not even a few characters fit. */
+/** Truncates text to a width with an ellipsis. Returns an empty string if not even a few characters fit. */
 export function fitted(pen: Pen, text: string, width: number, size = 11, weight = 400): string {
   if (width < 18) return '';
   const full = widthOf(pen, text, size, weight);

@@ -8,17 +8,17 @@ import { arrowHead, badge, fitted, pill, widthOf, write, writeAbove } from './pe
 import { GUTTER, RIGHT, type Row } from './scene.ts';
 
 /** The minimum lane height, in px, for labels above or below the bars. */
-const ROOMY = 40;
+const MIN_HEIGHT_FOR_LABELS = 40;
 
 /** The position of a counterexample operation and of its label. */
-interface Place {
+interface Placement {
   readonly op: number;
   readonly row: Row;
   readonly x0: number;
   readonly x1: number;
   readonly y: number;
   readonly height: number;
-  /** Labels go above the bar in the first lane and below it in the others, which leaves room for arrows between. */
+  /** Labels go above the bar in the first lane and below it in other lanes, which leaves room for arrows between the lanes. */
   readonly above: boolean;
   readonly label: Label;
 }
@@ -34,22 +34,22 @@ interface Label {
 export function drawProof(frame: Frame): void {
   const { pen, run, view, ink, proof } = frame;
   if (proof === undefined) return;
-  const places: Place[] = [];
+  const placements: Placement[] = [];
   for (const op of proof.ops) {
-    const place = placeOf(frame, op, places);
-    if (place !== undefined) places.push(place);
+    const placement = placementOf(frame, op, placements);
+    if (placement !== undefined) placements.push(placement);
   }
-  for (const { op, x0, x1, y, height } of places) {
-    const isHot = view.hover?.kind === 'op' && view.hover.id === op;
-    pill(pen, x0, y - 1, x1 - x0, height + 2, isHot ? ink.proof : ink['proof-soft'], ink.proof);
+  for (const { op, x0, x1, y, height } of placements) {
+    const isHovered = view.hover?.kind === 'op' && view.hover.id === op;
+    pill(pen, x0, y - 1, x1 - x0, height + 2, isHovered ? ink.proof : ink['proof-soft'], ink.proof);
   }
-  // More than two arrows would be unreadable. The text panel has its own diagram for such cycles.
-  const ties = tiesOf(run, proof);
-  for (const { from, to, text } of ties.length <= 2 ? ties : []) {
-    const [a, b] = [from, to].map((op) => places.find((place) => place.op === op));
-    if (a !== undefined && b !== undefined) drawTie(frame, a, b, text);
+  // Draw the dependencies only if there are at most two; more would be unreadable. The text panel has its own diagram for cycles.
+  const dependencies = dependenciesOf(run, proof);
+  for (const { from, to, text } of dependencies.length <= 2 ? dependencies : []) {
+    const [a, b] = [from, to].map((op) => placements.find((placement) => placement.op === op));
+    if (a !== undefined && b !== undefined) drawDependency(frame, a, b, text);
   }
-  for (const { op, label } of places) {
+  for (const { op, label } of placements) {
     badge(pen, String(proof.ops.indexOf(op) + 1), label.left, label.y, ink.proof, ink.paper);
     if (label.text !== '')
       writeAbove(pen, ink.paper, label.text, label.left + 14, label.y + 0.5, ink.ink, 12, 'left', 600);
@@ -57,17 +57,17 @@ export function drawProof(frame: Frame): void {
   drawLogged(frame, proof);
 }
 
-/** Writes the entries of nodes' logs at their times; each text ends where the next one begins. */
+/** Draws the entries of nodes' logs at their times. Each entry's text is truncated where the next entry begins. */
 function drawLogged({ pen, scene, view, ink }: Frame, { logged, ops }: Finding): void {
-  const seen = logged
+  const visible = logged
     .flatMap(({ op, node, text, time }) => {
       const row = scene.rowOf(node);
-      const isSeen = time !== null && row !== undefined && time >= view.from && time <= view.to;
-      return isSeen ? [{ op, text, row, x: scene.x(time) }] : [];
+      const isVisible = time !== null && row !== undefined && time >= view.from && time <= view.to;
+      return isVisible ? [{ op, text, row, x: scene.x(time) }] : [];
     })
     .sort((a, b) => a.x - b.x);
-  seen.forEach(({ op, text, row, x }, i) => {
-    const next = seen.slice(i + 1).find((other) => other.row === row)?.x ?? scene.width;
+  visible.forEach(({ op, text, row, x }, i) => {
+    const next = visible.slice(i + 1).find((other) => other.row === row)?.x ?? scene.width;
     const y = row.y + row.height / 2;
     const words = fitted(pen, text, next - x - 26, 12, 600);
     if (words !== '') writeAbove(pen, ink.paper, words, x + 13, y + 0.5, ink.ink, 12, 'left', 600);
@@ -75,7 +75,7 @@ function drawLogged({ pen, scene, view, ink }: Frame, { logged, ops }: Finding):
   });
 }
 
-function placeOf(frame: Frame, op: number, before: readonly Place[]): Place | undefined {
+function placementOf(frame: Frame, op: number, earlier: readonly Placement[]): Placement | undefined {
   const { run, view, scene } = frame;
   const row = scene.rows.find(({ lane }) => lane === run.laneOf(op));
   if (row === undefined || run.end(op) < view.from || run.op.start[op]! > view.to) return undefined;
@@ -84,7 +84,10 @@ function placeOf(frame: Frame, op: number, before: readonly Place[]): Place | un
   const { y, height } = barOf(row);
   const above = row === scene.rows[0];
   const bar = { op, row, x0, x1, y, height, above };
-  return { ...bar, label: row.height < ROOMY ? labelWithin(frame, bar) : labelOf(frame, bar, before) };
+  return {
+    ...bar,
+    label: row.height < MIN_HEIGHT_FOR_LABELS ? labelWithin(frame, bar) : labelOf(frame, bar, earlier),
+  };
 }
 
 function labelText({ run, proof }: Frame, op: number): string {
@@ -92,8 +95,8 @@ function labelText({ run, proof }: Frame, op: number): string {
   return `${asked(run, op, proof!.keys)}${answer === 'ok' ? '' : ` = ${answer}`}`;
 }
 
-/** A label inside the bar. If only the counterexample's lanes are shown, a short bar's label may extend past it. */
-function labelWithin(frame: Frame, { op, x0, x1, y, height }: Omit<Place, 'label'>): Label {
+/** Places a label inside the bar. If only the counterexample's lanes are shown, a short bar's label may extend past the bar. */
+function labelWithin(frame: Frame, { op, x0, x1, y, height }: Omit<Placement, 'label'>): Label {
   const { pen, scene, view } = frame;
   const words = labelText(frame, op);
   const width = widthOf(pen, words, 12, 600) + 26;
@@ -105,17 +108,20 @@ function labelWithin(frame: Frame, { op, x0, x1, y, height }: Omit<Place, 'label
 
 function labelOf(
   frame: Frame,
-  { op, row, x0, x1, y, height, above }: Omit<Place, 'label'>,
-  before: readonly Place[],
+  { op, row, x0, x1, y, height, above }: Omit<Placement, 'label'>,
+  earlier: readonly Placement[],
 ): Label {
   const { pen, scene } = frame;
   const text = fitted(pen, labelText(frame, op), 250, 12, 600);
   const width = widthOf(pen, text, 12, 600) + 16;
-  const own = Math.max(GUTTER + 9, Math.min(x0 + 2, scene.width - RIGHT - width));
-  const free = Math.max(0, ...before.filter((one) => one.row === row).map(({ label }) => label.right + 14));
-  const left = Math.max(own, free);
-  // A label may shift along its bar to avoid the previous one. If the bar is too short, only the number is shown.
-  const fits = left === own || (left < x1 && left + width < scene.width - RIGHT);
+  const preferredLeft = Math.max(GUTTER + 9, Math.min(x0 + 2, scene.width - RIGHT - width));
+  const firstFreeX = Math.max(
+    0,
+    ...earlier.filter((placed) => placed.row === row).map(({ label }) => label.right + 14),
+  );
+  const left = Math.max(preferredLeft, firstFreeX);
+  // A label may shift along its bar to avoid the previous label. If the bar is too short for that, only the number is shown.
+  const fits = left === preferredLeft || (left < x1 && left + width < scene.width - RIGHT);
   return {
     left,
     right: left + (fits ? width : 12),
@@ -125,14 +131,14 @@ function labelOf(
 }
 
 /** A labelled dependency between two operations. */
-interface Tie {
+interface Dependency {
   readonly from: number;
   readonly to: number;
   readonly text: string;
 }
 
-/** The dependencies to draw, such as which write a read saw or missed. Time order is visible without arrows. */
-function tiesOf(run: Run, { edges, ops, kind }: Finding): Tie[] {
+/** Selects the dependencies to draw, such as which write a read saw or missed. Time order is visible without arrows, and is left out. */
+function dependenciesOf(run: Run, { edges, ops, kind }: Finding): Dependency[] {
   if (edges.length > 0)
     return edges
       .filter((edge) => edge.kind !== 'process' && edge.kind !== 'realtime')
@@ -147,22 +153,22 @@ function tiesOf(run: Run, { edges, ops, kind }: Finding): Tie[] {
 }
 
 /** Draws a dependency as an arrow from one bar to the other's label, or from bar to bar within one lane. */
-function drawTie({ pen, ink }: Frame, a: Place, b: Place, text: string): void {
-  const isLevel = a.row === b.row;
+function drawDependency({ pen, ink }: Frame, a: Placement, b: Placement, text: string): void {
+  const isSameRow = a.row === b.row;
   const xa = (a.x0 + a.x1) / 2;
   const beside = xa > b.label.right ? b.label.right + 5 : b.label.left - 12;
-  const xb = isLevel ? (b.x0 + b.x1) / 2 : beside;
+  const xb = isSameRow ? (b.x0 + b.x1) / 2 : beside;
   if (Math.abs(xa - xb) < 24) return;
-  const isUp = isLevel ? !a.above : a.y > b.y;
+  const isUp = isSameRow ? !a.above : a.y > b.y;
   const ya = isUp ? a.y - 2 : a.y + a.height + 2;
-  const yb = isLevel ? ya : b.label.y;
-  const bend = isLevel ? { x: (xa + xb) / 2, y: ya + (isUp ? -30 : 30) } : { x: xa, y: yb };
+  const yb = isSameRow ? ya : b.label.y;
+  const bend = isSameRow ? { x: (xa + xb) / 2, y: ya + (isUp ? -30 : 30) } : { x: xa, y: yb };
   pen.strokeStyle = ink.proof;
   pen.lineWidth = 1.5;
   pen.setLineDash([5, 3]);
   pen.beginPath();
   pen.moveTo(xa, ya);
-  if (isLevel) {
+  if (isSameRow) {
     pen.quadraticCurveTo(bend.x, bend.y, xb, yb);
   } else {
     pen.arcTo(bend.x, bend.y, xb, yb, Math.min(12, Math.abs(xa - xb), Math.abs(ya - yb)));
@@ -173,7 +179,7 @@ function drawTie({ pen, ink }: Frame, a: Place, b: Place, text: string): void {
   arrowHead(pen, bend.x, bend.y, xb, yb, ink.proof, 8);
   const width = widthOf(pen, text, 11, 600) + 12;
   if (Math.abs(xa - xb) < width + 24) return;
-  const [x, y] = [(xa + xb) / 2, isLevel ? (ya + bend.y) / 2 : yb];
+  const [x, y] = [(xa + xb) / 2, isSameRow ? (ya + bend.y) / 2 : yb];
   pill(pen, x - width / 2, y - 8, width, 16, ink.paper);
   write(pen, text, x, y + 0.5, ink.proof, 11, 'center', 600);
 }

@@ -40,7 +40,7 @@ export interface Scene {
   readonly rowOf: (endpoint: number) => Row | undefined;
 }
 
-type Content = Pick<Row, 'name' | 'lane' | 'node'>;
+type RowContent = Pick<Row, 'name' | 'lane' | 'node'>;
 
 /** Computes the layout. `wanted` holds the names of the lanes to show, or is null to show all. */
 export function sceneOf(
@@ -60,8 +60,8 @@ export function sceneOf(
   // Pin the nodes at the bottom while the clients scroll, unless the nodes would take more than half of the rows.
   const pinned = others.length <= shown / 2 ? others.length : 0;
   const scrolling = pinned > 0 ? clients : [...clients, ...others];
-  const seen = scrolling.slice(scroll, scroll + shown - pinned);
-  const rows = placed(seen, pinned > 0 ? others : [], room, top + 4, wanted !== null);
+  const visible = scrolling.slice(scroll, scroll + shown - pinned);
+  const rows = positionRows(visible, pinned > 0 ? others : [], room, top + 4, wanted !== null);
   const byNode = new Map(rows.filter(({ node }) => node >= 0).map((row) => [row.node, row]));
   const byLane = new Map(rows.filter(({ lane }) => lane >= 0).map((row) => [row.lane, row]));
   const scale = (width - GUTTER - RIGHT) / (view.to - view.from);
@@ -85,45 +85,45 @@ export function sceneOf(
 function contentOf(run: Run, { filter }: Pick<View, 'filter'>, wanted: ReadonlySet<string> | null) {
   const { processes, nodes } = run.header;
   const homes = new Map(processes.map(({ lane, home }) => [lane, home]));
-  const housed = new Set<number>();
-  const clients: Content[] = [];
+  const nodesWithClient = new Set<number>();
+  const clients: RowContent[] = [];
   for (const [lane, name] of run.laneNames.entries()) {
     if (wanted !== null && !wanted.has(name)) continue;
     if (filter.client !== '' && Number(filter.client) !== lane) continue;
     const home = homes.get(lane) ?? -1;
-    clients.push({ name, lane, node: home >= 0 && !housed.has(home) ? home : -1 });
-    housed.add(home);
+    clients.push({ name, lane, node: home >= 0 && !nodesWithClient.has(home) ? home : -1 });
+    nodesWithClient.add(home);
   }
-  const others = nodes.flatMap((name, node): Content[] =>
-    housed.has(node) ? [] : [{ name, lane: -1, node }],
+  const others = nodes.flatMap((name, node): RowContent[] =>
+    nodesWithClient.has(node) ? [] : [{ name, lane: -1, node }],
   );
-  // The host on which the clients of servers run belongs next to their lanes.
+  // Put the host on which the clients run first, so that it is next to the client lanes.
   others.sort((a, b) => Number(b.name === CLIENTS) - Number(a.name === CLIENTS));
   return { clients, others };
 }
 
-function placed(
-  first: readonly Content[],
-  second: readonly Content[],
+function positionRows(
+  first: readonly RowContent[],
+  second: readonly RowContent[],
   room: number,
   top: number,
-  isProof: boolean,
+  showsCounterexample: boolean,
 ): Row[] {
-  const isClient = ({ lane }: Content) => lane >= 0;
+  const isClient = ({ lane }: RowContent) => lane >= 0;
   const clients = first.filter(isClient).length;
   const nodes = first.length + second.length - clients;
-  const even = Math.min(room / (clients + nodes || 1), MAX_ROW_HEIGHT);
+  const evenHeight = Math.min(room / (clients + nodes || 1), MAX_ROW_HEIGHT);
   // In a counterexample, client lanes get room for labels above and below their bars, at the nodes' expense.
-  const isRoomy = isProof && clients > 0 && clients <= 5;
+  const isRoomy = showsCounterexample && clients > 0 && clients <= 5;
   const nodeHeight = isRoomy
-    ? Math.min(Math.max((room - clients * 60) / (nodes || 1), Math.min(15, even)), 48)
-    : even;
-  const clientHeight = isRoomy ? Math.min((room - nodeHeight * nodes) / clients, 84) : even;
+    ? Math.min(Math.max((room - clients * 60) / (nodes || 1), Math.min(15, evenHeight)), 48)
+    : evenHeight;
+  const clientHeight = isRoomy ? Math.min((room - nodeHeight * nodes) / clients, 84) : evenHeight;
   let y = top;
-  let before: Content | undefined;
+  let previous: RowContent | undefined;
   return [...first, ...second].map((content) => {
-    if (before !== undefined && isClient(before) && !isClient(content)) y += GAP;
-    before = content;
+    if (previous !== undefined && isClient(previous) && !isClient(content)) y += GAP;
+    previous = content;
     const height = isClient(content) ? clientHeight : nodeHeight;
     y += height;
     return { ...content, y: y - height, height };

@@ -5,8 +5,8 @@ import { Canvas, type Draw } from './canvas.tsx';
 import { line, write } from './pen.ts';
 import { GUTTER, RIGHT } from './scene.ts';
 
-/** How many branches a moment needs to be a point of the curve. Moments with fewer are drawn as faint dots. */
-const ENOUGH = 3;
+/** The minimum number of branches for a branch point to be part of the curve. Points with fewer branches are drawn as faint dots. */
+const MIN_BRANCHES = 3;
 
 /** Shows when the failure became inevitable, and plots the share of failing branches against their start time. */
 export function Shares({ store, turn }: { readonly store: Store; readonly turn: Turn }) {
@@ -23,15 +23,14 @@ export function Shares({ store, turn }: { readonly store: Store; readonly turn: 
       pen.fillStyle = ink.proof;
       pen.lineWidth = 1.5;
       pen.beginPath();
-      // Too few branches give an unreliable share.
-      const known = turn.shares.filter(({ runs }) => runs >= ENOUGH);
-      known.forEach(({ at, failed, runs }, i) => {
+      const reliable = turn.shares.filter(({ runs }) => runs >= MIN_BRANCHES);
+      reliable.forEach(({ at, failed, runs }, i) => {
         if (i === 0) pen.moveTo(GUTTER, y(failed / runs));
         pen.lineTo(x(at), y(failed / runs));
       });
       pen.stroke();
       for (const { at, failed, runs } of turn.shares) {
-        pen.globalAlpha = runs >= ENOUGH ? 1 : 0.3;
+        pen.globalAlpha = runs >= MIN_BRANCHES ? 1 : 0.3;
         pen.beginPath();
         pen.arc(x(at), y(failed / runs), 2.5, 0, 2 * Math.PI);
         pen.fill();

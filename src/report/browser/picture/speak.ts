@@ -9,18 +9,18 @@ import type { View } from '../view/view.ts';
 /** Maximum number of operations or faults to describe, since a listener cannot skim. */
 const MAX_ITEMS = 8;
 
-/** A text description of the lanes, for screen readers. */
+/** Describes the visible part of the timeline in text, for screen readers. */
 export function speak(run: Run, view: Pick<View, 'from' | 'to'>, proof: Finding | undefined): string {
   const { from, to } = view;
   const { start } = run.op;
-  const begun =
+  const invocations =
     first(start.length, (op) => start[op]! > to) - first(start.length, (op) => start[op]! >= from);
-  const isSeen = ({ begin, end }: { readonly begin: number; readonly end: number }) =>
+  const isVisible = ({ begin, end }: { readonly begin: number; readonly end: number }) =>
     begin <= to && end >= from;
   const sentences = [
-    `From ${moment(Math.max(0, from))} to ${moment(Math.min(to, run.header.end))}: ${begun} operations of clients begin.`,
+    `From ${moment(Math.max(0, from))} to ${moment(Math.min(to, run.header.end))}: ${invocations} operations of clients begin.`,
   ];
-  const ops = proof?.ops.filter((op) => isSeen({ begin: start[op]!, end: run.end(op) })) ?? [];
+  const ops = proof?.ops.filter((op) => isVisible({ begin: start[op]!, end: run.end(op) })) ?? [];
   for (const op of ops.slice(0, MAX_ITEMS)) {
     const node = run.nodeOf(op);
     const who = `${run.clientOf(op)}${node === '' ? '' : ` at ${node}`}`;
@@ -33,11 +33,11 @@ export function speak(run: Run, view: Pick<View, 'from' | 'to'>, proof: Finding 
       sentences.push(
         `${proof!.ops.indexOf(op) + 1}: ${run.header.nodes[node]}, ${text}, at ${moment(time)}.`,
       );
-  for (const { kind, text } of run.header.faults.filter(isSeen).slice(0, MAX_ITEMS))
+  for (const { kind, text } of run.header.faults.filter(isVisible).slice(0, MAX_ITEMS))
     sentences.push(`Fault: ${faultName(kind)} ${text}.`);
-  for (const { node, name } of run.reigns.filter(isSeen).slice(-MAX_ITEMS))
+  for (const { node, name } of run.reigns.filter(isVisible).slice(-MAX_ITEMS))
     sentences.push(`${run.header.nodes[node]}: ${name}.`);
-  for (const { node, why } of run.header.downs.filter(isSeen).slice(0, MAX_ITEMS))
+  for (const { node, why } of run.header.downs.filter(isVisible).slice(0, MAX_ITEMS))
     sentences.push(`${run.header.nodes[node]} is ${why}.`);
   return sentences.join(' ');
 }

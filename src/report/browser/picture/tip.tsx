@@ -5,19 +5,21 @@ import type { Run } from '../run/run.ts';
 import { answered, asked } from '../run/words.ts';
 import { type Store, useView } from '../view/store.ts';
 
-/** A tooltip of two lines for the thing under the pointer. */
+/** A two-line tooltip for the item under the pointer. */
 export function Tip({ store, side }: { readonly store: Store; readonly side: number }) {
   const hover = useView(store, (view) => view.hover);
   const pointer = useView(store, (view) => view.pointer);
   if (hover === null || pointer?.side !== side) return null;
-  const [title, below] = describe(store.runs[side]!, hover);
-  // Beside the pointer, on the side where there is room.
-  const isRight = pointer.x > pointer.width - 280;
-  const place = isRight ? { right: `${pointer.width - pointer.x + 8}px` } : { left: `${pointer.x + 12}px` };
+  const [title, subtitle] = describe(store.runs[side]!, hover);
+  // Place the tooltip beside the pointer, on the side that has room.
+  const isNearRightEdge = pointer.x > pointer.width - 280;
+  const position = isNearRightEdge
+    ? { right: `${pointer.width - pointer.x + 8}px` }
+    : { left: `${pointer.x + 12}px` };
   return (
-    <div class="tip" style={{ top: `${pointer.y + 18}px`, ...place }}>
+    <div class="tip" style={{ top: `${pointer.y + 18}px`, ...position }}>
       <b>{title}</b>
-      <span>{below}</span>
+      <span>{subtitle}</span>
     </div>
   );
 }

@@ -21,13 +21,13 @@ export function isTimed(): boolean {
   return unit !== EVENTS;
 }
 
-/** Formats a time with its unit, to a precision of `precise` ns. */
-export function moment(time: number, precise = unit.nanos / 1000): string {
-  return isTimed() ? `${digits(time, precise)}${unit.name}` : `event ${Math.round(time)}`;
+/** Formats a time with its unit, to a precision of `precision` ns. */
+export function moment(time: number, precision = unit.nanos / 1000): string {
+  return isTimed() ? `${digits(time, precision)}${unit.name}` : `event ${Math.round(time)}`;
 }
 
-export function digits(time: number, precise: number): string {
-  return (time / unit.nanos).toFixed(Math.max(0, Math.ceil(Math.log10(unit.nanos / precise) - 1e-9)));
+export function digits(time: number, precision: number): string {
+  return (time / unit.nanos).toFixed(Math.max(0, Math.ceil(Math.log10(unit.nanos / precision) - 1e-9)));
 }
 
 export function unitName(): string {

@@ -25,7 +25,10 @@ export function atTime(time: number): Cursor {
   return { time, source: SOURCE.none, index: 0 };
 }
 
-/** The next or previous event, or null at the end. One binary search per lane avoids merging millions of events. */
+/**
+ * Returns the next or previous event, or null if there is none. One binary search per source and lane avoids merging millions of
+ * events.
+ */
 export function stepTo(run: Run, from: Cursor, direction: 1 | -1): Cursor | null {
   const next = (source: number, length: number, time: (i: number) => number, index = (i: number) => i) => {
     const at = (i: number): Cursor => ({ time: time(i), source, index: index(i) });
@@ -50,9 +53,9 @@ export function stepTo(run: Run, from: Cursor, direction: 1 | -1): Cursor | null
         (i) => all[i]!,
       ),
     ),
-  ].filter((one) => one !== null);
+  ].filter((candidate) => candidate !== null);
   return candidates.reduce<Cursor | null>(
-    (best, one) => (best === null || compare(one, best) * direction < 0 ? one : best),
+    (best, candidate) => (best === null || compare(candidate, best) * direction < 0 ? candidate : best),
     null,
   );
 }
@@ -82,11 +85,12 @@ export function momentOf(run: Run, { kind, id }: Thing): Cursor | null {
   }
 }
 
-/** The last step of the simulation that has happened at the cursor; -1 before the first. */
+/** Returns the index of the last simulation step at or before the cursor, or -1 if the cursor precedes all steps. */
 export function stepAt({ step }: Run, { time, source, index }: Cursor): number {
   if (source === SOURCE.step) return index;
-  const isOver = (i: number) => (source === SOURCE.fault ? step.time[i]! >= time : step.time[i]! > time);
-  return first(step.time.length, isOver) - 1;
+  const isAfterCursor = (i: number) =>
+    source === SOURCE.fault ? step.time[i]! >= time : step.time[i]! > time;
+  return first(step.time.length, isAfterCursor) - 1;
 }
 
 /** The description of an event. */

@@ -2,24 +2,27 @@ import type { Run } from './run.ts';
 
 /** The time at which two runs diverge, in ns. Undefined if they agree in all the data that the page holds. */
 export function divergenceOf(a: Run, b: Run): number | undefined {
-  const found = Math.min(
+  const earliest = Math.min(
     firstDifference(a.header.faults, b.header.faults),
     operationDivergence(a, b),
     messageDivergence(a, b),
   );
-  return Number.isFinite(found) ? found : undefined;
+  return Number.isFinite(earliest) ? earliest : undefined;
 }
 
 function firstDifference(a: Run['header']['faults'], b: Run['header']['faults']): number {
   for (let i = 0; i < Math.max(a.length, b.length); i++) {
-    const [one, other] = [a[i], b[i]];
-    if (one?.begin !== other?.begin || one?.kind !== other?.kind || one?.text !== other?.text)
-      return Math.min(one?.begin ?? Number.POSITIVE_INFINITY, other?.begin ?? Number.POSITIVE_INFINITY);
+    const [faultA, faultB] = [a[i], b[i]];
+    if (faultA?.begin !== faultB?.begin || faultA?.kind !== faultB?.kind || faultA?.text !== faultB?.text)
+      return Math.min(faultA?.begin ?? Number.POSITIVE_INFINITY, faultB?.begin ?? Number.POSITIVE_INFINITY);
   }
   return Number.POSITIVE_INFINITY;
 }
 
-/** The first difference in operations. A differing completion does not end the scan: a later operation may differ sooner. */
+/**
+ * The time of the first difference in operations. A differing completion does not end the scan, because an operation that began
+ * later may differ at an earlier time.
+ */
 function operationDivergence(a: Run, b: Run): number {
   let diverged = Number.POSITIVE_INFINITY;
   const startOf = (run: Run, op: number) => run.op.start[op] ?? Number.POSITIVE_INFINITY;
@@ -42,7 +45,7 @@ function operationDivergence(a: Run, b: Run): number {
   }
 }
 
-/** The first difference in messages. They are compared only if both pages hold all messages. */
+/** The time of the first difference in messages. Messages are compared only if both pages hold all of them. */
 function messageDivergence(a: Run, b: Run): number {
   if (a.header.near !== null || b.header.near !== null) return Number.POSITIVE_INFINITY;
   const count = Math.min(a.message.sent.length, b.message.sent.length);

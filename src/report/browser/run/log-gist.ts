@@ -4,7 +4,7 @@ const TIMESTAMP = /^.{0,24}?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| UTC|[+-]\d\d:?\d\d)?
 /** The message of a JSON log record, as zap, logrus and MongoDB write it. */
 const MESSAGE = /^\{.*?"(?:msg|message)": ?"((?:[^"\\]|\\.)*)"/;
 
-/** The first line of a log entry without its timestamp, for narrow places. */
+/** Shortens a log entry for display in little space: its first line without the timestamp, or the message of a JSON record. */
 export function gistOf(entry: string): string {
   const [line = ''] = entry.split('\n', 1);
   return MESSAGE.exec(line)?.[1] ?? line.replace(TIMESTAMP, '');

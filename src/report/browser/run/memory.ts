@@ -2,7 +2,7 @@ import { first } from './search.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
 /** A value of a node's state field, and the simulation step that set it. */
-export interface Held {
+export interface FieldValue {
   readonly text: string;
   readonly step: number;
   readonly time: number;
@@ -13,23 +13,23 @@ export class Memory {
   private readonly text: Unpacked['text'];
   private readonly change: Tables['change'];
   private readonly times: Float64Array;
-  /** Changes of each field of each node, in order. */
+  /** The row numbers of the changes to each field, in order, keyed by node and field. */
   private readonly changes = new Map<string, number[]>();
-  private readonly known = new Set<number>();
+  private readonly nodesWithState = new Set<number>();
   private readonly varying = new Set<number>();
 
   constructor({ tables, text }: Unpacked) {
     this.text = text;
     this.change = tables.change;
     this.times = tables.step.time;
-    const { node, field, text: held } = this.change;
+    const { node, field, text: values } = this.change;
     for (let i = 0; i < node.length; i++) {
       const key = `${node[i]! - 1} ${field[i]!}`;
-      this.known.add(node[i]! - 1);
+      this.nodesWithState.add(node[i]! - 1);
       const fieldChanges = this.changes.get(key);
       if (fieldChanges === undefined) this.changes.set(key, [i]);
       else {
-        if (held[fieldChanges[0]!] !== held[i]) this.varying.add(field[i]!);
+        if (values[fieldChanges[0]!] !== values[i]) this.varying.add(field[i]!);
         fieldChanges.push(i);
       }
     }
@@ -37,7 +37,7 @@ export class Memory {
 
   /** Whether the trace has any state for a node. */
   knows(node: number): boolean {
-    return this.known.has(node);
+    return this.nodesWithState.has(node);
   }
 
   /** Whether a field ever changes on any node. Constant fields, such as settings, explain nothing about a run. */
@@ -45,19 +45,19 @@ export class Memory {
     return this.varying.has(field);
   }
 
-  /** The value of a field after a step; undefined before it had any. */
-  at(node: number, field: number, step: number): Held | undefined {
+  /** The value of a field after a step, or undefined if the field had no value yet. */
+  at(node: number, field: number, step: number): FieldValue | undefined {
     const changes = this.changes.get(`${node} ${field}`) ?? [];
     const i = first(changes.length, (j) => this.change.step[changes[j]!]! > step) - 1;
-    return i < 0 ? undefined : this.heldSince(changes[i]!);
+    return i < 0 ? undefined : this.valueAfter(changes[i]!);
   }
 
   /** Every value that a node's field ever had. */
-  all(node: number, field: number): readonly Held[] {
-    return (this.changes.get(`${node} ${field}`) ?? []).map((change) => this.heldSince(change));
+  all(node: number, field: number): readonly FieldValue[] {
+    return (this.changes.get(`${node} ${field}`) ?? []).map((change) => this.valueAfter(change));
   }
 
-  private heldSince(change: number): Held {
+  private valueAfter(change: number): FieldValue {
     const step = this.change.step[change]!;
     return { text: this.text(this.change.text[change]!), step, time: this.times[step]! };
   }

@@ -7,23 +7,23 @@ const MAX_MENTIONS = 40;
 /** For each value, the operations, messages and log lines that contain it, in time order. Omits absent and common values. */
 export function mentionsOf(run: Run, values: readonly string[]): (readonly [string, readonly Thing[]])[] {
   return values
-    .map((value) => [value, placesOf(run, patternOf([value])!)] as const)
-    .filter(([, places]) => places.length > 0 && places.length <= MAX_MENTIONS);
+    .map((value) => [value, occurrencesOf(run, patternOf([value])!)] as const)
+    .filter(([, occurrences]) => occurrences.length > 0 && occurrences.length <= MAX_MENTIONS);
 }
 
-function placesOf(run: Run, pattern: RegExp): Thing[] {
+function occurrencesOf(run: Run, pattern: RegExp): Thing[] {
   const { op, message, log } = run;
-  const places: { readonly thing: Thing; readonly time: number }[] = [];
+  const occurrences: { readonly thing: Thing; readonly time: number }[] = [];
   const search = (kind: Thing['kind'], times: Float64Array, textOf: (id: number) => string) => {
-    for (let id = 0; id < times.length && places.length <= 3 * MAX_MENTIONS; id++)
-      if (textOf(id).search(pattern) >= 0) places.push({ thing: { kind, id }, time: times[id]! });
+    for (let id = 0; id < times.length && occurrences.length <= 3 * MAX_MENTIONS; id++)
+      if (textOf(id).search(pattern) >= 0) occurrences.push({ thing: { kind, id }, time: times[id]! });
   };
   search('op', op.start, (id) =>
     [run.value(id, 'asked'), run.value(id, 'answered'), run.value(id, 'error')].join('\n'),
   );
   search('message', message.sent, (id) => run.text(message.text[id]!));
   search('log', log.time, (id) => run.text(log.text[id]!));
-  return places.sort((a, b) => a.time - b.time).map(({ thing }) => thing);
+  return occurrences.sort((a, b) => a.time - b.time).map(({ thing }) => thing);
 }
 
 /** A pattern that matches any of the values as a whole word, in its only group. Undefined if there are no values. */

@@ -10,10 +10,10 @@ export interface Reign {
 }
 
 /** Names of state fields that hold the leader's term or its equivalent. */
-const ERA = /^(term|ballot|view|epoch|viewNumber)$/;
+const TERM_FIELD = /^(term|ballot|view|epoch|viewNumber)$/;
 
-/** How far back the result of the first leader poll is assumed to hold, ns. */
-const POLL = 5e8;
+/** If the first poll finds a leader, the node is assumed to have been leader for up to this long before, in ns. */
+const FIRST_POLL_LOOKBACK = 5e8;
 
 /**
  * Finds the intervals in which each node believed itself leader, from its `role` field or else from polling it.
@@ -22,21 +22,23 @@ const POLL = 5e8;
 export function reignsOf({ fields, nodes, end, downs }: Header, memory: Memory, start: number): Reign[] {
   const role = fields.indexOf('role');
   const field = role < 0 ? fields.indexOf('leads') : role;
-  const era = fields.findIndex((name) => ERA.test(name));
+  const termField = fields.findIndex((name) => TERM_FIELD.test(name));
   if (field < 0) return [];
   return nodes.flatMap((_, node) => {
     const roles = memory.all(node, field);
     return roles.flatMap(({ text, time, step }, i): Reign[] => {
       if (!/^true$|lead|primary/i.test(text)) return [];
-      const down = downs.find((one) => one.node === node && one.begin >= time && one.why !== 'paused');
-      const when = era < 0 ? undefined : memory.at(node, era, step)?.text;
+      const down = downs.find(
+        (downtime) => downtime.node === node && downtime.begin >= time && downtime.why !== 'paused',
+      );
+      const term = termField < 0 ? undefined : memory.at(node, termField, step)?.text;
       const name = text === 'true' ? 'leads' : text;
       return [
         {
           node,
-          name: when === undefined ? name : `${name}, ${fields[era]} ${when}`,
+          name: term === undefined ? name : `${name}, ${fields[termField]} ${term}`,
           // Servers are polled, and the first poll may come a quarter of a second after the clients start.
-          begin: role < 0 && i === 0 ? Math.min(time, Math.max(start, time - POLL)) : time,
+          begin: role < 0 && i === 0 ? Math.min(time, Math.max(start, time - FIRST_POLL_LOOKBACK)) : time,
           end: Math.min(roles[i + 1]?.time ?? end, down?.begin ?? end),
         },
       ];

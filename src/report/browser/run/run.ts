@@ -6,13 +6,13 @@ import { type Reign, reignsOf } from './reigns.ts';
 import { type ShortNames, shortNames } from './short-names.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
-/** The operations of a lane, in order: all of them, and those whose outcome is not ok. */
+/** The operations of a lane, in order. `bad` lists only the operations whose outcome is not ok. */
 export interface LaneIndex {
   readonly all: Uint32Array;
   readonly bad: Uint32Array;
 }
 
-/** A run as tables of numbers, with the few indices that drawing and stepping need. */
+/** A run as tables of numbers, with the indexes that are needed to draw it and step through it. */
 export class Run {
   readonly header: Header;
   readonly text: (number: number) => string;
@@ -26,10 +26,10 @@ export class Run {
   readonly laneNames: readonly string[];
   /** Short names of nodes, for narrow places. */
   readonly nodeNames: ShortNames;
-  /** The time that the slowest message took: no arrow is longer. */
+  /** The longest delivery time of any message, which bounds how far back a visible arrow can start. */
   readonly slowest: number;
   readonly hasSyncs: boolean;
-  private readonly indices = new Map<string, readonly LaneIndex[]>();
+  private readonly laneCache = new Map<string, readonly LaneIndex[]>();
 
   constructor(unpacked: Unpacked) {
     const { header, tables, text } = unpacked;
@@ -39,7 +39,7 @@ export class Run {
     this.message = tables.message;
     this.step = tables.step;
     this.log = tables.log;
-    this.slowest = this.message.took.reduce((most, one) => Math.max(most, one), 0);
+    this.slowest = this.message.took.reduce((max, latency) => Math.max(max, latency), 0);
     this.hasSyncs = this.step.kind.includes(STEP.synced);
     this.laneNames = laneNamesOf(header);
     this.nodeNames = shortNames(header.nodes);
@@ -78,7 +78,7 @@ export class Run {
     return home < 0 ? nodes.length + process : home;
   }
 
-  /** The name of that endpoint: `client 4`, or the machine's name. */
+  /** The name of the endpoint that `callerOf` returns: `client 4`, or the machine's name. */
   clientOf(op: number): string {
     return this.endpoint(this.callerOf(op));
   }
@@ -93,16 +93,16 @@ export class Run {
   /** The operations of each lane that pass a filter. */
   lanes(filter: Filter): readonly LaneIndex[] {
     const name = JSON.stringify(filter);
-    const known = this.indices.get(name);
-    if (known !== undefined) return known;
-    const lanes = this.indexOf(filter);
-    // Only the first index, of all operations, and the latest are kept.
-    if (this.indices.size > 1) this.indices.delete([...this.indices.keys()][1]!);
-    this.indices.set(name, lanes);
+    const cached = this.laneCache.get(name);
+    if (cached !== undefined) return cached;
+    const lanes = this.buildLaneIndex(filter);
+    // The cache keeps only the first entry, which is the unfiltered index, and the latest entry.
+    if (this.laneCache.size > 1) this.laneCache.delete([...this.laneCache.keys()][1]!);
+    this.laneCache.set(name, lanes);
     return lanes;
   }
 
-  private indexOf(filter: Filter): LaneIndex[] {
+  private buildLaneIndex(filter: Filter): LaneIndex[] {
     const { op, header } = this;
     const all: number[][] = this.laneNames.map(() => []);
     const laneOf = Int32Array.from(header.processes, ({ lane }) => lane);
@@ -111,12 +111,12 @@ export class Run {
     const lane = filter.client === '' ? -1 : Number(filter.client);
     const outcome = (OUTCOMES as readonly string[]).indexOf(filter.outcome);
     for (let i = 0; i < op.start.length; i++) {
-      const at = laneOf[op.process[i]!]!;
+      const opLane = laneOf[op.process[i]!]!;
       if (node >= 0 && op.node[i] !== node) continue;
-      if (lane >= 0 && at !== lane) continue;
+      if (lane >= 0 && opLane !== lane) continue;
       if (outcome >= 0 && op.outcome[i] !== outcome) continue;
       if (key >= 0 && op.key[i] !== key && !this.touches(i, filter.key)) continue;
-      all[at]!.push(i);
+      all[opLane]!.push(i);
     }
     return all.map((ops) => ({
       all: Uint32Array.from(ops),
@@ -142,7 +142,7 @@ function laneNamesOf({ processes, nodes }: Header): string[] {
   return names;
 }
 
-/** The operations of a counterexample to show together. Leaves out mere witnesses, which may come much later. */
+/** The operations of a counterexample that should be visible together. Witnesses are left out, since they may come much later. */
 export function coreOf({ ops, witnesses, logged }: Finding): readonly number[] {
   const core = ops.filter((op) => !witnesses.includes(op));
   return core.length === 0 && logged.every(({ time }) => time === null) ? ops : core;

@@ -1,9 +1,10 @@
 import type { Run } from './run.ts';
 
 const MAX_BUCKETS = 900;
+/** The number of bins in the latency histogram of a bucket. */
 const LEVELS = 48;
 
-/** The whole run in a few hundred time buckets, each with its operations' outcomes and latencies. */
+/** Divides the whole run into a few hundred time buckets, each with the outcomes and latencies of its operations. */
 export interface Summary {
   /** The duration of a bucket, in ns. */
   readonly span: number;
@@ -43,13 +44,13 @@ export function summarize(run: Run): Summary {
   return { span, counts, most, median, slow };
 }
 
-/** A latency on a logarithmic scale: 0 at 100 µs and less, 1 at 10 s and more. */
+/** Maps a latency to a logarithmic scale from 0 (100 µs or less) to 1 (10 s or more). */
 export function levelOf(nanos: number): number {
   return Math.min(1, Math.max(0, (Math.log10(Math.max(1, nanos)) - 5) / 5));
 }
 
 function quantile(levels: Uint32Array, rank: number): number {
-  let seen = 0;
-  const level = levels.findIndex((count) => (seen += count) >= rank);
+  let cumulative = 0;
+  const level = levels.findIndex((count) => (cumulative += count) >= rank);
   return level < 0 ? 1 : (level + 0.5) / LEVELS;
 }

@@ -8,7 +8,7 @@ export type Tables = { readonly [T in TableName]: Table<T> };
 export interface Unpacked {
   readonly header: Header;
   readonly tables: Tables;
-  /** Looks up a text by index. Texts are decoded on demand. */
+  /** Looks up a string by index. Strings are decoded on demand. */
   readonly text: (number: number) => string;
 }
 
@@ -37,7 +37,7 @@ export function read(bytes: Uint8Array): Unpacked {
   ) as unknown as Tables;
   const { rows, lengths, bytes: length } = header.texts;
   const sizes = decodeColumn(take(lengths), new Int32Array(rows), 'plain');
-  return { header, tables, text: reader(sizes, take(length)) };
+  return { header, tables, text: stringReader(sizes, take(length)) };
 }
 
 function readTable(name: TableName, { tables }: Header, take: (length: number) => Uint8Array) {
@@ -59,9 +59,9 @@ function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-function reader(lengths: Int32Array, bytes: Uint8Array): (number: number) => string {
-  const begins = new Uint32Array(lengths.length + 1);
-  for (let i = 0; i < lengths.length; i++) begins[i + 1] = begins[i]! + lengths[i]!;
+function stringReader(lengths: Int32Array, bytes: Uint8Array): (number: number) => string {
+  const offsets = new Uint32Array(lengths.length + 1);
+  for (let i = 0; i < lengths.length; i++) offsets[i + 1] = offsets[i]! + lengths[i]!;
   const decoder = new TextDecoder();
-  return (number) => decoder.decode(bytes.subarray(begins[number], begins[number + 1]));
+  return (number) => decoder.decode(bytes.subarray(offsets[number], offsets[number + 1]));
 }

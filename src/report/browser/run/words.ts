@@ -1,37 +1,42 @@
 import type { Run } from './run.ts';
 
-type Part = readonly [f: string, key: unknown, value?: unknown];
+type MicroOperation = readonly [f: string, key: unknown, value?: unknown];
 
 /** A key longer than this is omitted from labels if all operations use the same key. */
-const LONGEST_KEY = 16;
+const MAX_KEY_LENGTH = 16;
 
 /** The only key in the list, if it is long. Undefined if it is short or there are several. */
 export function longKey([key, ...more]: readonly string[]): string | undefined {
-  return key !== undefined && more.length === 0 && key.length > LONGEST_KEY ? key : undefined;
+  return key !== undefined && more.length === 0 && key.length > MAX_KEY_LENGTH ? key : undefined;
 }
 
-/** Describes an invocation: `write x0 7`, `append x 1, r y`. For a transaction, only the parts on the keys `about`, if any. */
-export function asked(run: Run, op: number, about: readonly string[] = []): string {
+/** Describes an invocation: `write x0 7`, `append x 1, r y`. A transaction is reduced to its accesses to `focusKeys`, if it has any. */
+export function asked(run: Run, op: number, focusKeys: readonly string[] = []): string {
   const f = run.header.functions[run.op.f[op]!]!;
   const value = parsed(run.value(op, 'asked'));
-  if (isTransaction(value)) return transaction(run, op, value, about);
-  const given =
+  if (isTransaction(value)) return transaction(run, op, value, focusKeys);
+  const argument =
     value === null ? '' : f === 'cas' && Array.isArray(value) ? value.map(short).join(' → ') : short(value);
   const key = run.keyOf(op);
-  return [f, longKey(about) === key ? '' : key, given].filter((word) => word !== '').join(' ');
+  return [f, longKey(focusKeys) === key ? '' : key, argument].filter((word) => word !== '').join(' ');
 }
 
-function transaction(run: Run, op: number, value: readonly Part[], about: readonly string[]): string {
+function transaction(
+  run: Run,
+  op: number,
+  value: readonly MicroOperation[],
+  focusKeys: readonly string[],
+): string {
   const answer = parsed(run.value(op, 'answered'));
-  const done = run.op.outcome[op] === 0 && isTransaction(answer) ? answer : value;
-  const concerned = done.filter(([, key]) => about.length === 0 || about.includes(String(key)));
-  const touched = (concerned.length === 0 ? done : concerned).map(([name, key, what]) => {
+  const microOps = run.op.outcome[op] === 0 && isTransaction(answer) ? answer : value;
+  const relevant = microOps.filter(([, key]) => focusKeys.length === 0 || focusKeys.includes(String(key)));
+  const descriptions = (relevant.length === 0 ? microOps : relevant).map(([name, key, what]) => {
     const isRead = name === 'r' || name === 'read';
     const found = isRead ? (what == null ? '' : ` = ${short(what)}`) : ` ${short(what)}`;
     return `${name} ${key}${found}`;
   });
-  const more = concerned.length > 0 && concerned.length < done.length ? ', …' : '';
-  return `${[...new Set(touched)].join(', ')}${more}`;
+  const more = relevant.length > 0 && relevant.length < microOps.length ? ', …' : '';
+  return `${[...new Set(descriptions)].join(', ')}${more}`;
 }
 
 /** Describes a completion. It is `ok` if the result adds no information. */
@@ -40,9 +45,9 @@ export function answered(run: Run, op: number): string {
   if (run.op.took[op] === 0) return 'never answered';
   if (run.op.outcome[op] === 1) return `failed${error && `: ${error}`}`;
   if (run.op.outcome[op] === 2) return `unknown${error && `: ${error}`}`;
-  const [question, answer] = [run.value(op, 'asked'), run.value(op, 'answered')];
-  if (question === answer || answer === '' || isTransaction(parsed(question)))
-    return question === '' ? short(parsed(answer)) : 'ok';
+  const [invocation, answer] = [run.value(op, 'asked'), run.value(op, 'answered')];
+  if (invocation === answer || answer === '' || isTransaction(parsed(invocation)))
+    return invocation === '' ? short(parsed(answer)) : 'ok';
   return short(parsed(answer));
 }
 
@@ -59,7 +64,7 @@ export function parsed(json: string): unknown {
   return json === '' ? null : JSON.parse(json);
 }
 
-function isTransaction(value: unknown): value is readonly Part[] {
+function isTransaction(value: unknown): value is readonly MicroOperation[] {
   return (
     Array.isArray(value) &&
     value.length > 0 &&

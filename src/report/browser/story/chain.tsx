@@ -3,8 +3,9 @@ import type { Run } from '../run/run.ts';
 import { parsed, short } from '../run/words.ts';
 import type { Store } from '../view/store.ts';
 
-const MOST = 14;
-const FIRST = 3;
+/** At most `MAX_SHOWN` values are shown. A longer chain is elided after its first `LEADING` values. */
+const MAX_SHOWN = 14;
+const LEADING = 3;
 
 interface Written {
   readonly op: number;
@@ -19,29 +20,29 @@ export function Chain({ store, finding }: { readonly store: Store; readonly find
   const { run } = store;
   const chain = finding.kind === 'stale-read' ? chainOf(run, finding) : [];
   const read = finding.ops.findLast((op) => run.value(op, 'asked') === '');
-  const found = read === undefined ? undefined : short(parsed(run.value(read, 'answered')));
-  const place = chain.findIndex(({ value }) => value === found);
-  if (chain.length < 2 || place < 0) return null;
-  const behind = chain.length - 1 - place;
-  const skipped = chain.length - MOST;
+  const readValue = read === undefined ? undefined : short(parsed(run.value(read, 'answered')));
+  const readIndex = chain.findIndex(({ value }) => value === readValue);
+  if (chain.length < 2 || readIndex < 0) return null;
+  const newerWrites = chain.length - 1 - readIndex;
+  const skipped = chain.length - MAX_SHOWN;
   return (
     <section>
       <h2>Written to {finding.keys.join(', ') || 'it'}</h2>
       <ol class="chain">
         {chain.map(({ op, value }, i) => {
-          if (skipped > 0 && i === FIRST)
+          if (skipped > 0 && i === LEADING)
             return (
               <li key="skipped" class="soft">
                 {skipped} more →
               </li>
             );
-          if (skipped > 0 && i > FIRST && i < FIRST + skipped) return null;
+          if (skipped > 0 && i > LEADING && i < LEADING + skipped) return null;
           const isProof = finding.ops.includes(op);
           return (
             <li key={op} class={isProof ? 'proof' : ''}>
               <button
                 type="button"
-                class={value === found ? 'found' : ''}
+                class={value === readValue ? 'found' : ''}
                 onClick={() => store.select({ kind: 'op', id: op })}
               >
                 {value}
@@ -51,10 +52,11 @@ export function Chain({ store, finding }: { readonly store: Store; readonly find
           );
         })}
       </ol>
-      {behind > 0 && (
+      {newerWrites > 0 && (
         <p class="soft">
-          In order of completion. The read returned <b class="accent">{found}</b>, although{' '}
-          {behind === 1 ? 'a newer write' : `${behind} newer writes`} had been acknowledged before it began.
+          In order of completion. The read returned <b class="accent">{readValue}</b>, although{' '}
+          {newerWrites === 1 ? 'a newer write' : `${newerWrites} newer writes`} had been acknowledged before
+          it began.
         </p>
       )}
     </section>
@@ -67,8 +69,8 @@ function chainOf(run: Run, { ops }: Finding): Written[] {
   const written: Written[] = [];
   for (let op = first; op < last; op++) {
     const asked = run.value(op, 'asked');
-    const isOver = run.op.outcome[op] === 0 && run.end(op) <= run.op.start[last]!;
-    if (run.op.key[op] !== run.op.key[last] || asked === '' || !isOver) continue;
+    const isAcknowledged = run.op.outcome[op] === 0 && run.end(op) <= run.op.start[last]!;
+    if (run.op.key[op] !== run.op.key[last] || asked === '' || !isAcknowledged) continue;
     const value = parsed(asked);
     const isCas = run.header.functions[run.op.f[op]!] === 'cas' && Array.isArray(value);
     written.push({ op, value: short(isCas ? value[1] : value) });

@@ -5,27 +5,27 @@ import type { Run } from '../run/run.ts';
 const WIDTH = 344;
 const BOX = { width: 84, height: 30 };
 
-interface Place {
+interface Point {
   readonly x: number;
   readonly y: number;
 }
 
 /** Positions for four operations, clockwise from the top left. */
-const SQUARE: readonly Place[] = [
+const SQUARE: readonly Point[] = [
   { x: 52, y: 26 },
   { x: 292, y: 26 },
   { x: 292, y: 142 },
   { x: 52, y: 142 },
 ];
 /** Positions for three operations: one above the other two. */
-const TRIANGLE: readonly Place[] = [{ x: 172, y: 26 }, SQUARE[2]!, SQUARE[3]!];
+const TRIANGLE: readonly Point[] = [{ x: 172, y: 26 }, SQUARE[2]!, SQUARE[3]!];
 
 /** Draws a dependency cycle of operations, and lists the reason for each edge below it. */
 export function Cycle({ run, finding }: { readonly run: Run; readonly finding: Finding }) {
   const { edges, ops, names } = finding;
   const members = [...new Set(edges.flatMap(({ from, to }) => [from, to]))];
-  const { places, height } = layout(members.length);
-  const placeOf = (op: number) => places[members.indexOf(op)]!;
+  const { positions, height } = layout(members.length);
+  const positionOf = (op: number) => positions[members.indexOf(op)]!;
   const nameOf = (op: number) => names[ops.indexOf(op)] || run.header.functions[run.op.f[op]!]!;
   const numberOf = (op: number) => ops.indexOf(op) + 1;
   return (
@@ -40,13 +40,13 @@ export function Cycle({ run, finding }: { readonly run: Run; readonly finding: F
           <Arrow
             key={i}
             edge={edge}
-            a={placeOf(edge.from)}
-            b={placeOf(edge.to)}
+            a={positionOf(edge.from)}
+            b={positionOf(edge.to)}
             isPair={members.length === 2}
           />
         ))}
         {members.map((op) => (
-          <g key={op} transform={`translate(${placeOf(op).x} ${placeOf(op).y})`}>
+          <g key={op} transform={`translate(${positionOf(op).x} ${positionOf(op).y})`}>
             <rect x={-BOX.width / 2} y={-BOX.height / 2} width={BOX.width} height={BOX.height} rx="15" />
             <circle cx={-BOX.width / 2 + 15} r="9" />
             <text x={-BOX.width / 2 + 15} y="4" class="number">
@@ -74,33 +74,33 @@ export function Cycle({ run, finding }: { readonly run: Run; readonly finding: F
   );
 }
 
-function layout(members: number): { readonly places: readonly Place[]; readonly height: number } {
+function layout(members: number): { readonly positions: readonly Point[]; readonly height: number } {
   if (members === 2)
     return {
-      places: [
+      positions: [
         { x: 62, y: 54 },
         { x: WIDTH - 62, y: 54 },
       ],
       height: 108,
     };
-  if (members <= 4) return { places: members === 3 ? TRIANGLE : SQUARE, height: 170 };
+  if (members <= 4) return { positions: members === 3 ? TRIANGLE : SQUARE, height: 170 };
   const height = Math.max(280, members * 36);
-  const places = Array.from({ length: members }, (_, i) => {
+  const positions = Array.from({ length: members }, (_, i) => {
     const angle = (2 * Math.PI * i) / members - Math.PI / 2;
     return { x: WIDTH / 2 + Math.cos(angle) * 122, y: height / 2 + Math.sin(angle) * (height / 2 - 24) };
   });
-  return { places, height };
+  return { positions, height };
 }
 
 interface ArrowProps {
   readonly edge: Edge;
-  readonly a: Place;
-  readonly b: Place;
+  readonly a: Point;
+  readonly b: Point;
   readonly isPair: boolean;
 }
 
 function Arrow({ edge, a, b, isPair }: ArrowProps) {
-  const { path, label } = isPair ? bow(a, b) : straight(a, b);
+  const { path, label } = isPair ? curved(a, b) : straight(a, b);
   return (
     <g>
       <path d={path} class="edge" marker-end="url(#tip)" />
@@ -112,18 +112,18 @@ function Arrow({ edge, a, b, isPair }: ArrowProps) {
 }
 
 /** A curved arrow, for a cycle of two operations: one arrow passes above, the other below. */
-function bow(a: Place, b: Place): { readonly path: string; readonly label: Place } {
+function curved(a: Point, b: Point): { readonly path: string; readonly label: Point } {
   const side = a.x < b.x ? -1 : 1;
   const [from, to] = [a.x - side * 10, b.x + side * 10];
   const y = a.y + side * 16;
-  const away = y + side * 26;
+  const controlY = y + side * 26;
   return {
-    path: `M${from} ${y}C${from - side * 40} ${away} ${to + side * 40} ${away} ${to} ${y}`,
+    path: `M${from} ${y}C${from - side * 40} ${controlY} ${to + side * 40} ${controlY} ${to} ${y}`,
     label: { x: (a.x + b.x) / 2, y: y + side * 30 + 4 },
   };
 }
 
-function straight(a: Place, b: Place): { readonly path: string; readonly label: Place } {
+function straight(a: Point, b: Point): { readonly path: string; readonly label: Point } {
   const [from, to] = [borderOf(a, b), borderOf(b, a)];
   return {
     path: `M${from.x} ${from.y}L${to.x} ${to.y}`,
@@ -131,8 +131,8 @@ function straight(a: Place, b: Place): { readonly path: string; readonly label: 
   };
 }
 
-/** Where an arrow from one box to another leaves the first. */
-function borderOf(a: Place, b: Place): Place {
+/** The point at which an arrow from box `a` to box `b` leaves `a`. */
+function borderOf(a: Point, b: Point): Point {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const scale = Math.min(
     (BOX.width / 2 + 5) / Math.abs(dx || 1e-9),

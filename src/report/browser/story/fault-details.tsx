@@ -8,7 +8,7 @@ import { Facts } from './facts.tsx';
 
 export function FaultDetails({ store, id }: { readonly store: Store; readonly id: number }) {
   const { kind, text, begin, end } = store.run.header.faults[id]!;
-  const lasts = end - begin;
+  const length = end - begin;
   return (
     <>
       <p class="kicker">Fault</p>
@@ -18,7 +18,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
           ['what', text],
           ['began', moment(begin)],
           ['ended', moment(end)],
-          ['lasted', duration(lasts)],
+          ['lasted', duration(length)],
           ['begun meanwhile', begunWithin(store.run, begin, end)],
           ['messages lost', lostWithin(store.run, begin, end)],
         ]}
@@ -27,7 +27,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
         <button
           type="button"
           class="plain"
-          onClick={() => store.window(begin - lasts * 0.15, end + lasts * 0.15)}
+          onClick={() => store.window(begin - length * 0.15, end + length * 0.15)}
         >
           Show all of it
         </button>

@@ -6,10 +6,10 @@ import { type Run, spanOf } from '../run/run.ts';
 import { first } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
 
-/** Lines shown for each node. */
-const PER_NODE = 3;
+/** The number of lines shown for each node. */
+const LINES_PER_NODE = 3;
 
-const PRINTED: readonly number[] = [LEVEL.log, LEVEL.warn, LEVEL.error];
+const OUTPUT_LEVELS: readonly number[] = [LEVEL.log, LEVEL.warn, LEVEL.error];
 
 /** The last lines that each node printed up to the end of a counterexample. A click shows the whole line and its surroundings. */
 export function LastLogs({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
@@ -17,7 +17,7 @@ export function LastLogs({ store, finding }: { readonly store: Store; readonly f
   const { log, header } = run;
   const span = spanOf(run, finding);
   const lines = span === undefined ? [] : linesUntil(run, span.end);
-  // For a traced server, say so: an empty lane could also mean that its output was not recorded.
+  // For a traced server, show the section even if it is empty. Otherwise the reader could think that the output was not recorded.
   if (lines.length === 0 && (span === undefined || !header.hasTracedDisks)) return null;
   return (
     <section>
@@ -42,9 +42,9 @@ export function LastLogs({ store, finding }: { readonly store: Store; readonly f
 function linesUntil({ log }: Run, time: number): number[] {
   const counts = new Map<number, number>();
   const lines: number[] = [];
-  for (let i = first(log.time.length, (each) => log.time[each]! > time) - 1; i >= 0; i--) {
+  for (let i = first(log.time.length, (index) => log.time[index]! > time) - 1; i >= 0; i--) {
     const count = counts.get(log.node[i]!) ?? 0;
-    if (log.node[i] === 0 || count === PER_NODE || !PRINTED.includes(log.level[i]!)) continue;
+    if (log.node[i] === 0 || count === LINES_PER_NODE || !OUTPUT_LEVELS.includes(log.level[i]!)) continue;
     counts.set(log.node[i]!, count + 1);
     lines.push(i);
   }

@@ -13,7 +13,7 @@ export function LastSyncs({ store, finding }: { readonly store: Store; readonly 
   const span = spanOf(run, finding);
   if (span === undefined || !header.hasTracedDisks) return null;
   const syncs = syncsUntil(run, span.end);
-  // A shortened trace may have dropped earlier syncs.
+  // Do not claim that no node synced if the trace was shortened, since earlier syncs may have been dropped.
   if (syncs.length === 0 && header.near !== null) return null;
   return (
     <section>

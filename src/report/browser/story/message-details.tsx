@@ -18,7 +18,7 @@ export function MessageDetails({ store, id }: { readonly store: Store; readonly 
   const [from, to] = [message.from[id]!, message.to[id]!];
   const [sent, took] = [message.sent[id]!, message.took[id]!];
   const fate = FATES[message.fate[id]!];
-  const reader = to < header.nodes.length ? to : from;
+  const logNode = to < header.nodes.length ? to : from;
   return (
     <>
       <p class="kicker">Message{fate !== undefined && <b class="lost"> {fate}</b>}</p>
@@ -36,14 +36,14 @@ export function MessageDetails({ store, id }: { readonly store: Store; readonly 
         <h2>Content</h2>
         <pre>{contentOf(run, id)}</pre>
       </section>
-      {reader < header.nodes.length && (
-        <NodeLog store={store} node={reader} around={sent + Math.max(0, took - 1)} />
+      {logNode < header.nodes.length && (
+        <NodeLog store={store} node={logNode} around={sent + Math.max(0, took - 1)} />
       )}
     </>
   );
 }
 
-/** The most recent network fault that was active when a message was lost. */
+/** Links to the latest network or process fault that was active when a lost message was sent. */
 function Cause({ store, time }: { readonly store: Store; readonly time: number }) {
   const { faults } = store.run.header;
   const id = faults.findLastIndex(
@@ -57,7 +57,7 @@ function Cause({ store, time }: { readonly store: Store; readonly time: number }
   );
 }
 
-/** Formats a message as JSON, with short lists on one line. The text of a text message comes first, unescaped. */
+/** Formats a message as JSON, with short lists on one line. If the message has a `text` field, that text comes first, unescaped. */
 function contentOf(run: Run, id: number): string {
   const content = parsed(run.text(run.message.text[id]!));
   const text = (content as { readonly text?: unknown } | null)?.text;

@@ -7,22 +7,26 @@ export function Message({ store, finding }: { readonly store: Store; readonly fi
   return (
     <p class="message">
       {finding[MESSAGE].map((part, i) =>
-        typeof part === 'string' ? part : <Named key={i} store={store} finding={finding} mention={part} />,
+        typeof part === 'string' ? (
+          part
+        ) : (
+          <OperationLink key={i} store={store} finding={finding} mention={part} />
+        ),
       )}
     </p>
   );
 }
 
-interface NamedProps {
+interface OperationLinkProps {
   readonly store: Store;
   readonly finding: Finding;
   readonly mention: Mention;
 }
 
-function Named({ store, finding, mention: { op, text } }: NamedProps) {
+function OperationLink({ store, finding, mention: { op, text } }: OperationLinkProps) {
   const key = longKey(finding.keys);
-  const named = JSON.stringify(key);
-  const brief = key === undefined ? text : text.replace(`${named}, `, '').replace(`(${named})`, '()');
+  const quotedKey = JSON.stringify(key);
+  const brief = key === undefined ? text : text.replace(`${quotedKey}, `, '').replace(`(${quotedKey})`, '()');
   return (
     <button type="button" class="mention" {...pointsAt(store, op)}>
       <i class="badge">{finding.ops.indexOf(op) + 1}</i>

@@ -6,9 +6,9 @@ import { first } from '../run/search.ts';
 import { type Store, useView } from '../view/store.ts';
 import { Marked } from './values.tsx';
 
-/** The most lines on each side of a moment: for a single node, and for all nodes together. */
-const EACH_SIDE = 12;
-const OF_ALL = 6;
+/** The maximum number of lines before and after a moment, in the log of a single node and in the combined log of all nodes. */
+const MAX_NODE_LINES = 12;
+const MAX_COMBINED_LINES = 6;
 
 /** Consecutive steps with the same text, collapsed into one line. */
 interface Line {
@@ -43,11 +43,11 @@ export function NodeLog({ store, node, around, since, values = [] }: Props) {
       <ol class="log">
         {lines.map(({ first: begin, last, what, times }) => {
           const time = run.step.time[last]!;
-          const isHere = cursor.source === SOURCE.step && cursor.index >= begin && cursor.index <= last;
+          const isAtCursor = cursor.source === SOURCE.step && cursor.index >= begin && cursor.index <= last;
           const offset = time - around;
           const when = offset === 0 ? 'now' : `${offset < 0 ? '−' : '+'}${duration(Math.abs(offset))}`;
           return (
-            <li key={last} class={`${classOf(run, last)} ${isHere ? 'here' : ''}`}>
+            <li key={last} class={`${classOf(run, last)} ${isAtCursor ? 'here' : ''}`}>
               <button
                 type="button"
                 onClick={() => {
@@ -73,24 +73,24 @@ export function NodeLog({ store, node, around, since, values = [] }: Props) {
 /** Collects a node's steps from index `from` on, in the given direction, stopping at the time `since`. */
 function linesOf(run: Run, node: number, from: number, direction: 1 | -1, since?: number): Line[] {
   const { step } = run;
-  const found: Line[] = [];
-  const most = node >= 0 || since !== undefined ? EACH_SIDE : OF_ALL;
-  for (let i = from; i >= 0 && i < step.time.length && found.length <= most; i += direction) {
+  const lines: Line[] = [];
+  const maxLines = node >= 0 || since !== undefined ? MAX_NODE_LINES : MAX_COMBINED_LINES;
+  for (let i = from; i >= 0 && i < step.time.length && lines.length <= maxLines; i += direction) {
     if (since !== undefined && step.time[i]! <= since) break;
     if (node >= 0 && step.node[i]! - 1 !== node) continue;
     const event = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
     const what = node >= 0 || run.header.nodes.length < 2 ? event.what : `${event.who} ${event.what}`;
-    const before = found.at(-1);
-    if (before?.what === what)
-      found[found.length - 1] = {
-        first: Math.min(before.first, i),
-        last: Math.max(before.last, i),
+    const previous = lines.at(-1);
+    if (previous?.what === what)
+      lines[lines.length - 1] = {
+        first: Math.min(previous.first, i),
+        last: Math.max(previous.last, i),
         what,
-        times: before.times + 1,
+        times: previous.times + 1,
       };
-    else found.push({ first: i, last: i, what, times: 1 });
+    else lines.push({ first: i, last: i, what, times: 1 });
   }
-  return found.slice(0, most);
+  return lines.slice(0, maxLines);
 }
 
 function classOf({ step, log }: Run, i: number): string {

@@ -39,13 +39,13 @@ export function OperationDetails({ store, op }: { readonly store: Store; readonl
           </ul>
         </section>
       )}
-      <NodeLog store={store} node={answererOf(run, op, messages)} around={run.end(op)} />
+      <NodeLog store={store} node={responderOf(run, op, messages)} around={run.end(op)} />
     </>
   );
 }
 
-/** The node that answered, which need not be the one that was asked first. */
-function answererOf(run: Run, op: number, messages: readonly number[]): number {
+/** The node that sent the response, which may differ from the node that received the first request. */
+function responderOf(run: Run, op: number, messages: readonly number[]): number {
   const from = run.message.from[messages.at(-1) ?? -1] ?? Number.POSITIVE_INFINITY;
   return from < run.header.nodes.length ? from : run.op.node[op]! - 1;
 }
@@ -54,11 +54,11 @@ function answererOf(run: Run, op: number, messages: readonly number[]): number {
 function messagesOf(run: Run, op: number): number[] {
   const { message } = run;
   const client = run.callerOf(op);
-  const found: number[] = [];
+  const ids: number[] = [];
   const from = first(message.sent.length, (i) => message.sent[i]! >= run.op.start[op]!);
   for (let i = from; i < message.sent.length && message.sent[i]! <= run.end(op); i++) {
-    if (message.from[i] === client || message.to[i] === client) found.push(i);
-    if (found.length === MAX_MESSAGES) break;
+    if (message.from[i] === client || message.to[i] === client) ids.push(i);
+    if (ids.length === MAX_MESSAGES) break;
   }
-  return found;
+  return ids;
 }

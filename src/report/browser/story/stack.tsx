@@ -12,13 +12,13 @@ export function Stack({
       <h2>{title}</h2>
       <ol class="frames">
         {lines.map((line, i) => {
-          // `at Notes.onRequest (notes.ts:18)`, `at notes.ts:18`, or anything else as it is.
-          const [, name, place] = /^\s*(?:at )?(?:async )?(.+?) \((.*)\)$/.exec(line) ?? [];
-          const isOthers = /\bnode:|node_modules/.test(line);
+          // Split `at Notes.onRequest (notes.ts:18)` into the function and the location. Lines of any other form are shown unchanged.
+          const [, name, location] = /^\s*(?:at )?(?:async )?(.+?) \((.*)\)$/.exec(line) ?? [];
+          const isExternal = /\bnode:|node_modules/.test(line);
           return (
-            <li key={i} class={isOthers ? 'soft' : ''} title={line}>
+            <li key={i} class={isExternal ? 'soft' : ''} title={line}>
               <span>{name ?? line.trim()}</span>
-              {place !== undefined && <span>{place.split('/').at(-1)}</span>}
+              {location !== undefined && <span>{location.split('/').at(-1)}</span>}
             </li>
           );
         })}

@@ -18,7 +18,7 @@ import { Stack } from './stack.tsx';
 import { Trail } from './trail.tsx';
 import { Marked, Values } from './values.tsx';
 
-/** The most faults to list. A longer list would suggest that all of them matter. */
+/** The maximum number of faults to list. A longer list would suggest that all of them matter. */
 const MAX_FAULTS = 4;
 
 /** The side panel: a description of the violation, its counterexample, and the commands that reproduce it. */
@@ -29,8 +29,8 @@ export function Story({ store }: { readonly store: Store }) {
   const finding = findings[number];
   return (
     <>
-      {finding === undefined ? <Passed run={run} /> : <Violation store={store} finding={finding} />}
-      {finding === undefined && <About run={run} />}
+      {finding === undefined ? <NoViolation run={run} /> : <Violation store={store} finding={finding} />}
+      {finding === undefined && <RunSummary run={run} />}
       {commands.length > 0 && (
         <section>
           <h2>Reproduce</h2>
@@ -39,7 +39,7 @@ export function Story({ store }: { readonly store: Store }) {
           ))}
         </section>
       )}
-      {finding !== undefined && <About run={run} />}
+      {finding !== undefined && <RunSummary run={run} />}
     </>
   );
 }
@@ -70,7 +70,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
         <NodeLog store={store} node={-1} around={event.time} since={since} values={values} />
       )}
       {values.length > 0 && <Values store={store} values={values} />}
-      <Others store={store} />
+      <ViolationSwitcher store={store} />
       {meaning !== '' && (
         <p class="meaning">
           <b>{kind}</b>: {meaning}
@@ -83,7 +83,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
         </section>
       )}
       <Chain store={store} finding={finding} />
-      <Meanwhile store={store} finding={finding} />
+      <RelatedFaults store={store} finding={finding} />
       <Trail store={store} />
       {event === null && <LastSyncs store={store} finding={finding} />}
       {event === null && <LastLogs store={store} finding={finding} />}
@@ -100,13 +100,13 @@ function isInMessage({ stack, [MESSAGE]: message }: Finding): boolean {
   return more.length === 0 && message.join('').includes(line.trim());
 }
 
-function Passed({ run: { header } }: { readonly run: Run }) {
-  const doubtful = header.checks.filter(({ valid }) => valid === 'unknown');
+function NoViolation({ run: { header } }: { readonly run: Run }) {
+  const unknownChecks = header.checks.filter(({ valid }) => valid === 'unknown');
   return header.valid === true ? (
     <>
       <p class="kicker">✓ valid</p>
       <h1>No violation found{header.doubts.length > 0 && ', but this pass proves little'}</h1>
-      <Doubts doubts={header.doubts} />
+      <BlindSpots doubts={header.doubts} />
       {header.remarks?.map((remark) => (
         <p key={remark}>{remark}</p>
       ))}
@@ -115,12 +115,12 @@ function Passed({ run: { header } }: { readonly run: Run }) {
     <>
       <p class="kicker">? unknown</p>
       <h1>The check is incomplete</h1>
-      {doubtful.map(({ name, text }) => (
+      {unknownChecks.map(({ name, text }) => (
         <p key={name}>
           {name}: {text}
         </p>
       ))}
-      <Doubts doubts={header.doubts} />
+      <BlindSpots doubts={header.doubts} />
       {header.remarks?.map((remark) => (
         <p key={remark}>{remark}</p>
       ))}
@@ -128,7 +128,7 @@ function Passed({ run: { header } }: { readonly run: Run }) {
   );
 }
 
-function Doubts({ doubts }: { readonly doubts: readonly string[] }) {
+function BlindSpots({ doubts }: { readonly doubts: readonly string[] }) {
   if (doubts.length === 0) return null;
   return (
     <>
@@ -154,7 +154,7 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
         const took = run.end(op) - run.op.start[op]!;
         const account = logged.filter((entry) => entry.op === op);
         if (account.length > 0)
-          return <Account key={op} store={store} number={i + 1} account={account} read={run.end(op)} />;
+          return <LogEntries key={op} store={store} number={i + 1} account={account} read={run.end(op)} />;
         return (
           <li key={op}>
             {i > 0 && <small>{gapBetween(run, ops[i - 1]!, op)}</small>}
@@ -163,7 +163,7 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
               <code>
                 {names[i]} <Marked text={asked(run, op, keys)} values={values} />
               </code>
-              <span class={answerLook(answer)} title={answer}>
+              <span class={answerClass(answer)} title={answer}>
                 {answer}
               </span>
               <span class="where">
@@ -183,12 +183,12 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
 /** Results longer than this many characters get a line of their own. */
 const SHORT_ANSWER = 14;
 
-function answerLook(answer: string): string {
+function answerClass(answer: string): string {
   if (answer === 'ok') return 'answer';
   return answer.length > SHORT_ANSWER ? 'answer value long' : 'answer value';
 }
 
-interface AccountProps {
+interface LogEntriesProps {
   readonly store: Store;
   readonly number: number;
   readonly account: readonly Logged[];
@@ -196,7 +196,7 @@ interface AccountProps {
 }
 
 /** Entries of a node's own log. A click moves the cursor to the entry's time. */
-function Account({ store, number, account, read }: AccountProps) {
+function LogEntries({ store, number, account, read }: LogEntriesProps) {
   const { node } = account[0]!;
   return (
     <li class="account">
@@ -225,12 +225,12 @@ function gapBetween(run: Run, before: number, op: number): string {
 }
 
 /** Buttons to switch between violations, labelled with their keys if those are distinct, and otherwise numbered. */
-function Others({ store }: { readonly store: Store }) {
+function ViolationSwitcher({ store }: { readonly store: Store }) {
   const { findings } = store.run.header;
   const number = useView(store, (view) => view.finding);
   if (findings.length < 2) return null;
   const names = findings.map(({ keys, kind }) => keys.join(' ') || headline(kind));
-  const areNames = new Set(names).size === names.length;
+  const areDistinct = new Set(names).size === names.length;
   return (
     <nav class="others" aria-label="Violations">
       <span class="soft">{findings.length} violations</span>
@@ -242,7 +242,7 @@ function Others({ store }: { readonly store: Store }) {
           title={headline(kind)}
           onClick={() => store.open(i)}
         >
-          {areNames ? names[i] : i + 1}
+          {areDistinct ? names[i] : i + 1}
         </button>
       ))}
     </nav>
@@ -250,25 +250,25 @@ function Others({ store }: { readonly store: Store }) {
 }
 
 /**
- * The faults that were active during the counterexample, or the latest of them if there are many. For a violation
- * that is a single event, the latest faults before that event.
+ * Lists the faults that were active during the counterexample, or the latest of them if there are many. For a violation that is a
+ * single event, lists the latest faults before that event.
  */
-function Meanwhile({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
+function RelatedFaults({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
   const { run } = store;
   const { begin, end } = spanOf(run, finding) ?? { begin: 0, end: -1 };
-  const isMoment = finding.event !== null;
+  const isSingleEvent = finding.event !== null;
   const { suspects } = finding;
   const all = run.header.faults.map((fault, id) => ({ ...fault, id }));
   const during =
     suspects?.faults.map((id) => all[id]!) ??
-    all.filter((fault) => fault.begin <= end && (isMoment || fault.end >= begin)).reverse();
+    all.filter((fault) => fault.begin <= end && (isSingleEvent || fault.end >= begin)).reverse();
   if (during.length === 0) return null;
   const shown = during.slice(0, MAX_FAULTS).sort((a, b) => a.id - b.id);
   const more = during.length - shown.length;
   const title = suspects?.title.replace(/^./, (first) => first.toUpperCase()) ?? 'Faults meanwhile';
   return (
     <section>
-      <h2>{isMoment ? 'Faults until then' : title}</h2>
+      <h2>{isSingleEvent ? 'Faults until then' : title}</h2>
       <ul class="faults">
         {shown.map(({ id, kind, text, begin: from, end: to }) => (
           <li key={id}>
@@ -286,7 +286,7 @@ function Meanwhile({ store, finding }: { readonly store: Store; readonly finding
   );
 }
 
-function About({ run }: { readonly run: Run }) {
+function RunSummary({ run }: { readonly run: Run }) {
   const { facts, checks, faults, timed } = run.header;
   const count = (size: number, what: string) =>
     `${size.toLocaleString('en')} ${what}${size === 1 ? '' : 's'}`;

@@ -7,23 +7,23 @@ import { type Store, useView } from '../view/store.ts';
 export function Values({ store, values }: { readonly store: Store; readonly values: readonly string[] }) {
   const { run } = store;
   const selected = useView(store, (view) => view.selected);
-  const found = mentionsOf(run, values);
-  if (found.length === 0) return null;
+  const mentions = mentionsOf(run, values);
+  if (mentions.length === 0) return null;
   return (
     <section>
       <h2>Where its values appear</h2>
       <ul class="values">
-        {found.map(([value, places]) => (
+        {mentions.map(([value, occurrences]) => (
           <li key={value}>
             <mark>{value}</mark>
-            {places.map((place, i) => (
+            {occurrences.map((occurrence, i) => (
               <button
                 type="button"
                 key={i}
-                aria-pressed={selected?.kind === place.kind && selected.id === place.id}
-                onClick={() => store.select(place)}
+                aria-pressed={selected?.kind === occurrence.kind && selected.id === occurrence.id}
+                onClick={() => store.select(occurrence)}
               >
-                {NAMES[place.kind]} {moment(momentOf(run, place)!.time)}
+                {NAMES[occurrence.kind]} {moment(momentOf(run, occurrence)!.time)}
               </button>
             ))}
           </li>
@@ -39,6 +39,6 @@ const NAMES = { op: 'operation', message: 'message', log: 'log', fault: 'fault',
 export function Marked({ text, values }: { readonly text: string; readonly values: readonly string[] }) {
   const pattern = patternOf(values);
   if (pattern === undefined) return <>{text}</>;
-  // Every second part is a value.
+  // The pattern has one capture group, so `split` puts the matches at the odd indexes.
   return <>{text.split(pattern).map((part, i) => (i % 2 === 1 ? <mark key={i}>{part}</mark> : part))}</>;
 }

@@ -2,7 +2,7 @@ import type { Thing } from '../run/cursor.ts';
 import { type Filter, NO_FILTER } from '../run/filter.ts';
 import type { View } from './view.ts';
 
-const THINGS = ['op', 'message', 'fault', 'log', 'node'] as const satisfies readonly Thing['kind'][];
+const ITEM_KINDS = ['op', 'message', 'fault', 'log', 'node'] as const satisfies readonly Thing['kind'][];
 
 /** The URL fragment that restores this view. */
 export function linkTo({ side, from, to, finding, lanes, scroll, selected, cursor, filter }: View): string {
@@ -25,7 +25,7 @@ export function viewOf(hash: string): Partial<View> {
   const [from, to] = numbers(params.get('t'));
   if (from === undefined || to === undefined || to <= from) return {};
   const [time = to, source = 9, index = 0] = numbers(params.get('at'));
-  const kind = THINGS.find((name) => params.has(name));
+  const kind = ITEM_KINDS.find((name) => params.has(name));
   const filter = Object.fromEntries(
     Object.keys(NO_FILTER).map((name) => [name, params.get(`only-${name}`) ?? '']),
   ) as unknown as Filter;
@@ -43,8 +43,8 @@ export function viewOf(hash: string): Partial<View> {
 }
 
 function numbers(text: string | null): number[] {
-  const all = (text ?? '').split('~').map(Number);
-  return text !== null && all.every(Number.isFinite) ? all : [];
+  const values = (text ?? '').split('~').map(Number);
+  return text !== null && values.every(Number.isFinite) ? values : [];
 }
 
 function number(text: string | null): number {

@@ -3,9 +3,9 @@ import type { Finding } from '../format/header.ts';
 import { atTime, momentOf, stepTo, type Thing } from '../run/cursor.ts';
 import type { Run } from '../run/run.ts';
 import { linkTo, viewOf } from './link.ts';
-import { opening, type View } from './view.ts';
+import { initialView, type View } from './view.ts';
 
-/** The view, and its listeners. */
+/** Holds the current view and notifies listeners when it changes. */
 export class Store {
   /** One run, or two that are compared. */
   readonly runs: readonly Run[];
@@ -14,8 +14,8 @@ export class Store {
 
   constructor(runs: readonly Run[]) {
     this.runs = runs;
-    this.view = this.linked(opening(runs[0]!, 0, 0));
-    addEventListener('hashchange', () => this.set(this.linked(this.view)));
+    this.view = this.withUrlState(initialView(runs[0]!, 0, 0));
+    addEventListener('hashchange', () => this.set(this.withUrlState(this.view)));
   }
 
   /** The run that the text panel describes. */
@@ -23,7 +23,7 @@ export class Store {
     return this.runs[this.view.side]!;
   }
 
-  /** The violation being explained, and its run. In a comparison this is the other run if the current one is valid. */
+  /** The violation being explained, and its run. In a comparison, it comes from the other run if the current run is valid. */
   get proof(): { readonly run: Run; readonly finding: Finding } | undefined {
     const others = this.runs.filter((run) => run !== this.run);
     for (const run of [this.run, ...others]) {
@@ -33,7 +33,7 @@ export class Store {
     return undefined;
   }
 
-  /** The latest moment of any run. */
+  /** The end time of the longest run. */
   get end(): number {
     return Math.max(...this.runs.map(({ header }) => header.end));
   }
@@ -64,7 +64,7 @@ export class Store {
 
   /** Opens the initial view of a violation. */
   open(finding: number, side = this.view.side): void {
-    this.set(opening(this.runs[side]!, finding, side));
+    this.set(initialView(this.runs[side]!, finding, side));
   }
 
   /** Selects an item: shows its details, and moves the cursor to its time. */
@@ -76,9 +76,9 @@ export class Store {
   /** Zooms out (factor above 1) or in, around a fixed time, which defaults to the cursor's. */
   zoom(factor: number, around?: number): void {
     const { from, to, cursor } = this.view;
-    const isSeen = cursor.time > from && cursor.time < to;
-    const fixed = around ?? (isSeen ? cursor.time : (from + to) / 2);
-    this.window(fixed - (fixed - from) * factor, fixed + (to - fixed) * factor);
+    const isVisible = cursor.time > from && cursor.time < to;
+    const anchor = around ?? (isVisible ? cursor.time : (from + to) / 2);
+    this.window(anchor - (anchor - from) * factor, anchor + (to - anchor) * factor);
   }
 
   /** Moves the cursor to a time and centres the view on it. */
@@ -88,17 +88,17 @@ export class Store {
     this.window(time - half, time + half);
   }
 
-  pan(part: number): void {
+  pan(fraction: number): void {
     const { from, to } = this.view;
-    this.window(from + (to - from) * part, to + (to - from) * part);
+    this.window(from + (to - from) * fraction, to + (to - from) * fraction);
   }
 
   /** Sets the visible time range, clamped to the run. */
   window(from: number, to: number): void {
     const { end } = this;
-    const edge = end * 0.01;
-    const span = Math.min(Math.max(to - from, Math.min(2e3, end / 10)), end + 2 * edge);
-    const begin = Math.min(Math.max(from, -edge), end + edge - span);
+    const margin = end * 0.01;
+    const span = Math.min(Math.max(to - from, Math.min(2e3, end / 10)), end + 2 * margin);
+    const begin = Math.min(Math.max(from, -margin), end + margin - span);
     // Round to whole nanoseconds, so that a link restores the exact view.
     this.set({ from: Math.round(begin), to: Math.round(begin + span) });
   }
@@ -109,11 +109,13 @@ export class Store {
     if (cursor === null) return;
     const { from, to } = this.view;
     const span = to - from;
-    const isSeen = cursor.time >= from + span * 0.05 && cursor.time <= to - span * 0.05;
+    const isVisible = cursor.time >= from + span * 0.05 && cursor.time <= to - span * 0.05;
     this.set({
       cursor,
       playing: false,
-      ...(isSeen ? {} : { from: Math.round(cursor.time - span / 2), to: Math.round(cursor.time + span / 2) }),
+      ...(isVisible
+        ? {}
+        : { from: Math.round(cursor.time - span / 2), to: Math.round(cursor.time + span / 2) }),
     });
   }
 
@@ -123,7 +125,7 @@ export class Store {
   }
 
   /** Applies the URL fragment to a view, ignoring references to items that do not exist. */
-  private linked(view: View): View {
+  private withUrlState(view: View): View {
     const fromLink = viewOf(location.hash);
     const run = this.runs[fromLink.side ?? 0];
     if (fromLink.from === undefined || run === undefined) return view;
@@ -145,11 +147,11 @@ export class Store {
   }
 }
 
-/** A hook that re-renders a component only when the part of the view that it picks changes. */
-export function useView<T>(store: Store, pick: (view: View) => T): T {
-  const [value, setValue] = useState(() => pick(store.view));
+/** A hook that returns the part of the view that `selector` selects, and re-renders the component only when that part changes. */
+export function useView<T>(store: Store, selector: (view: View) => T): T {
+  const [value, setValue] = useState(() => selector(store.view));
   useEffect(() => {
-    const update = () => setValue(() => pick(store.view));
+    const update = () => setValue(() => selector(store.view));
     update();
     return store.listen(update);
   }, [store]);
@@ -157,8 +159,8 @@ export function useView<T>(store: Store, pick: (view: View) => T): T {
 }
 
 /** Like `useView`, but debounced, for components that are expensive to render. */
-export function useSettled<T>(store: Store, pick: (view: View) => T): T {
-  const [value, setValue] = useState(() => pick(store.view));
-  useEffect(() => store.listenSettled(() => setValue(() => pick(store.view))), [store]);
+export function useSettled<T>(store: Store, selector: (view: View) => T): T {
+  const [value, setValue] = useState(() => selector(store.view));
+  useEffect(() => store.listenSettled(() => setValue(() => selector(store.view))), [store]);
   return value;
 }

@@ -10,7 +10,7 @@ export interface View {
   /** The visible time range, in ns. */
   readonly from: number;
   readonly to: number;
-  /** Which violation is explained. */
+  /** The index of the violation that is being explained. */
   readonly finding: number;
   /** Whether to show lanes only for the counterexample's clients, or for all. */
   readonly lanes: 'proof' | 'all';
@@ -39,10 +39,10 @@ export interface Pointer {
  * moment at which the first violation became inevitable is known, the view includes it and the cursor starts there.
  * Without a violation, the view shows the whole run.
  */
-export function opening(run: Run, finding: number, side: number): View {
+export function initialView(run: Run, finding: number, side: number): View {
   const proof = windowOf(run, finding);
   const turn = finding === 0 ? (run.header.turn?.time ?? null) : null;
-  const { from, to, at, lanes } = turn === null ? proof : { ...proof, ...windowFrom(turn, proof) };
+  const { from, to, at, lanes } = turn === null ? proof : { ...proof, ...widenToInclude(turn, proof) };
   return {
     side,
     from: Math.round(from),
@@ -61,40 +61,43 @@ export function opening(run: Run, finding: number, side: number): View {
 }
 
 /** Widens a time range to include the moment at which the failure became inevitable. */
-function windowFrom(turn: number, { from, to }: Pick<View, 'from' | 'to'>) {
+function widenToInclude(turn: number, { from, to }: Pick<View, 'from' | 'to'>) {
   const [first, last] = [Math.min(from, turn), Math.max(to, turn)];
   const margin = (last - first) * 0.05;
   return { from: first - margin, to: last + margin, at: turn };
 }
 
-/** Context to show: steps before a failure without operations, and messages before an entry of a node's log. */
+/**
+ * How much context the initial view includes: the number of steps before a failure without operations, and the number of messages
+ * before an entry of a node's log.
+ */
 const STEPS_BEFORE = 12;
 const MESSAGES_BEFORE = 16;
 
 function windowOf(run: Run, number: number): Pick<View, 'from' | 'to' | 'lanes'> & { readonly at: number } {
-  const { end: over, findings } = run.header;
+  const { end: runEnd, findings } = run.header;
   const finding = findings[number];
   const span = finding === undefined ? undefined : spanOf(run, finding);
-  if (finding === undefined || span === undefined) return { ...wholeRun(run), at: over, lanes: 'all' };
+  if (finding === undefined || span === undefined) return { ...wholeRun(run), at: runEnd, lanes: 'all' };
   const begin = Math.min(span.begin, finding.since || span.begin);
   const { end } = span;
   if (finding.event === null || finding.since) {
-    const margin = Math.max((end - begin) * 0.09, Math.min(2e5, over * 0.1));
+    const margin = Math.max((end - begin) * 0.09, Math.min(2e5, runEnd * 0.1));
     const narrow = { from: begin - margin, to: end + margin * 2.2, at: end, lanes: 'proof' } as const;
     if (finding.logged.length === 0) return narrow;
-    const from = Math.min(narrow.from, leadTo(run, begin));
+    const from = Math.min(narrow.from, contextStart(run, begin));
     return { ...narrow, from, to: Math.max(narrow.to, end + (end - from) * 0.25) };
   }
   // Show the steps that led up to the event.
   const { time } = run.step;
   const before = time[first(time.length, (i) => time[i]! >= end) - STEPS_BEFORE] ?? 0;
-  const duration = Math.min(over, Math.max(end - before, 15e8));
+  const duration = Math.min(runEnd, Math.max(end - before, 15e8));
   const from = Math.max(wholeRun(run).from, end - duration * 1.05);
   return { from, to: end + duration * 0.5, at: end, lanes: 'all' };
 }
 
-/** The send time of the earliest of the last few messages before `time`. */
-function leadTo({ message: { sent } }: Run, time: number): number {
+/** The send time of the message that lies `MESSAGES_BEFORE` messages before `time`. */
+function contextStart({ message: { sent } }: Run, time: number): number {
   return sent[Math.max(0, first(sent.length, (i) => sent[i]! >= time) - MESSAGES_BEFORE)] ?? time;
 }
 
