@@ -182,7 +182,7 @@ function mountCommands(mount: Mount, i: number, context: ScriptContext, image: s
   if (mount.readOnly)
     return `mkdir -p ${target}\nmount --bind ${quote(mount.source)} ${target}${options}${maskSockets}`;
   const layer = `"$H/bound-${i}"`;
-  const lower = mount.source.replace(/[\\\\:,]/g, '\\\\$&');
+  const lower = mount.source.replace(/[\\:,]/g, '\\$&');
   return `mkdir -p ${target} ${layer}/upper ${layer}/work
 chown --reference=${quote(mount.source)} ${layer}/upper
 chmod --reference=${quote(mount.source)} ${layer}/upper
