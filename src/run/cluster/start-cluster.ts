@@ -50,7 +50,7 @@ const READY_TIMEOUT = 10_000;
 const HOME = '/var/lib/momus';
 const DATA = `${HOME}/data`;
 
-/** Creates these directories and syncs them, so that they survive a power failure. */
+/** Creates `DATA` and syncs it and its parents, so that the directories survive a power failure. */
 function makeDirectories(): void {
   mkdirSync(DATA, { recursive: true });
   for (const path of [DATA, HOME, dirname(HOME)]) {
@@ -61,7 +61,7 @@ function makeDirectories(): void {
 }
 
 /** The error of an operation that definitely had no effect. */
-class Refused extends Error {}
+class DefiniteFailure extends Error {}
 
 /**
  * Starts a built-in system, such as `raft`, on the given hosts of a function test, alongside any other
@@ -94,7 +94,7 @@ export async function startCluster(
   const sites = hosts.map(
     (id, i): NodeSite => ({ id, number: i + 1, address: host(id).address, data: DATA, home: HOME }),
   );
-  const site = (id: NodeId) => sites.find((one) => one.id === id)!;
+  const site = (id: NodeId) => sites.find((candidate) => candidate.id === id)!;
   const run = () => Promise.reject(new Error('no commands run on these nodes'));
   await deployment.bootstrap!({
     nodes: sites,
@@ -117,9 +117,9 @@ export async function startCluster(
 
   const idle = new Map<NodeId, Client[]>();
   let clients = 0;
-  const clientOf = async (node: NodeId): Promise<Client> => {
-    const known = idle.get(node)?.pop();
-    if (known !== undefined) return known;
+  const acquireClient = async (node: NodeId): Promise<Client> => {
+    const idleClient = idle.get(node)?.pop();
+    if (idleClient !== undefined) return idleClient;
     const process = clients++;
     const client = deployment.newClient({
       process,
@@ -130,20 +130,20 @@ export async function startCluster(
     await client.open(node);
     return client;
   };
-  const fails = (error: unknown) => error instanceof Refused;
+  const fails = (error: unknown) => error instanceof DefiniteFailure;
   return {
     record(f, value = null, { key, node = hosts[0]! } = {}) {
       const act = async () => {
-        const client = await clientOf(node);
-        const late = sleep(TIMEOUT).then(() => ({ type: 'info', error: 'timeout' }) as const);
-        const completion = await Promise.race([client.invoke({ f, value, key }), late]);
+        const client = await acquireClient(node);
+        const timeout = sleep(TIMEOUT).then(() => ({ type: 'info', error: 'timeout' }) as const);
+        const completion = await Promise.race([client.invoke({ f, value, key }), timeout]);
         if (completion.type === 'info') {
           // Discard the client, because a late response may still arrive on it.
           void client.close();
           throw new Error(completion.error ?? 'unknown');
         }
         idle.set(node, [...(idle.get(node) ?? []), client]);
-        if (completion.type === 'fail') throw new Refused(completion.error ?? 'failed');
+        if (completion.type === 'fail') throw new DefiniteFailure(completion.error ?? 'failed');
         return completion.value ?? value;
       };
       return record(f, value, act, { fails, ...(key === undefined ? {} : { key }) });

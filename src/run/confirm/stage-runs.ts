@@ -35,7 +35,7 @@ export async function stageRuns(
     tally = { ...tally, runs: tally.runs + 1 };
     if (result.state === 'crashed')
       tally = { ...tally, open: tally.open + 1, problem: tally.problem ?? result.error };
-    else if (isShownBy(result, failure))
+    else if (reproduces(result, failure))
       tally = { ...tally, shown: tally.shown + 1, first: tally.shown === 0 ? result : tally.first };
     else if (result.outcome.valid === false)
       tally = { ...tally, others: tally.others + 1, first: tally.first ?? result };
@@ -50,8 +50,9 @@ function reasonOf({ outcome }: JudgedRun): string | undefined {
   return outcome.verdicts.find(({ reason }) => reason !== undefined)?.reason;
 }
 
-function isShownBy({ outcome }: JudgedRun, failure: Failure): boolean {
+function reproduces({ outcome }: JudgedRun, failure: Failure): boolean {
   return outcome.verdicts.some(
-    ({ checker, anomalies }) => checker === failure.checker && anomalies.some((one) => isLike(failure, one)),
+    ({ checker, anomalies }) =>
+      checker === failure.checker && anomalies.some((anomaly) => isLike(failure, anomaly)),
   );
 }

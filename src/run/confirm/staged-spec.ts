@@ -7,18 +7,18 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { Performed } from '../judging/judge.ts';
 import { scriptOf } from '../perform/script-of.ts';
 
-/** The world that restages a virtual-time run: real processes on this machine's Linux. */
+/** The world in which a virtual-time run is repeated in real time: real processes on this Linux machine. */
 export const STAGE = 'linux';
 
-/** The spec that restages a virtual-time run in real time: the same operations, with each fault at the same point among them. */
+/** Converts a virtual-time run into a real-time spec with the same operations. Each fault keeps its position among them. */
 export function stagedSpec(
   virtual: TestSpec,
   { history, faults = [], faultsBegan = [] }: Pick<Performed, 'history' | 'faults' | 'faultsBegan'>,
 ): TestSpec {
   const { traced, branch, steering, switches, schedule, cores, ...spec } = virtual;
-  const { steady: _, ...given } = spec.script ?? { faults: [] };
+  const { steady: _, ...baseScript } = spec.script ?? { faults: [] };
   const script = isFunctionTest(spec)
-    ? { ...given, faults: withMoments(faults, faultsBegan, history) }
+    ? { ...baseScript, faults: anchorFaults(faults, faultsBegan, history) }
     : scriptOf(history, spec);
   const limit =
     isFunctionTest(spec) && spec.timeLimit === usualTimeLimit('sim') ? usualTimeLimit(STAGE) : spec.timeLimit;
@@ -31,25 +31,25 @@ export function stagedSpec(
 }
 
 /** Anchors each fault to the last invocation or completion before it. */
-function withMoments(
+function anchorFaults(
   faults: readonly ScriptedFault[],
-  calls: readonly Nanos[],
+  callTimes: readonly Nanos[],
   history: History,
 ): ScriptedFault[] {
   const operations = new OperationCounts();
-  let seen = 0;
+  let index = 0;
   let last: (Omit<Moment, 'call' | 'by'> & { readonly time: Nanos }) | undefined;
   return faults.map((fault) => {
-    for (; seen < history.length && history.time[seen]! <= fault.at; seen++) {
-      const event = history.op(seen);
+    for (; index < history.length && history.time[index]! <= fault.at; index++) {
+      const event = history.op(index);
       const { process, node: host, type, time } = event;
       if (process === 'nemesis' || host === undefined) continue;
       operations.note(event);
       const hasBegun = type === 'invoke';
       last = { host, time, [hasBegun ? 'begun' : 'ended']: operations.count(host, hasBegun) };
     }
-    const call = Math.max(1, calls.filter((began) => began <= fault.at).length);
-    const began = calls[call - 1] ?? 0;
+    const call = Math.max(1, callTimes.filter((began) => began <= fault.at).length);
+    const began = callTimes[call - 1] ?? 0;
     const { time, ...moment } = last ?? { time: 0 };
     return { ...fault, after: { call, ...moment, by: fault.at - Math.max(time, began) } };
   });

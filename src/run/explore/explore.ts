@@ -13,8 +13,8 @@ export interface ExploreOptions extends Pick<SeedRuns, 'store' | 'keep' | 'until
 }
 
 /**
- * Performs runs of a test in virtual time, steered and led by their coverage. The seed of the spec decides which runs these are, and their order. Gives fewer results
- * when stopped, or when the runs end at the first violation.
+ * Runs a coverage-guided search of a test in virtual time. The spec's seed determines the runs and their order. Returns
+ * fewer than `runs` results if the pool is stopped, or if `untilInvalid` is set and a run finds a violation.
  */
 export async function explore(test: ExploredTest, options: ExploreOptions): Promise<RunResult[]> {
   const { runs, untilInvalid } = options;
@@ -22,10 +22,10 @@ export async function explore(test: ExploredTest, options: ExploreOptions): Prom
   const results: RunResult[] = [];
   while (results.length < runs) {
     const begin = results.length;
-    const drawn = Array.from({ length: Math.min(trials.end, runs) - begin }, (_, i) =>
+    const specs = Array.from({ length: Math.min(trials.end, runs) - begin }, (_, i) =>
       trials.test(begin + i),
     );
-    const performed = await Promise.all(drawn.map((one) => perform(one, test.spec.seed, options)));
+    const performed = await Promise.all(specs.map((spec) => perform(spec, test.spec.seed, options)));
     const ended = performed.filter((result) => result !== undefined && result.state !== 'stopped');
     // The pool was stopped.
     if (ended.length < performed.length) return [...results, ...ended];
@@ -40,14 +40,16 @@ export async function explore(test: ExploredTest, options: ExploreOptions): Prom
 
 async function perform(
   spec: TestSpec,
-  first: Seed,
+  explorationSeed: Seed,
   { pool, store, keep }: ExploreOptions,
 ): Promise<RunResult | undefined> {
   const runs = { spec, seeds: [spec.seed], store, keep, untilInvalid: false };
   const [result] = await pool.runInOneThread(runs).catch((error) => {
-    throw error instanceof InvariantError ? error.with(`The exploration began with seed ${first}.`) : error;
+    throw error instanceof InvariantError
+      ? error.with(`The exploration began with seed ${explorationSeed}.`)
+      : error;
   });
-  // A crashed run is kept too, because its seed alone doesn't repeat it.
+  // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
   if (result?.state !== 'crashed' || spec.steering === undefined || keep !== 'failures') return result;
   return { ...result, run: new Store(store).keepSpec(spec) };
 }

@@ -6,29 +6,29 @@ import type { Seen } from './seen.ts';
 import { branched, type ExploredTest, type SteeredSpec, steered } from './tactics.ts';
 
 /**
- * One run in so many is the test as it was written, first the eighth or the last. Only it has the whole load and length, and shows whether
- * enough operations succeed.
+ * Every 32nd run uses the test unchanged, starting with run 8 (or the last run of a shorter search). Only these plain runs
+ * have the full load and duration, so only they check that enough operations succeed.
  */
 const PLAIN_EVERY = 32;
 const FIRST_PLAIN = 8;
 
-/** Runs before the first branch, unless there are goals: until then nearly everything is rare. */
+/** Number of runs before branching starts, unless there are goals. Until then, nearly every feature is rare. */
 const FIRST_BRANCH = 32;
 
-/** Shares of branches among the runs: the usual one, and that while there are goals, or only branches still show new features. */
+/** Fraction of runs that are branches. It is boosted while there are rare goals, or while only branches find new features. */
 const SHARE_OF_BRANCHES = 0.25;
-const GREAT_SHARE = 0.6;
+const BOOSTED_SHARE = 0.6;
 
-/** Runs of one kind in a row without a new feature, after which that kind counts as stale. */
+/** Seeds or branches count as stale after this many consecutive runs of that kind without a new feature. */
 const STALE_AFTER = 8;
 
-/** Share of branches that begin before their moment, so that what nearly happened may happen, and how long before at most. */
-const SHARE_BEFORE = 0.25;
-const LONGEST_BEFORE: Nanos = 200 * MILLISECOND;
+/** Fraction of branches that start up to `MAX_LEAD` before their rare moment, so that a near miss can turn out differently. */
+const EARLY_BRANCH_SHARE = 0.25;
+const MAX_LEAD: Nanos = 200 * MILLISECOND;
 
 /**
- * Draws the runs of an exploration: new seeds that are steered, branches from rare moments of earlier runs, and now and then a plain
- * seed. All draws follow from its random stream and from the coverage of earlier runs.
+ * Chooses the runs of an exploration: steered runs with new seeds, branches from rare moments of earlier runs, and an
+ * occasional plain run. The choices depend only on the random stream and on the coverage of earlier runs.
  */
 export class Explorer {
   readonly moments = new RareMoments();
@@ -37,10 +37,10 @@ export class Explorer {
   private readonly random: RandomStream;
   private readonly firstPlain: number;
   private drawn = 0;
-  /** New seeds, and branches, since the last of each that showed a new feature. */
+  /** Number of consecutive runs of each kind that found no new feature. */
   private readonly stale = { seeds: 0, branches: 0 };
 
-  /** `seeds`: new seeds, one for each of the `runs` that there will be at most. */
+  /** `seeds` must supply up to `runs` new seeds. */
   constructor(test: ExploredTest, seeds: Iterator<Seed>, runs: number, random: RandomStream) {
     this.test = test;
     this.seeds = seeds;
@@ -48,20 +48,20 @@ export class Explorer {
     this.firstPlain = Math.min(FIRST_PLAIN, runs);
   }
 
-  /** The next test to perform. */
+  /** Returns the spec of the next run. */
   next(): TestSpec {
     const { test, random } = this;
     if (++this.drawn % PLAIN_EVERY === this.firstPlain)
       return { ...test.spec, seed: this.seeds.next().value };
     const moment = random.chance(this.shareOfBranches) ? this.moments.choose(random) : undefined;
     if (moment === undefined) return steered(test, this.seeds.next().value, random);
-    const before = random.chance(SHARE_BEFORE) ? random.between(0, LONGEST_BEFORE) : 0;
-    // The feature was seen within the millisecond after its time.
-    const at = Math.max(0, moment.time + MILLISECOND - before);
+    const lead = random.chance(EARLY_BRANCH_SHARE) ? random.between(0, MAX_LEAD) : 0;
+    // Feature times are rounded down to milliseconds, so add 1 ms to be sure that the feature has occurred.
+    const at = Math.max(0, moment.time + MILLISECOND - lead);
     return branched(test, moment.run, { at, seed: this.drawn });
   }
 
-  /** Takes the coverage of a run. */
+  /** Records the coverage of a run. */
   note(run: SteeredSpec, seen: Seen): void {
     const isNew = this.moments.note(run, seen) > 0;
     const kind = run.steering.branches.length === 0 ? 'seeds' : 'branches';
@@ -69,9 +69,9 @@ export class Explorer {
   }
 
   private get shareOfBranches(): number {
-    if (this.moments.hasGoals) return GREAT_SHARE;
+    if (this.moments.hasGoals) return BOOSTED_SHARE;
     if (this.drawn <= FIRST_BRANCH) return 0;
     const { seeds, branches } = this.stale;
-    return seeds >= STALE_AFTER && branches < STALE_AFTER ? GREAT_SHARE : SHARE_OF_BRANCHES;
+    return seeds >= STALE_AFTER && branches < STALE_AFTER ? BOOSTED_SHARE : SHARE_OF_BRANCHES;
   }
 }

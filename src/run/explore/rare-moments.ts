@@ -3,46 +3,47 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { isGoal, packed, type Seen, unpacked } from './seen.ts';
 import { canBranchAt, type SteeredSpec } from './tactics.ts';
 
-/** Number of runs up to which a feature counts as rare. */
-const RARE = 6;
+/** A feature is rare if at most this many runs have covered it. */
+const MAX_RARE_COUNT = 6;
 
-/** Features that are counted, besides goals: a campaign may never end, so its memory needs a bound. */
+/** Maximum number of features tracked, not counting goals. This bounds the memory of an endless campaign. */
 const MAX_FEATURES = 100_000;
 
-/** Number of moments of which the best is chosen. */
+/** Number of moments sampled for each choice. */
 const CANDIDATES = 32;
 
-/** Share of the choices that are among goals, where there are rare ones. */
+/** Probability of choosing among the goals, if any goal is rare. */
 const SHARE_OF_GOALS = 0.75;
 
-/** The earliest moment at which a run has shown a rare feature. */
+/** The run and time at which a rare coverage feature occurred earliest. */
 export interface RareMoment {
   readonly feature: number;
   run: SteeredSpec;
   time: Nanos;
-  /** How often it has been entered. */
+  /** Number of branches started from this moment. */
   entered: number;
 }
 
 /**
- * Counts in how many runs each feature was seen, and keeps a way back to the rare ones (Ecoffet and others, First return, then explore,
- * 2021). To enter them again and again splits a rare event into steps that are less so (multilevel splitting: Kahn and Harris, 1951).
+ * Counts how many runs covered each feature, and remembers how to return to the rare features (Ecoffet et al., "First
+ * return, then explore", 2021). Branching from these moments repeatedly splits a rare event into more likely steps
+ * (multilevel splitting: Kahn and Harris, 1951).
  */
 export class RareMoments {
   private readonly counts = new Map<number, number>();
   private readonly byFeature = new Map<number, RareMoment>();
-  /** Moments to choose from; those that are no longer rare leave when they are drawn. */
+  /** Candidate moments. A moment that is no longer rare is removed lazily, when it is drawn. */
   private readonly goals: RareMoment[] = [];
   private readonly others: RareMoment[] = [];
 
-  /** Whether some goal was reached seldom. */
+  /** Whether any goal has been reached but is still rare. */
   get hasGoals(): boolean {
     return this.goals.some(({ feature }) => this.byFeature.has(feature));
   }
 
-  /** The coverage of a run without features that are no longer rare. `note` has the same effect with it as with the whole. */
+  /** Removes the features that are no longer rare from a run's coverage. This does not change the effect of `note`. */
   withoutFrequent(seen: Seen): Seen {
-    return packed(new Map(unpacked(seen).filter(([feature]) => this.countOf(feature) <= RARE)));
+    return packed(new Map(unpacked(seen).filter(([feature]) => this.countOf(feature) <= MAX_RARE_COUNT)));
   }
 
   /** Counts the features of a run; returns how many of them are new. */
@@ -52,28 +53,28 @@ export class RareMoments {
       const count = this.countOf(feature) + 1;
       if (count === Number.POSITIVE_INFINITY) continue;
       this.counts.set(feature, count);
-      if (count > RARE) this.byFeature.delete(feature);
+      if (count > MAX_RARE_COUNT) this.byFeature.delete(feature);
       else if (canBranchAt(run, time)) this.keep({ feature, run, time, entered: 0 });
     }
     return this.counts.size - before;
   }
 
-  /** A moment to enter: the best of a few drawn at random; undefined if none is rare. */
+  /** Chooses a moment to branch from, favouring rare and seldom chosen moments. Returns undefined if no feature is rare. */
   choose(random: RandomStream): RareMoment | undefined {
-    const among = this.hasGoals && random.chance(SHARE_OF_GOALS) ? this.goals : this.others;
+    const pool = this.hasGoals && random.chance(SHARE_OF_GOALS) ? this.goals : this.others;
     let best: RareMoment | undefined;
-    let most = 0;
+    let bestScore = 0;
     for (let i = 0; i < CANDIDATES; i++) {
-      const moment = this.draw(among, random);
+      const moment = this.draw(pool, random);
       if (moment === undefined) break;
-      const worth = random.float() / (this.counts.get(moment.feature)! + moment.entered);
-      if (worth >= most) [best, most] = [moment, worth];
+      const score = random.float() / (this.counts.get(moment.feature)! + moment.entered);
+      if (score >= bestScore) [best, bestScore] = [moment, score];
     }
     if (best !== undefined) best.entered++;
     return best;
   }
 
-  /** Runs that have shown a feature; infinite for a new one that there is no room for. */
+  /** Returns how many runs covered a feature, or infinity if the feature is new and the table is full. */
   private countOf(feature: number): number {
     const hasRoom = this.counts.size < MAX_FEATURES || isGoal(feature);
     return this.counts.get(feature) ?? (hasRoom ? 0 : Number.POSITIVE_INFINITY);
@@ -81,21 +82,21 @@ export class RareMoments {
 
   private keep(moment: RareMoment): void {
     const { feature, run, time } = moment;
-    const kept = this.byFeature.get(feature);
-    if (kept === undefined) {
+    const existing = this.byFeature.get(feature);
+    if (existing === undefined) {
       this.byFeature.set(feature, moment);
       (isGoal(feature) ? this.goals : this.others).push(moment);
-      // Each branch pays for the run up to its moment.
-    } else if (time < kept.time) Object.assign(kept, { run, time });
+      // Prefer the earliest moment, because each branch must replay the run up to that time.
+    } else if (time < existing.time) Object.assign(existing, { run, time });
   }
 
-  private draw(among: RareMoment[], random: RandomStream): RareMoment | undefined {
-    while (among.length > 0) {
-      const at = random.int(among.length);
-      const moment = among[at]!;
+  private draw(pool: RareMoment[], random: RandomStream): RareMoment | undefined {
+    while (pool.length > 0) {
+      const at = random.int(pool.length);
+      const moment = pool[at]!;
       if (this.byFeature.has(moment.feature)) return moment;
-      among[at] = among.at(-1)!;
-      among.pop();
+      pool[at] = pool.at(-1)!;
+      pool.pop();
     }
     return undefined;
   }

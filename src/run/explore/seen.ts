@@ -9,18 +9,18 @@ import type { Performed } from '../judging/judge.ts';
 
 /** The coverage of a run. Plain JSON data, and small, since a campaign stores it for each run. */
 export interface Seen {
-  /** Features of the run, 32 bits each, in base64. */
+  /** The features that the run covered, as base64-encoded 32-bit integers. */
   readonly features: string;
-  /** For each the millisecond in which it was first seen, in the same form. */
+  /** The millisecond in which each feature first occurred, encoded like `features`. */
   readonly times: string;
 }
 
-/** The lowest bit of a feature says whether it is a goal: a `sometimes` that came true, or how close it came. */
+/** Whether a feature is a goal, as marked by its lowest bit. A goal is a `sometimes` assertion that held, or how close it came. */
 export function isGoal(feature: number): boolean {
   return (feature & 1) === 1;
 }
 
-/** The features that a steered run has shown in its world and in its history; undefined for another run. */
+/** Collects the coverage of a steered run from its world and its history. Returns undefined if the run is not steered. */
 export function seenIn({ moments, history }: Performed, { steering }: TestSpec): Seen | undefined {
   const coverage = coverageOf(steering);
   if (coverage === undefined) return undefined;
@@ -32,38 +32,43 @@ export function seenIn({ moments, history }: Performed, { steering }: TestSpec):
   return packed(coverage.moments);
 }
 
-/** The feature of an event: the function, outcome and error of an operation, or what a promise said. */
+/** Hashes an event into a feature: an operation's function, outcome and error, or the result of a `sometimes` assertion. */
 function featureOf(history: History, i: number): number {
   const f = history.fName(i);
   const { promise, name = '', held, closeness } = (f === PROMISE ? history.value(i) : {}) as Partial<Said>;
   if (promise === 'sometimes') {
-    // A name may be numbered, and each number is a goal of its own.
-    const said = [...`${name} ${held} ${closeness}`].reduce((hash, char) => mix(hash, char.charCodeAt(0)), 0);
-    return said | 1;
+    // Hash the whole name, including digits, so that numbered names are separate goals.
+    const goalHash = [...`${name} ${held} ${closeness}`].reduce(
+      (hash, char) => mix(hash, char.charCodeAt(0)),
+      0,
+    );
+    return goalHash | 1;
   }
   const error = history.error(i);
   return mix(mix(nameHash(f + name), history.type[i]!), error === undefined ? 0 : textHash(error)) & ~1;
 }
 
-/** The last millisecond that 32 bits hold, after 24 days. */
-const LAST = 2 ** 31 - 1;
+/** The largest time that fits in a signed 32-bit integer (about 24 days). */
+const MAX_MILLISECONDS = 2 ** 31 - 1;
 
 export function packed(moments: Moments): Seen {
-  const times = [...moments.values()].map((time) => Math.min(LAST, Math.floor(time / MILLISECOND)));
-  return { features: inBase64(moments.keys()), times: inBase64(times) };
+  const times = [...moments.values()].map((time) =>
+    Math.min(MAX_MILLISECONDS, Math.floor(time / MILLISECOND)),
+  );
+  return { features: encode(moments.keys()), times: encode(times) };
 }
 
-/** Each feature with the beginning of its millisecond. */
+/** Decodes coverage into features and their times, which are rounded down to milliseconds. */
 export function unpacked({ features, times }: Seen): [feature: number, time: Nanos][] {
-  const milliseconds = numbersIn(times);
-  return Array.from(numbersIn(features), (feature, i) => [feature, (milliseconds[i] ?? 0) * MILLISECOND]);
+  const milliseconds = decode(times);
+  return Array.from(decode(features), (feature, i) => [feature, (milliseconds[i] ?? 0) * MILLISECOND]);
 }
 
-function inBase64(numbers: Iterable<number>): string {
+function encode(numbers: Iterable<number>): string {
   return Buffer.from(Int32Array.from(numbers).buffer).toString('base64');
 }
 
-function numbersIn(base64: string): Int32Array {
+function decode(base64: string): Int32Array {
   const bytes = Uint8Array.from(Buffer.from(base64, 'base64'));
   return new Int32Array(bytes.buffer, 0, bytes.length >> 2);
 }

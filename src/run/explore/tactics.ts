@@ -4,36 +4,38 @@ import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Branch, RandomStream, Seed } from '../../core/world/random.ts';
 import { NO_STEERING, type Steering } from '../../core/world/steering.ts';
 
-// The choices below are those with which `npm run bench -- finding` found most for its CPU time. Each is drawn as often as it stands there.
+// These values found the most bugs per CPU second in `npm run bench -- finding`. Lists are sampled uniformly, so a repeated
+// entry is more likely.
 
-/** Lengths of runs as shares of the time limit, and the least that each has. A seed that shows a bug mostly does so early. */
+/** Run lengths, as a fraction of the time limit with a minimum. A seed that exposes a bug usually does so early. */
 const LENGTHS = [
   { share: 1 / 4, least: 8 * SECOND },
   { share: 1 / 2, least: 16 * SECOND },
 ] as const;
 
-/** Shares of the test's rate. Operations are what a run costs, and few are enough to witness most bugs. */
+/** Factors for the test's rate. Operations dominate the cost of a run, and a few are enough to expose most bugs. */
 const LOADS = [1, 0.3, 0.3, 0.1, 0.1] as const;
 
-/** Operations a second below which no rate is lowered, so that some fall into each phase. */
-const LEAST_RATE = 10;
+/** The rate is never lowered below this many operations per second, so that every phase gets some operations. */
+const MIN_RATE = 10;
 
+/** Values for `haste`, `stretch` and `cues`; see `Steering`. */
 const HASTES = [8, 64] as const;
-/** Real programs take seconds to come back after a fault. */
+/** Real programs take seconds to recover from a fault, so their faults are sped up less. */
 const HASTES_OF_PROGRAMS = [1, 4, 16] as const;
 const STRETCHES = [1, 1, 1, 3] as const;
 const CUES = [0, 0.3] as const;
 
-/** Share of runs whose threads are scheduled by priorities, where there are threads. Uniform turns find more races of close steps. */
+/** Fraction of multi-threaded runs that use priority scheduling. Uniform scheduling is better at races between nearby steps. */
 const SHARE_OF_PRIORITIES = 0.25;
 
-/** Time for which a branch goes on. */
+/** How long a branch runs after its branch point. */
 const BRANCH_LENGTH: Nanos = 5 * SECOND;
 
 /** A test with its steering. */
 export type SteeredSpec = TestSpec & { readonly steering: Steering };
 
-/** A run of a new seed, steered in a way that is drawn. It has no more operations, time or kinds of faults than the test. */
+/** Returns a spec with a new seed and random steering. It never exceeds the test's rate, time limit or kinds of faults. */
 export function steered(test: ExploredTest, seed: Seed, random: RandomStream): SteeredSpec {
   const { spec, servers } = test;
   const byPriorities = drawsPriorities(spec, seed, random) && spec.schedule === undefined;
@@ -41,18 +43,18 @@ export function steered(test: ExploredTest, seed: Seed, random: RandomStream): S
   if (isFunctionTest(spec)) return { ...seeded, steering: steeringOf(spec, HASTES_OF_PROGRAMS, random) };
   const { share, least } = random.pick(LENGTHS);
   const timeLimit = Math.min(spec.timeLimit, Math.max(least, Math.round(spec.timeLimit * share)));
-  // Without faults only operations that meet can show a bug.
+  // Without faults, only concurrent operations can expose a bug, so keep the full rate.
   if (spec.nemeses.length === 0) return { ...seeded, timeLimit, steering: NO_STEERING };
-  const rate = Math.min(spec.rate, Math.max(LEAST_RATE, Math.round(spec.rate * random.pick(LOADS))));
+  const rate = Math.min(spec.rate, Math.max(MIN_RATE, Math.round(spec.rate * random.pick(LOADS))));
   const steering = steeringOf(spec, servers ? HASTES_OF_PROGRAMS : HASTES, random);
-  // Bursts stay as frequent as they were.
+  // Scale the burst size with the rate, so that the burst frequency is unchanged.
   const burst = spec.burst && Math.ceil((spec.burst * rate) / spec.rate);
   return { ...seeded, timeLimit, rate, ...(burst && { burst }), steering };
 }
 
 function drawsPriorities(spec: TestSpec, seed: Seed, random: RandomStream): boolean {
   if (spec.world === 'virtual') return random.chance(SHARE_OF_PRIORITIES);
-  // A stream of its own, so that the search is unaffected where no program is traced.
+  // Use a forked stream, so that this draw does not affect searches in which no program is traced.
   return isAuto(spec) && random.fork(`schedule/${seed}`).chance(SHARE_OF_PRIORITIES);
 }
 
@@ -64,7 +66,7 @@ export interface ExploredTest {
 }
 
 function steeringOf(spec: TestSpec, hastes: readonly number[], random: RandomStream): Steering {
-  // A fault that somebody has named must not outlast what was named, nor a drifting clock the bound of its error.
+  // Do not stretch faults that the user configured, which would exceed their durations, or clock drift that has an error bound.
   const mayStretch = isUnderSwarm(spec) && spec.model.clockError === undefined;
   return {
     haste: random.pick(hastes),
@@ -75,17 +77,17 @@ function steeringOf(spec: TestSpec, hastes: readonly number[], random: RandomStr
   };
 }
 
-/** A run that repeats another up to a moment, and goes on with other chance, and so with other faults. */
+/** Returns a spec that replays `parent` up to the branch point, then continues with different randomness and faults. */
 export function branched({ spec }: ExploredTest, parent: SteeredSpec, branch: Branch): SteeredSpec {
   const branches = [...parent.steering.branches.filter(({ at }) => at < branch.at), branch];
-  // A test that is a function ends by itself.
+  // A function test decides its own duration.
   const timeLimit = isFunctionTest(spec)
     ? spec.timeLimit
     : Math.min(spec.timeLimit, branch.at + BRANCH_LENGTH);
   return { ...parent, timeLimit, steering: { ...parent.steering, branches } };
 }
 
-/** Whether a run can be entered at this time. After its faults have ended, a longer run would not come to the same moment. */
+/** Whether a run can branch at `time`. Faults stop at the time limit, so a longer run would not reproduce a later moment. */
 export function canBranchAt(spec: TestSpec, time: Nanos): boolean {
   return time < spec.timeLimit;
 }

@@ -5,50 +5,50 @@ import type { Seen } from './seen.ts';
 import type { ExploredTest } from './tactics.ts';
 
 /**
- * Number of trials in a round, which are performed in parallel: an eighth of those so far, within these bounds. It doesn't depend on the
- * number of threads, so neither do the draws.
+ * Bounds on the size of a round, whose trials run in parallel. A round has an eighth as many trials as have run so far. The
+ * size does not depend on the number of threads, so the search does not either.
  */
 const SHORTEST_ROUND = 8;
 const LONGEST_ROUND = 1_024;
 
 /**
- * The trials of a test that is explored, numbered from 0 on. They are drawn in rounds, each led by the coverage of the rounds before it, so the order
- * in which trials of a round end makes no difference.
+ * The trials of an exploration, numbered from 0. They are chosen in rounds, using only the coverage of earlier rounds, so
+ * the order in which a round's trials finish does not matter.
  */
 export class Trials {
   private readonly explorer: Explorer;
-  private readonly drawn: TestSpec[] = [];
-  /** Coverage of the trials of this round that are over. */
+  private readonly specs: TestSpec[] = [];
+  /** Coverage of the finished trials of this round. */
   private readonly seen = new Map<number, Seen | undefined>();
   private begin = 0;
 
-  /** `seeds`: new seeds, one for each of the `runs` that there will be at most. The seed of the test decides what is drawn. */
+  /** `seeds` must supply up to `runs` new seeds. The test's own seed determines all other choices. */
   constructor(test: ExploredTest, seeds: Iterator<Seed>, runs: number) {
     this.explorer = new Explorer(test, seeds, runs, randomOf(test.spec.seed).fork('explore'));
   }
 
-  /** The number after that of the round's last trial. */
+  /** The exclusive end of the current round's trial numbers. */
   get end(): number {
     return this.begin + Math.min(LONGEST_ROUND, Math.max(SHORTEST_ROUND, this.begin >> 3));
   }
 
-  /** Whether some trials of the round are over, but not all. */
+  /** Whether the current round is partly finished. */
   get halfway(): boolean {
     return this.seen.size > 0;
   }
 
-  /** The test of a trial in this round. */
+  /** Returns the spec of a trial in the current round. */
   test(trial: number): TestSpec {
-    while (this.drawn.length <= trial - this.begin) this.drawn.push(this.explorer.next());
-    return this.drawn[trial - this.begin]!;
+    while (this.specs.length <= trial - this.begin) this.specs.push(this.explorer.next());
+    return this.specs[trial - this.begin]!;
   }
 
-  /** Whether this is a trial of the round, with its seed. */
+  /** Whether `trial` belongs to the current round and has this seed. */
   isOf(trial: number, seed: Seed): boolean {
     return trial >= this.begin && trial < this.end && this.test(trial).seed === seed;
   }
 
-  /** Takes the coverage of a trial; returns the part of it that has to be stored. */
+  /** Records the coverage of a trial. Returns its rare features, which are all that needs to be stored. */
   note(trial: number, seen: Seen | undefined): Seen | undefined {
     const rare = seen && this.explorer.moments.withoutFrequent(seen);
     this.seen.set(trial, rare);
@@ -57,12 +57,12 @@ export class Trials {
   }
 
   private endRound(): void {
-    for (const [i, { steering, ...spec }] of this.drawn.entries()) {
+    for (const [i, { steering, ...spec }] of this.specs.entries()) {
       const seen = this.seen.get(this.begin + i);
       if (seen !== undefined && steering !== undefined) this.explorer.note({ ...spec, steering }, seen);
     }
     this.begin = this.end;
-    this.drawn.length = 0;
+    this.specs.length = 0;
     this.seen.clear();
   }
 }

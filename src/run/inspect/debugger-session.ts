@@ -19,8 +19,8 @@ interface Message {
 const PACKAGES = '/node_modules/';
 
 /**
- * Requests that are acknowledged but ignored: those about workers, since the only workers are Momus's own, and those
- * that blackbox non-default contexts, which Chrome mistakes for extensions.
+ * Requests that are acknowledged but ignored. Worker requests are ignored because the only workers belong to Momus.
+ * Blackboxing of non-default contexts is ignored because Chrome mistakes the simulated programs' contexts for extensions.
  */
 const IGNORED = /^(NodeWorker\.|Debugger\.setBlackboxExecutionContexts$)/;
 
@@ -31,7 +31,7 @@ const RESUMING = /^Debugger\.(resume|step|continue|restartFrame)/;
 const STEPS = /^(other|step|ambiguous|Break on start)$/;
 
 /** Ids of breakpoints at the start of a file. VS Code sets these to load a file before it runs, and resumes by itself. */
-const AT_BEGINNING = /^\d+:0:0:/;
+const AT_FILE_START = /^\d+:0:0:/;
 
 /** Delay before a pause is shown in the console, in ms. Editors resume from some pauses automatically. */
 const SHOW_DELAY = 50;
@@ -44,11 +44,11 @@ export class DebuggerSession {
   private readonly scripts = new KnownScripts();
   private hasBreakpoints = false;
   /** Patterns of URLs whose code the user wants to skip. */
-  private skipped: readonly string[] = [];
+  private skipPatterns: readonly string[] = [];
   private isPaused = false;
   /** Whether the current pause was hidden from the debugger, so that its `resumed` event must be hidden too. */
   private isSilent = false;
-  private showing: NodeJS.Timeout | undefined;
+  private showTimer: NodeJS.Timeout | undefined;
 
   constructor(socket: WebSocket, firstStop: FirstStop) {
     this.socket = socket;
@@ -72,7 +72,7 @@ export class DebuggerSession {
       return;
     }
     if (method === 'Debugger.setBlackboxPatterns') {
-      this.skipped = params.patterns;
+      this.skipPatterns = params.patterns;
       this.updateBlackbox();
       this.send({ id, result: {} });
       return;
@@ -114,7 +114,7 @@ export class DebuggerSession {
     this.call<Position>('paused', (position) => {
       const isEditorPause =
         reason === 'instrumentation' ||
-        (hitBreakpoints.length > 0 && hitBreakpoints.every((id: string) => AT_BEGINNING.test(id)));
+        (hitBreakpoints.length > 0 && hitBreakpoints.every((id: string) => AT_FILE_START.test(id)));
       const isFirst = this.firstStop.isAwaited && !isEditorPause;
       if (isFirst && !this.firstStop.reach(position)) {
         this.call('resumed');
@@ -124,21 +124,21 @@ export class DebuggerSession {
       if (isFirst) this.updateBlackbox();
       if (!this.firstStop.isAwaited) this.call('stopSoon', () => {}, false);
       this.isPaused = true;
-      this.showing = setTimeout(() => this.show(position), SHOW_DELAY);
-      const shown = {
+      this.showTimer = setTimeout(() => this.show(position), SHOW_DELAY);
+      const filtered = {
         ...params,
         ...(isFirst && isStep && { reason: 'other' }),
         callFrames: this.scripts.withoutMomus(callFrames),
         ...(asyncStackTrace && { asyncStackTrace: this.scripts.withoutMomusIn(asyncStackTrace) }),
       };
-      this.send({ method: 'Debugger.paused', params: shown });
+      this.send({ method: 'Debugger.paused', params: filtered });
     });
   }
 
   private leavePause(): void {
     if (!this.isPaused) return;
     this.isPaused = false;
-    clearTimeout(this.showing);
+    clearTimeout(this.showTimer);
     this.call('resumed');
   }
 
@@ -159,8 +159,8 @@ export class DebuggerSession {
   /** Calls a function of the run's thread, which may be paused. */
   private call<T>(name: keyof InspectedRun, done: (result: T) => void = () => {}, argument?: unknown): void {
     const expression = `globalThis[Symbol.for('${INSPECTED_RUN}')].${name}(${argument ?? ''})`;
-    this.run.post('Runtime.evaluate', { expression, returnByValue: true, silent: true }, (_, answer) =>
-      done((answer as Parameters)?.result?.value),
+    this.run.post('Runtime.evaluate', { expression, returnByValue: true, silent: true }, (_, response) =>
+      done((response as Parameters)?.result?.value),
     );
   }
 
@@ -168,7 +168,7 @@ export class DebuggerSession {
   private updateBlackbox(): void {
     const packages = this.firstStop.isAwaited ? [PACKAGES] : [];
     this.run.post('Debugger.setBlackboxPatterns', {
-      patterns: [...NOT_OF_USER, ...this.skipped, ...packages],
+      patterns: [...NOT_OF_USER, ...this.skipPatterns, ...packages],
     });
   }
 

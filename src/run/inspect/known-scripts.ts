@@ -11,7 +11,7 @@ export const NOT_OF_USER = [
 ] as const;
 
 const HIDDEN = new RegExp(NOT_OF_USER.slice(0, 2).join('|'));
-const OTHERS = new RegExp(NOT_OF_USER.join('|'));
+const NON_USER = new RegExp(NOT_OF_USER.join('|'));
 
 export interface Script {
   readonly scriptId: string;
@@ -52,7 +52,7 @@ export class KnownScripts {
   /** Whether a frame is in user code. Ignores the extra stop that V8 makes when it links a module. */
   isReached(frame: Frame): boolean {
     const url = this.urlOf(frame) ?? '';
-    if (url === '' || OTHERS.test(url)) return false;
+    if (url === '' || NON_USER.test(url)) return false;
     const { scriptId, lineNumber, columnNumber } = frame.location!;
     return lineNumber + columnNumber > 0 || !this.unlinked.delete(scriptId);
   }
@@ -66,9 +66,9 @@ export class KnownScripts {
   }
 
   /** Removes Momus's frames from an async stack trace and its parents. */
-  withoutMomusIn({ callFrames, parent, ...more }: StackTrace): StackTrace {
+  withoutMomusIn({ callFrames, parent, ...rest }: StackTrace): StackTrace {
     return {
-      ...more,
+      ...rest,
       callFrames: this.withoutMomus(callFrames),
       ...(parent && { parent: this.withoutMomusIn(parent) }),
     };

@@ -11,7 +11,7 @@ export interface Inspection {
   readonly url: string;
   /** The host in whose code the run first stops. Default: any host. */
   readonly node?: string | undefined;
-  /** Whether it stops there even if the debugger has set breakpoints. */
+  /** Whether to make the first stop even if the debugger has set breakpoints. */
   readonly stops: boolean;
 }
 

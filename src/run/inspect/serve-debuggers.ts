@@ -26,17 +26,17 @@ const firstStop = new FirstStop(
 );
 
 /** The discovery endpoints, as in Node's own inspector. */
-const PAGES: Readonly<Record<string, (at: string) => unknown>> = {
+const PAGES: Readonly<Record<string, (authority: string) => unknown>> = {
   '/json/version': () => ({ Browser: `node.js/${process.version}`, 'Protocol-Version': '1.1' }),
-  '/json/list': (at) => [
+  '/json/list': (authority) => [
     {
       description: 'a run of Momus',
-      devtoolsFrontendUrl: `devtools://devtools/bundled/js_app.html?experiments=true&v8only=true&ws=${at}/${id}`,
+      devtoolsFrontendUrl: `devtools://devtools/bundled/js_app.html?experiments=true&v8only=true&ws=${authority}/${id}`,
       id,
       title,
       type: 'node',
       url,
-      webSocketDebuggerUrl: `ws://${at}/${id}`,
+      webSocketDebuggerUrl: `ws://${authority}/${id}`,
     },
   ],
 };
@@ -73,6 +73,6 @@ server.on('upgrade', (request, socket, head) =>
 );
 server.on('error', ({ message }) => send({ refused: `--inspect: ${message}` }));
 server.listen(port, host, () => {
-  const { address, port: taken, family } = server.address() as AddressInfo;
-  report({ listening: `${family === 'IPv6' ? `[${address}]` : address}:${taken}` });
+  const { address, port: boundPort, family } = server.address() as AddressInfo;
+  report({ listening: `${family === 'IPv6' ? `[${address}]` : address}:${boundPort}` });
 });

@@ -7,10 +7,10 @@ import type { RunResult } from '../pool/run-task.ts';
  * run reached it. It is then reported for every run, and turns a pass into `unknown` in strict mode.
  */
 export function acrossRuns(results: readonly RunResult[]): RunResult[] {
-  const all = new BlindSpots<null>();
+  const blindSpots = new BlindSpots<null>();
   for (const result of results)
-    if (result.state === 'judged') all.add(evidenceOf(result.outcome.verdicts), null);
-  const { unreached } = all;
+    if (result.state === 'judged') blindSpots.add(evidenceOf(result.outcome.verdicts), null);
+  const { unreached } = blindSpots;
   return results.map((result) => {
     if (result.state !== 'judged' || result.outcome.valid === false) return result;
     const { outcome, judged } = result;

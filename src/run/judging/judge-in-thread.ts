@@ -21,8 +21,8 @@ export async function judgeInThread(resolved: ResolvedSpec, performed: Performed
   const verdicts: Verdict[] = [];
   while (verdicts.length < checkers.length) {
     const task: JudgeTask = { spec: resolved.spec, columns, from: verdicts.length };
-    const left = checkers.length - verdicts.length;
-    const isComplete = (messages: readonly JudgeMessage[]) => messages.length > left;
+    const remaining = checkers.length - verdicts.length;
+    const isComplete = (messages: readonly JudgeMessage[]) => messages.length > remaining;
     const { messages, end } = await runInThread<JudgeMessage>(THREAD, task, isComplete, {
       patience: CHECKS_FOR,
     });

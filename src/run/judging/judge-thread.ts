@@ -13,7 +13,6 @@ import type { JudgeMessage, JudgeTask } from './judge-task.ts';
 
 const { spec, columns, from } = beginTask<JudgeTask>();
 const history = new History(columns);
-// Function tests are judged elsewhere.
 const registry: Registry = await registryWith(spec);
 const checkers = checkersOf(resolveSpec(spec, registry));
 const send = (message: JudgeMessage) => parentPort!.postMessage(message);

@@ -38,7 +38,7 @@ export interface Performed {
   readonly history: History;
   /** Activity of the world: events, messages, simulated time ... */
   readonly counts: Readonly<Record<string, number>>;
-  /** The violation that ended the run early. */
+  /** The violation that ended the run early, if any. */
   readonly endedBy?: EarlyEnd | undefined;
   /** Whether the run continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
@@ -49,7 +49,7 @@ export interface Performed {
   /** Verdicts of the checkers that a function test has called. */
   readonly verdicts?: readonly Verdict[] | undefined;
   readonly evidence?: LedgerEvidence | undefined;
-  /** Verdicts on what the programs of a spec test have reported. */
+  /** Verdicts on the assertions that the programs of a spec test reported. */
   readonly ledger?: readonly Verdict[] | undefined;
   /** The effects of the sabotage, in a mutation test. */
   readonly sabotaged?: SabotageLog | undefined;
@@ -57,9 +57,9 @@ export interface Performed {
   readonly output?: LastOutput | undefined;
   /** The hosts' complete output, if it was kept. */
   readonly printed?: Printed | undefined;
-  /** The faults that a function test has drawn. */
+  /** The faults that a function test injected. */
   readonly faults?: readonly ScriptedFault[] | undefined;
-  /** When each call of its `faults(...)` began. */
+  /** The start time of each `faults(...)` call of a function test. */
   readonly faultsBegan?: readonly Nanos[] | undefined;
   /** The programs that ran traced in the simulator. `servers` lists the programs behind the test's named servers. */
   readonly traced?: readonly string[] | undefined;
@@ -106,7 +106,7 @@ export function checkersOf(resolved: SystemTest): Checker[] {
 function minSuccessRate({ spec: { script, steering }, servers }: SystemTest): number {
   // A shrunk run has few operations left, and once the bug is fixed most of them may fail.
   if (script?.operations !== undefined) return 0;
-  // Steered faults come in quick succession and leave little time to serve. Every search also has unsteered runs.
+  // Steered faults leave the system little time to serve requests. The search's unsteered runs check the success rate.
   if (steering !== undefined) return 0;
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }
@@ -114,21 +114,24 @@ function minSuccessRate({ spec: { script, steering }, servers }: SystemTest): nu
 const CRASH_LOOP =
   'the crash loop ended the run before its final reads and integrity checks were complete, so lost data may have gone unnoticed';
 
-/** The outcome of a run with these verdicts. */
+/** Combines the checkers' verdicts and the run's metadata into its outcome. */
 export function outcomeOf(
   resolved: SystemTest,
   { history, counts, endedBy, images, ledger = [], hints, files }: Performed,
   checked: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
-  const given = isPath(spec.system)
+  const checkerVerdicts = isPath(spec.system)
     ? withoutMisreadResults(checked, workload.checkers(workloadOptions).length, spec.workload, history)
     : checked;
-  const found = withHints([...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger], hints);
+  const allVerdicts = withHints(
+    [...checkerVerdicts, ...tracingLimits(counts, resolved.spec.switches), ...ledger],
+    hints,
+  );
   // Without fail-fast, only a crash loop ends a run early.
   const isCutShort = endedBy !== undefined && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
-    withHints(found, isCutShort ? [CRASH_LOOP] : []).map((verdict) =>
+    withHints(allVerdicts, isCutShort ? [CRASH_LOOP] : []).map((verdict) =>
       withoutImpatience(verdict, history, resolved.spec.timeout),
     ),
     resolved.spec,

@@ -21,10 +21,10 @@ export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): 
   const find = commandsWith(requires);
   const versions = new Map<string, string | undefined>();
   for (const command of firstCommands(deployment)) {
-    const [program = '', first] = command;
+    const [program = '', firstArgument] = command;
     // The simulator runs Node.js programs with the Node that runs Momus.
     const file = spec.world === 'sim' ? process.execPath : find(program).file;
-    for (const path of [file, nodeScript(command)?.file ?? first])
+    for (const path of [file, nodeScript(command)?.file ?? firstArgument])
       if (path && isAbsolute(path)) versions.set(path, undefined);
   }
   for (const required of spec.world === 'sim' ? [] : requires) {

@@ -6,11 +6,11 @@ import { shapesOf } from '../../../workloads/operations/operation.ts';
 import { matcherOf } from '../../../workloads/operations/shape.ts';
 import { own } from '../../core/world/own.ts';
 
-const MAX_SHOWN = 200;
+const MAX_VALUE_LENGTH = 200;
 
 /**
- * Describes a function for which the client never returned the shape that the workload expects. A single wrong result among right ones is left to
- * the checkers, since the server may have caused it.
+ * Returns an error message if, for some operation `f`, no result has the shape that the workload expects. That indicates a
+ * client bug. A malformed result among well-formed results is left to the checkers, since the server may have caused it.
  */
 export function wrongResult(workload: string, history: History): string | undefined {
   const contract = own(CONTRACTS, workload);
@@ -24,9 +24,9 @@ export function wrongResult(workload: string, history: History): string | undefi
     const shown = JSON.stringify(results[0] ?? null, (_, value) =>
       typeof value === 'bigint' ? Number(value) : value,
     );
-    const named = Object.entries(shapes).filter(([name]) => new RegExp(`\\b${name}\\b`).test(returns));
-    const where = named.map(([name, shape]) => `, where ${name} is ${shape}`).join('');
-    return `the client's ${f} returned the value ${shown.slice(0, MAX_SHOWN)}, but the workload ${workload} expects ${returns}${where}; docs/systems/workloads.md describes every operation`;
+    const usedShapes = Object.entries(shapes).filter(([name]) => new RegExp(`\\b${name}\\b`).test(returns));
+    const where = usedShapes.map(([name, shape]) => `, where ${name} is ${shape}`).join('');
+    return `the client's ${f} returned the value ${shown.slice(0, MAX_VALUE_LENGTH)}, but the workload ${workload} expects ${returns}${where}; docs/systems/workloads.md describes every operation`;
   }
   return undefined;
 }
@@ -38,15 +38,20 @@ function resultsOf(f: string, history: History): unknown[] {
   return results;
 }
 
-/** Replaces the failures of the workload's checkers, which come first, if the client's results have the wrong shape. */
+/**
+ * If the client's results have the wrong shape, replaces the failures of the workload's checkers with one `unknown` verdict.
+ * The first `checkerCount` verdicts belong to the workload.
+ */
 export function withoutMisreadResults(
   verdicts: readonly Verdict[],
-  checkers: number,
+  checkerCount: number,
   workload: string,
   history: History,
 ): readonly Verdict[] {
-  const ofWorkload = verdicts.slice(0, checkers);
-  const reason = ofWorkload.every(({ valid }) => valid === true) ? undefined : wrongResult(workload, history);
+  const workloadVerdicts = verdicts.slice(0, checkerCount);
+  const reason = workloadVerdicts.every(({ valid }) => valid === true)
+    ? undefined
+    : wrongResult(workload, history);
   if (reason === undefined) return verdicts;
   const misread: Verdict = {
     checker: 'clients',
@@ -56,5 +61,9 @@ export function withoutMisreadResults(
     counts: {},
     vacuous: [],
   };
-  return [misread, ...ofWorkload.filter(({ valid }) => valid === true), ...verdicts.slice(checkers)];
+  return [
+    misread,
+    ...workloadVerdicts.filter(({ valid }) => valid === true),
+    ...verdicts.slice(checkerCount),
+  ];
 }

@@ -26,12 +26,12 @@ export interface Fate {
 const CRASH_CHECKERS: readonly string[] = ['crashes', 'failures', 'final-state'];
 
 /** The errors of injected disk faults, which may stop a program even if its data is intact. */
-const INJECTED = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
+const INJECTED_ERROR = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
 
 /** Maximum number of violation kinds listed for a mutant. */
 const MAX_KINDS = 3;
 
-/** Decides what one sabotaged run says about its test. */
+/** Classifies a sabotaged run: did the test notice the sabotage? */
 export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performed, outcome: Outcome): Fate {
   const { valid, verdicts } = outcome;
   if (log.effects.length === 0) return { status: 'not-applicable', reason: whyNoEffect(sabotage, log) };
@@ -39,27 +39,27 @@ export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performe
   const anomalies = verdicts.flatMap(({ checker, valid, anomalies }) =>
     valid === false ? anomalies.map((anomaly) => ({ checker, ...anomaly })) : [],
   );
-  const isChecked = anomalies.some(
+  const hasSafetyViolation = anomalies.some(
     ({ checker, kind }) =>
       !CRASH_CHECKERS.includes(checker) &&
       !['crashed', 'failed'].includes(kind) &&
       propertyOf(kind) === 'safety',
   );
-  if (valid !== true && crash !== undefined && !isChecked)
+  if (valid !== true && crash !== undefined && !hasSafetyViolation)
     return { status: 'inconclusive', reason: `${crash}, so the run says nothing about the test's checks` };
   if (valid === 'unknown') {
     const { reason = 'no reason is known' } = verdicts.find((verdict) => verdict.valid === 'unknown') ?? {};
     return { status: 'inconclusive', reason: `the verdict was unknown: ${reason}` };
   }
   if (valid === true) return { status: 'survived', reason: explainSurvival(sabotage, log, performed, crash) };
-  const unready = anomalies.find(({ error = '' }) => reportsFailedStart(error));
-  if (isOfDisks(sabotage.kind) && !isChecked && unready !== undefined)
+  const failedStart = anomalies.find(({ error = '' }) => reportsFailedStart(error));
+  if (isOfDisks(sabotage.kind) && !hasSafetyViolation && failedStart !== undefined)
     return {
       status: 'inconclusive',
-      reason: `a program failed to start with the damaged data: ${unready.message}`,
+      reason: `a program failed to start with the damaged data: ${failedStart.message}`,
     };
-  const isImitated = sabotage.kind === 'skip' || sabotage.kind === 'stale';
-  if (isImitated && !isChecked && anomalies.some(({ error }) => error?.includes('TypeError')))
+  const hasFakedResult = sabotage.kind === 'skip' || sabotage.kind === 'stale';
+  if (hasFakedResult && !hasSafetyViolation && anomalies.some(({ error }) => error?.includes('TypeError')))
     return {
       status: 'inconclusive',
       reason: 'the test threw a TypeError, probably because the result was only a copy as JSON',
@@ -71,7 +71,7 @@ export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performe
 function crashAfter({ effects }: SabotageLog, history: History): string | undefined {
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || !/^process\/(crash|exit|stop)$/.test(history.fName(i))) continue;
-    if (INJECTED.test(history.error(i) ?? '')) continue;
+    if (INJECTED_ERROR.test(history.error(i) ?? '')) continue;
     const node = history.node(i);
     if (node !== undefined && effects.some(({ host, at }) => host === node && at <= history.time[i]!))
       return `${node} crashed or failed to start with the damaged data (${history.error(i) ?? 'no message'})`;

@@ -41,12 +41,12 @@ function run(
   });
 }
 
-/** Runs a test unchanged, and notes what could be sabotaged. */
+/** Runs a test without sabotage, and records which hosts and operations could be sabotaged. */
 export function runBaseline(runner: Runner, spec: TestSpec, seeds: readonly Seed[]): Promise<RunResult[]> {
   return run(runner, spec, { kind: 'observe', target: '' }, seeds);
 }
 
-/** The mutants of a test; undefined unless all its unchanged runs passed. */
+/** Plans the mutants of a test. Returns undefined unless all baseline runs passed. */
 export function mutantsOf(baseline: readonly RunResult[]): Mutant[] | undefined {
   const surveys = new Map<Seed, Survey>();
   for (const result of baseline) {
@@ -70,12 +70,12 @@ export async function runMutant(
     from = 2 * from + 1
   )
     for (const result of await run(runner, spec, sabotage, seeds.slice(from, 2 * from + 1)))
-      fates.push({ ...fateIn(result), seed: result.seed });
+      fates.push({ ...fateOfResult(result), seed: result.seed });
   const [best] = fates.toSorted((a, b) => STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status));
   return { sabotage, runs: fates.length, ...(best ?? { status: 'not-applicable', reason: obstacle }) };
 }
 
-function fateIn(result: RunResult): Fate {
+function fateOfResult(result: RunResult): Fate {
   if (result.state === 'judged' && result.fate !== undefined) return result.fate;
   const why = result.state === 'crashed' ? result.error.split('\n')[0] : 'it was stopped';
   return { status: 'inconclusive', reason: `the run ended without a verdict: ${why}` };

@@ -18,8 +18,8 @@ export interface Mutant {
 
 type Surveys = ReadonlyMap<Seed, Survey>;
 
-/** A fixed result longer than this is not put on a command line. */
-const LONGEST_RESULT = 500;
+/** Maximum length of a constant result, which must fit in `--sabotage` on a command line. */
+const MAX_RESULT_LENGTH = 500;
 
 /** Plans a test's mutants from its passing runs: three per host, three for all hosts together, and two per operation kind. */
 export function planMutants(surveys: Surveys): Mutant[] {
@@ -31,35 +31,35 @@ export function planMutants(surveys: Surveys): Mutant[] {
   );
   return [
     ...DISK_SABOTAGE.flatMap((kind) => diskMutants(kind, hosts, surveys)),
-    ...[...kinds].flatMap(([f, each]) => operationMutants(f, each, surveys)),
+    ...[...kinds].flatMap(([f, occurrences]) => operationMutants(f, occurrences, surveys)),
   ];
 }
 
-function seedsWhere(surveys: Surveys, holds: (survey: Survey) => boolean): Seed[] {
-  return [...surveys].flatMap(([seed, survey]) => (holds(survey) ? [seed] : []));
+function seedsWhere(surveys: Surveys, predicate: (survey: Survey) => boolean): Seed[] {
+  return [...surveys].flatMap(([seed, survey]) => (predicate(survey) ? [seed] : []));
 }
 
 function diskMutants(kind: DiskSabotageKind, hosts: readonly string[], surveys: Surveys): Mutant[] {
-  const hit = ({ killed, lostPower }: Survey) => (kind === 'ignore-fsync' ? lostPower : killed);
-  const [never, none] =
+  const affectedHosts = ({ killed, lostPower }: Survey) => (kind === 'ignore-fsync' ? lostPower : killed);
+  const [hostObstacle, allHostsObstacle] =
     kind === 'ignore-fsync'
       ? ['never loses power', 'no host loses power']
       : ['is never killed', 'no host is killed'];
-  const single = hosts.map((target) => ({
+  const perHost = hosts.map((target) => ({
     sabotage: { kind, target },
-    seeds: seedsWhere(surveys, (survey) => hit(survey).includes(target)),
-    obstacle: `${target} ${never}`,
+    seeds: seedsWhere(surveys, (survey) => affectedHosts(survey).includes(target)),
+    obstacle: `${target} ${hostObstacle}`,
   }));
-  if (hosts.length < 2) return single;
-  const together = {
+  if (hosts.length < 2) return perHost;
+  const allHosts = {
     sabotage: { kind, target: ALL_HOSTS },
-    seeds: seedsWhere(surveys, (survey) => hit(survey).some((host) => hosts.includes(host))),
-    obstacle: none,
+    seeds: seedsWhere(surveys, (survey) => affectedHosts(survey).some((host) => hosts.includes(host))),
+    obstacle: allHostsObstacle,
   };
-  const applicable = single.filter(({ seeds }) => seeds.length > 0).length;
-  if (applicable === 0) return [together];
-  // Replication may hide the sabotage of any single host.
-  return applicable === 1 ? single : [...single, together];
+  const applicable = perHost.filter(({ seeds }) => seeds.length > 0).length;
+  if (applicable === 0) return [allHosts];
+  // Also sabotage all hosts at once, because replication may hide the sabotage of a single host.
+  return applicable === 1 ? perHost : [...perHost, allHosts];
 }
 
 function operationMutants(f: string, kinds: readonly OperationKind[], surveys: Surveys): Mutant[] {
@@ -70,13 +70,13 @@ function operationMutants(f: string, kinds: readonly OperationKind[], surveys: S
     obstacle,
   });
   const varies = kinds.some((kind) => kind.varies);
-  // A read that is executed twice changes nothing.
+  // Reads get no `twice` mutant, because repeating a read changes nothing.
   if (kinds[0]!.isRead)
     return [mutant({ kind: 'stale' }, varies ? '' : `no ${f} is repeated with another result`)];
   const twice = mutant({ kind: 'twice' });
   if (kinds.every(({ echoes }) => echoes)) return [twice, mutant({ kind: 'skip' })];
   const [result, ...others] = new Set(kinds.flatMap(({ results }) => results));
-  if (others.length === 0 && result!.length <= LONGEST_RESULT)
+  if (others.length === 0 && result!.length <= MAX_RESULT_LENGTH)
     return [twice, mutant({ kind: 'skip', result })];
   if (varies) return [twice, mutant({ kind: 'stale' })];
   return [twice, mutant({ kind: 'skip' }, `the result of ${f} cannot be known without executing it`)];

@@ -4,7 +4,7 @@ import type { Client, Completion } from '../../core/world/client.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import type { World } from '../../core/world/world.ts';
 
-/** The world of a spec test with its disks and clients sabotaged; the same world if there is no sabotage. */
+/** Wraps a spec test's world to sabotage its disks and clients. Returns the world unchanged if there is no sabotage. */
 export function sabotagedWorld(
   world: World,
   sabotage: Sabotage | undefined,
@@ -37,16 +37,16 @@ function sabotagedClient(client: Client, world: World, saboteur: Saboteur): Clie
         const value = trick.result === undefined ? operation.value : JSON.parse(trick.result);
         return new Promise((resolve) => world.after(MILLISECOND, () => resolve({ type: 'ok', value })));
       }
-      const answered = client.invoke(operation);
+      const pending = client.invoke(operation);
       // Return the client's own promise if possible, because a derived one would change the order of microtasks.
       if (trick === null) {
         const remember = (completion: Completion | undefined) => {
           if (completion?.type === 'ok') saboteur.onResult(operation, completion.value);
         };
-        Promise.resolve(answered).then(remember, () => {});
-        return answered;
+        Promise.resolve(pending).then(remember, () => {});
+        return pending;
       }
-      return Promise.resolve(answered).then(async (first) => {
+      return Promise.resolve(pending).then(async (first) => {
         if (first?.type !== 'ok' || !isOpen) return first;
         const second = await client.invoke(operation);
         if (second.type === 'ok') trick.onRepeated();

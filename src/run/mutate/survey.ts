@@ -15,13 +15,13 @@ export interface Survey {
   readonly operations: readonly OperationKind[];
 }
 
-/** The successful calls of one operation. */
+/** A summary of the successful calls of one operation `f`. */
 export interface OperationKind {
   readonly f: string;
   readonly isRead: boolean;
   /** Whether it looks like a read, whatever its name: it takes no argument and returns a value. */
   readonly mayRead: boolean;
-  /** Whether it has calls that read nothing, and all of those returned their argument. */
+  /** Whether it has writing calls (calls that are not transactions with reads), and they all returned their argument. */
   readonly echoes: boolean;
   /** Up to two different results, as JSON. */
   readonly results: readonly string[];
@@ -49,19 +49,22 @@ export function operationKinds(history: History): OperationKind[] {
 }
 
 function kindOf(f: string, calls: readonly Operation[]): OperationKind {
-  const writing = calls.filter(({ argument }) => !readsInTransaction(argument));
-  const differ = (same: readonly Operation[]) =>
-    same.some(({ result }) => identity(result) !== identity(same[0]!.result));
-  const other = calls.find(({ result }) => identity(result) !== identity(calls[0]!.result));
+  const writingCalls = calls.filter(({ argument }) => !readsInTransaction(argument));
+  const haveDifferentResults = (group: readonly Operation[]) =>
+    group.some(({ result }) => identity(result) !== identity(group[0]!.result));
+  const differingCall = calls.find(({ result }) => identity(result) !== identity(calls[0]!.result));
   return {
     f,
     isRead: isReadName(f),
     mayRead: calls.every(({ argument, result }) => argument === null && result !== null),
     echoes:
-      writing.length > 0 && writing.every(({ argument, result }) => identity(argument) === identity(result)),
-    results: [calls[0]!, ...(other ? [other] : [])].map(({ result }) => JSON.stringify(result ?? null)),
+      writingCalls.length > 0 &&
+      writingCalls.every(({ argument, result }) => identity(argument) === identity(result)),
+    results: [calls[0]!, ...(differingCall ? [differingCall] : [])].map(({ result }) =>
+      JSON.stringify(result ?? null),
+    ),
     varies: [...groupBy(calls, ({ key, argument }) => identity([key ?? null, argument])).values()].some(
-      differ,
+      haveDifferentResults,
     ),
   };
 }

@@ -60,25 +60,28 @@ function causeOf(
     ({ f, outcome, endTime }) => outcome === 'ok' && endTime <= last && !isReadName(f),
   );
   if (isOfDisks(kind) && !isWrittenBefore) return 'no write is acknowledged before the last fault';
-  const later = reads.length === 1 ? 'later read' : count(reads.length, 'later read');
-  if (evidence?.checked.length === 0) return `it calls no checker, and no assertion rejected the ${later}`;
+  const laterReads = reads.length === 1 ? 'later read' : count(reads.length, 'later read');
+  if (evidence?.checked.length === 0)
+    return `it calls no checker, and no assertion rejected the ${laterReads}`;
   const [unchecked] = evidence === undefined ? [] : uncheckedOperations(history, evidence.checked);
-  return unchecked?.text ?? `${effect}, and the checkers accepted the ${later}${excuseFor(sabotage, log)}`;
+  return (
+    unchecked?.text ?? `${effect}, and the checkers accepted the ${laterReads}${likelyReason(sabotage, log)}`
+  );
 }
 
 /** The successful operations whose results depend on the state of the system. */
 function readsAmong(history: History, operations: readonly Operation[]): Operation[] {
-  const observing = operationKinds(history).filter(
+  const readingKinds = operationKinds(history).filter(
     ({ isRead, mayRead, echoes, results }) => isRead || mayRead || (!echoes && results.length > 1),
   );
-  const names = new Set(observing.map(({ f }) => f));
+  const names = new Set(readingKinds.map(({ f }) => f));
   return operations.filter(
     ({ f, outcome, argument }) => outcome === 'ok' && (names.has(f) || readsInTransaction(argument)),
   );
 }
 
-/** The usual reason why a sabotage does no visible harm. */
-function excuseFor({ kind, target }: Sabotage, { hosts }: SabotageLog): string {
+/** Suggests why a sabotage had no visible effect, as a suffix for the explanation. */
+function likelyReason({ kind, target }: Sabotage, { hosts }: SabotageLog): string {
   if (kind === 'twice') return `; ${target} may be idempotent`;
   if (!isOfDisks(kind)) return '';
   return hosts.length > 1

@@ -15,19 +15,19 @@ import { bitOf } from '../../worlds/traced/kernel/signals.ts';
 import type { CoreNews, CoreTask } from './messages.ts';
 import { isSelected, nameOf, tracedProcesses } from './traced-processes.ts';
 
-/** A process that fails this shortly before the moment is dumped as it fails, since its crash is often the violation. */
+/** A process that crashes within this time before the moment is dumped when it crashes, since the crash is often the violation. */
 const DEATH_WINDOW: Nanos = 100_000_000;
 
 const send = (news: CoreNews) => sendToParent(news);
 
-export const atHalt: AtHalt = ({ sim }, given) => {
-  const task = given as CoreTask;
+export const atHalt: AtHalt = ({ sim }, data) => {
+  const task = data as CoreTask;
   const files = new Map<Process, string>();
   const dump = (thread: Thread, death?: Death) => {
     const { process } = thread;
     if (!isSelected(process, task)) return;
     const name = nameOf(process);
-    const file = files.get(process) ?? freeName(task.folder, Object.values(name), [...files.values()]);
+    const file = files.get(process) ?? uniqueFileName(task.folder, Object.values(name), [...files.values()]);
     files.set(process, file);
     try {
       mkdirSync(task.folder, { recursive: true });
@@ -54,8 +54,12 @@ export const atHalt: AtHalt = ({ sim }, given) => {
   );
 };
 
-/** The containers of a host may have processes with equal names and PIDs. */
-function freeName(folder: string, parts: readonly (string | number)[], taken: readonly string[]): string {
+/** Returns an unused name for a core file. Containers on one host can have processes with the same name and PID. */
+function uniqueFileName(
+  folder: string,
+  parts: readonly (string | number)[],
+  taken: readonly string[],
+): string {
   const stem = join(folder, parts.join('-').replace(/[^\w.-]/g, '_'));
   let file = `${stem}.core`;
   for (let i = 2; taken.includes(file); i++) file = `${stem}-${i}.core`;

@@ -40,7 +40,7 @@ export type CoreNews =
   | { readonly running: readonly ProcessName[] }
   | { readonly error: string };
 
-/** Such as `n1 redis-server (PID 101)`. */
+/** Formats a process, for example `n1 redis-server (PID 101)`. */
 export function processText({ node, program, id }: ProcessName): string {
   return `${node} ${program} (PID ${id})`;
 }
@@ -53,7 +53,7 @@ export interface GdbTask extends Selection {
 }
 
 export type GdbNews =
-  /** The run waits for gdb, once this message has a reply. */
+  /** The gdb server is listening. The run waits for gdb after the parent has replied to this message. */
   | { readonly port: number; readonly at: Nanos; readonly process: ProcessName; readonly executable: string }
   /** The run has reached the moment, with these live processes. */
   | { readonly running: readonly ProcessName[] }

@@ -1,4 +1,4 @@
-// Serves gdb from a moment of a run on. This module is loaded in the run's process.
+// Starts a gdb server at a moment of a run. This module is loaded in the run's process.
 import { outsider } from '../../core/determinism/thread-state.ts';
 import { inSeconds } from '../../core/world/nanos.ts';
 import { askParent } from '../../worlds/hosts/worker-process/conversation.ts';
@@ -22,11 +22,11 @@ async function refuse(news: GdbNews): Promise<never> {
   throw new Error('gdb cannot attach');
 }
 
-export const atHalt: AtHalt = async (run, given) => {
+export const atHalt: AtHalt = async (run, data) => {
   const { sim } = run;
-  const task = given as GdbTask;
+  const task = data as GdbTask;
   const state = runStateOf(sim);
-  const selected = () => tracedProcesses(sim).filter((one) => isSelected(one, task));
+  const selected = () => tracedProcesses(sim).filter((candidate) => isSelected(candidate, task));
   const tryToAttach = async () => {
     const [process, ...others] = selected();
     if (process === undefined) return;
@@ -34,7 +34,7 @@ export const atHalt: AtHalt = async (run, given) => {
     if (others.length > 0) await refuse({ ambiguous: [process, ...others].map(nameOf) });
     await attach(sim, process, task);
   };
-  // Without a match, wait for one to start.
+  // If no process matches yet, try again after each exec.
   state.afterExec = () =>
     sim.halts.add(sim.now, () => state.afterExec !== null && holdTime(run, tryToAttach));
   await report({ running: tracedProcesses(sim).map(nameOf) });
@@ -54,8 +54,8 @@ async function attach(sim: Simulation, process: Process, task: GdbTask): Promise
   const now = () => inSeconds(sim.now);
   const session = new GdbSession(connection, process, now);
   const state = runStateOf(sim);
-  state.beforeDeath = outsider((given, death) => {
-    const thread = given as Thread;
+  state.beforeDeath = outsider((dying, death) => {
+    const thread = dying as Thread;
     if (!session.isOver && thread.process === process && 'signal' in death)
       session.stop(thread, death.signal);
   });

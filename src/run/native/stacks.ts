@@ -42,7 +42,7 @@ function titleOf(noun: string, group: readonly { readonly id: number | string }[
   return `${noun}${group.length > 1 ? 's' : ''} ${ids.join(', ')}${more}`;
 }
 
-/** Asks gdb. Threads whose stacks differ only in arguments are listed together. */
+/** Gets the thread stacks from gdb. Threads whose stacks differ only in arguments are listed together. */
 function threadStacks({ executable, file }: Core): string {
   const settings = [
     'auto-load off',

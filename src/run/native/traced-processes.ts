@@ -4,7 +4,7 @@ import type { VirtualKernel } from '../../worlds/traced/kernel/machine.ts';
 import { runStateOf } from '../../worlds/traced/kernel/run-state.ts';
 import type { ProcessName, Selection } from './messages.ts';
 
-/** The live traced processes of all hosts. A process that has yet to execute its command is still Momus's launcher. */
+/** Lists the live traced processes of all hosts. Skips processes that have not called exec yet, which are still Momus's launcher. */
 export function tracedProcesses(sim: Simulation): Process[] {
   const kernels = runStateOf(sim).kernels as VirtualKernel[];
   return kernels.flatMap(({ processes }) => [...processes.values()]).filter(({ isNew }) => !isNew);

@@ -6,15 +6,15 @@ import type { Shown } from '../../report/html/page.ts';
 /** The runs that a page is to show, and the file of the page. Plain data. */
 export interface PageTask {
   readonly file: string;
-  /** The command by which this user calls Momus. */
+  /** The command with which the user invokes Momus, such as `npx momus`. */
   readonly momus: string;
-  /** Two runs are shown side by side. */
+  /** One run, or two runs to show side by side. */
   readonly runs: readonly PageRun[];
 }
 
 /** A `PageTask` as the page thread receives it. */
 export interface PageThreadTask extends PageTask {
-  /** The name under which the thread borrows worker processes, to replay tests of unmodified programs. */
+  /** Identifies the worker processes that the thread borrows to replay tests of unmodified programs (see `lendProcesses`). */
   readonly loan: string;
 }
 
@@ -30,7 +30,7 @@ export interface StoredRun {
 /** A history in a file, which any tool may have recorded. */
 export interface RecordedHistory {
   readonly history: string;
-  /** Name that the user gave it. */
+  /** The file name as the user typed it. */
   readonly name: string;
   /** Whether values are `[key value]` tuples. Undefined if the user did not specify it. */
   readonly tuples: boolean | undefined;

@@ -33,7 +33,7 @@ export async function recordedHistory(request: RecordedHistory, momus: string): 
   return { title, packed: page.pack(shown) };
 }
 
-/** The nodes of a history, in the order of their numbers: `n2` before `n10`. */
+/** Returns the nodes of a history in natural order: `n2` before `n10`. */
 function nodesOf(history: History): string[] {
   return [...history.columns.nodeNames].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }

@@ -22,7 +22,8 @@ import { type PackedRun, pageFor } from './packed-run.ts';
 
 /**
  * Packs a stored run for a page. Throws a `UsageError` if the run was cut short, or if it does not replay. With
- * `orRecorded`, a run that does not replay is shown from its recorded events instead. For `follows`, see `StoredRun`.
+ * `orRecorded`, a run that does not replay is shown from its recorded events instead. With `follows`, the replay also traces
+ * a value that the run lost.
  */
 export async function storedRun(
   folder: string,
@@ -37,8 +38,8 @@ export async function storedRun(
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
   const replayed = isSimulated(resolved.spec.world) ? await replay(resolved, recorded, following) : undefined;
-  const followed = replayed && following?.trail();
-  if (followed !== undefined) writeTrail(folder, followed);
+  const trail = replayed && following?.trail();
+  if (trail !== undefined) writeTrail(folder, trail);
   if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded)
     throw new UsageError('it did not replay: the system is not deterministic, or has changed since');
   const { page, history } = replayed ?? (await readBack(folder, resolved, recorded));
@@ -55,7 +56,7 @@ export async function storedRun(
   const shown = shownRun(resolved, outcome, history, { momus, run: basename(folder), versions });
   return {
     title: shown.title,
-    packed: page.pack({ ...shown, why: recorded.why, trail: followed ?? recorded.trail }),
+    packed: page.pack({ ...shown, why: recorded.why, trail: trail ?? recorded.trail }),
   };
 }
 

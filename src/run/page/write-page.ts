@@ -9,8 +9,8 @@ const THREAD = new URL('./page-thread.js', import.meta.url);
 export async function writePage(task: PageTask): Promise<string | undefined> {
   const isComplete = (messages: readonly PageMessage[]) => messages.length > 0;
   const loan = lendProcesses();
-  const whole: PageThreadTask = { ...task, loan: loan.name };
-  const { messages, end } = await runInThread<PageMessage>(THREAD, whole, isComplete).finally(loan.end);
+  const threadTask: PageThreadTask = { ...task, loan: loan.name };
+  const { messages, end } = await runInThread<PageMessage>(THREAD, threadTask, isComplete).finally(loan.end);
   const [message] = messages;
   if (message === 'written') return undefined;
   if (message !== undefined) {

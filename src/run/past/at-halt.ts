@@ -21,9 +21,9 @@ const KILLED = 137;
 
 const send = (message: FromPast) => sendToParent(message);
 
-export const atHalt: AtHalt = async (run, given) => {
+export const atHalt: AtHalt = async (run, data) => {
   await askParent({ what: 'reached' } satisfies FromPast);
-  const task = given as PastTask;
+  const task = data as PastTask;
   const { sim, hosts } = run;
   // The run now diverges from the stored one. It continues until the command is done, even if the test ends.
   sim.isSpared = true;
@@ -33,14 +33,14 @@ export const atHalt: AtHalt = async (run, given) => {
     return;
   }
   const host = chooseHost(mainHosts(hosts), hosts.names, task.host);
-  const visit = new Visit(run, host);
-  noteState(run, hosts, host);
-  if (task.expression === undefined) visit.execute(hosts, task.command ?? ['sh']);
+  const session = new HostSession(run, host);
+  reportHostState(run, hosts, host);
+  if (task.expression === undefined) session.execute(hosts, task.command ?? ['sh']);
   else {
     const { evaluate } = hosts;
     if (evaluate === undefined)
       refuse('its programs are not simulated: an expression needs a simulated Node.js program');
-    visit.evaluate(task.expression, (expression, done) => {
+    session.evaluate(task.expression, (expression, done) => {
       const why = evaluate(host, expression, done);
       if (why !== null) refuse(why);
     });
@@ -58,12 +58,12 @@ function inspectNodes(run: HaltedRun, { host, command, expression }: PastTask): 
     );
   if (expression !== undefined) {
     const node = chooseHost(names, names, host);
-    new Visit(run, node).evaluate(expression, (text, done) => done(evaluateInNode(sim, node, text)));
+    new HostSession(run, node).evaluate(expression, (text, done) => done(evaluateInNode(sim, node, text)));
     return;
   }
   if (host !== undefined) chooseHost(names, names, host);
   send({ what: 'output', stream: 'stdout', text: `${JSON.stringify(stateOfNodes(sim, host), null, 2)}\n` });
-  new Visit(run, host ?? null).end(0);
+  new HostSession(run, host ?? null).end(0);
 }
 
 function refuse(why: string): never {
@@ -72,14 +72,14 @@ function refuse(why: string): never {
 }
 
 /** Returns the requested host, which may be any of `all`, or else the only host in `main`. */
-function chooseHost(main: readonly NodeId[], all: readonly NodeId[], asked: NodeId | undefined): NodeId {
+function chooseHost(main: readonly NodeId[], all: readonly NodeId[], requested: NodeId | undefined): NodeId {
   if (main.length === 0) refuse('there is no host yet at that moment');
-  const known = main.join(', ');
-  if (asked !== undefined)
-    return all.includes(asked)
-      ? asked
-      : refuse(`--host: ${asked} does not exist at that moment; choose from ${known}`);
-  return main.length === 1 ? main[0]! : refuse(`choose a host with --host: ${known}`);
+  const choices = main.join(', ');
+  if (requested !== undefined)
+    return all.includes(requested)
+      ? requested
+      : refuse(`--host: ${requested} does not exist at that moment; choose from ${choices}`);
+  return main.length === 1 ? main[0]! : refuse(`choose a host with --host: ${choices}`);
 }
 
 /** The hosts that run programs, or all hosts if none does. */
@@ -88,7 +88,7 @@ function mainHosts(hosts: HostsOfRun): readonly NodeId[] {
   return main.length > 0 ? main : hosts.names;
 }
 
-function noteState({ sim }: HaltedRun, hosts: HostsOfRun, host: NodeId): void {
+function reportHostState({ sim }: HaltedRun, hosts: HostsOfRun, host: NodeId): void {
   const why = hosts.whyDown(host);
   if (why !== null)
     send({ what: 'note', text: `${host} is down at that moment: ${why}; its files are still available` });
@@ -97,11 +97,11 @@ function noteState({ sim }: HaltedRun, hosts: HostsOfRun, host: NodeId): void {
 }
 
 /** A session on a host, from the halt until its command or expressions are done. */
-class Visit {
+class HostSession {
   private readonly run: HaltedRun;
   private readonly host: NodeId | null;
   private readonly began: Nanos;
-  private limit = { wake: null as (() => void) | null };
+  private timeout = { wake: null as (() => void) | null };
 
   constructor(run: HaltedRun, host: NodeId | null) {
     this.run = run;
@@ -128,8 +128,11 @@ class Visit {
   }
 
   /** Evaluates one expression or, if `expression` is true, each line of input. */
-  evaluate(expression: string | true, act: (text: string, done: (result: Evaluated) => void) => void): void {
-    // A pipe gives several lines at once.
+  evaluate(
+    expression: string | true,
+    evaluator: (text: string, done: (result: Evaluated) => void) => void,
+  ): void {
+    // Input from a pipe can contain several lines, so queue them.
     const lines: string[] = [];
     const next = () =>
       holdTime(this.run, async () => {
@@ -138,17 +141,17 @@ class Visit {
           if (text === null) return this.end(0);
           lines.push(...text.split('\n').filter((line) => line.trim() !== ''));
         }
-        once(lines.shift()!, next);
+        evaluateOne(lines.shift()!, next);
       });
-    const once = (text: string, then: (isError: boolean) => void) => {
+    const evaluateOne = (text: string, then: (isError: boolean) => void) => {
       this.restartTimeout('the expression');
-      act(text, (result) => {
+      evaluator(text, (result) => {
         send({ what: 'output', stream: result.isError ? 'stderr' : 'stdout', text: `${result.text}\n` });
         then(result.isError);
       });
     };
     if (expression === true) next();
-    else once(expression, (isError) => this.end(isError ? 1 : 0));
+    else evaluateOne(expression, (isError) => this.end(isError ? 1 : 0));
   }
 
   /** Reports the exit code and abandons the run, discarding everything that happened since the halt. */
@@ -167,8 +170,8 @@ class Visit {
 
   private restartTimeout(name: string): void {
     const { sim } = this.run;
-    this.limit.wake = null;
-    this.limit = sim.at(sim.now + COMMAND_TIMEOUT, () => {
+    this.timeout.wake = null;
+    this.timeout = sim.at(sim.now + COMMAND_TIMEOUT, () => {
       send({
         what: 'note',
         text: `${name} has not ended after ${formatDuration(COMMAND_TIMEOUT)} of virtual time`,

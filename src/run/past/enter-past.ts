@@ -28,7 +28,7 @@ export interface PastListener {
 }
 
 /** Enables tracing where supported, so that a simulated host can run any local program. The run's own programs are unaffected. */
-async function mayTrace(resolved: ResolvedSpec): Promise<ResolvedSpec> {
+async function withTracing(resolved: ResolvedSpec): Promise<ResolvedSpec> {
   const { spec } = resolved;
   if (resolved.kind !== 'function' || spec.world !== 'sim' || spec.traced !== undefined) return resolved;
   return (await virtualSupport()) === true ? { ...resolved, spec: { ...spec, traced: [] } } : resolved;
@@ -46,17 +46,17 @@ export async function enterPast(
   let builder = new HistoryBuilder();
   let end: PastEnd | undefined;
   let refused: string | undefined;
-  const onMessage = async (message: FromPast, answer: (reply: unknown) => void) => {
+  const onMessage = async (message: FromPast, respond: (reply: unknown) => void) => {
     switch (message.what) {
       case 'reached':
         listener.onReached(recorded && differenceBefore(at, recorded, builder.build()));
-        return answer(null);
+        return respond(null);
       case 'note':
         return listener.onNote(message.text);
       case 'output':
         return listener.onOutput(message.stream, message.text);
       case 'input':
-        return answer(await listener.onInput(message.host, message.now));
+        return respond(await listener.onInput(message.host, message.now));
       case 'refused':
         refused = message.why;
         return;
@@ -65,7 +65,7 @@ export async function enterPast(
     }
   };
   try {
-    await performTest(await mayTrace(resolved), {
+    await performTest(await withTracing(resolved), {
       halt: { at, module: MODULE, task, evaluates: task.expression !== undefined },
       onMessage: (message, reply) => void onMessage(message as FromPast, reply),
       onEvent: (event) => void builder.append(event),

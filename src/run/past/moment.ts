@@ -27,9 +27,9 @@ export async function judgedRun(
 }
 
 /**
- * Parses a moment of a run: `21.3s`, `21.342 s`, `21300ms`, `21.342` (seconds, as in tables), or `violation`. The last
- * means the time when the violation was `shown`, or when the operation that shows it had `begun`; only then is `judged`
- * called. Throws a `UsageError` that names `where`.
+ * Parses a moment of a run: `21.3s`, `21.342 s`, `21300ms`, `21.342` (seconds), or `violation`. Only `violation` calls
+ * `judged`. It resolves to the time when the violation became visible (`shown`), or when the operation that exposes it was
+ * invoked (`begun`). Throws a `UsageError` that names `where` for invalid input.
  */
 export async function readMoment(
   text: string,

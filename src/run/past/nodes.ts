@@ -6,7 +6,7 @@ import { stateOf } from '../../worlds/sim/trace/state-of.ts';
 
 /** The state of each actor, as logs and reports show it, and the sizes of its files. */
 export function stateOfNodes({ nodes }: Simulation, only: NodeId | undefined): unknown {
-  const found = nodes
+  const entries = nodes
     .filter(({ id }) => only === undefined || id === only)
     .map(({ id, process, paused, disk }) => [
       id,
@@ -16,12 +16,12 @@ export function stateOfNodes({ nodes }: Simulation, only: NodeId | undefined): u
         files: Object.fromEntries(disk.list().map((file) => [file, disk.read(file)!.length])),
       },
     ]);
-  return Object.fromEntries(found);
+  return Object.fromEntries(entries);
 }
 
 /** Evaluates an expression in which `program` is the node's actor and `disk` gives access to its files. */
 export function evaluateInNode({ nodes }: Simulation, id: NodeId, expression: string): Evaluated {
-  const { process, disk } = nodes.find((one) => one.id === id)!;
+  const { process, disk } = nodes.find((node) => node.id === id)!;
   const files = { list: () => disk.list(), read: (file: string) => disk.read(file) };
   try {
     const value = new Function('program', 'disk', `return (${expression}\n)`)(

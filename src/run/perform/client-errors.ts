@@ -21,7 +21,7 @@ export class ClientErrors {
     this.count++;
   }
 
-  /** Catches such exceptions in this thread while `body` runs, for clients in real time. Exceptions of Momus itself stay fatal. */
+  /** Catches uncaught client exceptions in this thread while `body` runs (real-time worlds). Momus's own exceptions stay fatal. */
   async catchDuring<T>(body: () => Promise<T>, now: () => Nanos): Promise<T> {
     const onError = (error: unknown) => {
       const frames = framesOf(String(propertyOf(error, 'stack') ?? ''), '');

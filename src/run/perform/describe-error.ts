@@ -33,7 +33,7 @@ const MAX_CAUSES = 5;
 /** Error codes of a full or read-only disk. */
 const DISK_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', 'EROFS'];
 
-/** Whether the disk of this machine failed. Errors of a simulated disk have the same codes, but no system call. */
+/** Whether an error comes from the real disk. Errors of a simulated disk have the same codes, but no `syscall` field. */
 function isDiskError(error: unknown, causes = MAX_CAUSES): boolean {
   if (!(error instanceof Error) || causes < 0) return false;
   const { code, syscall } = error as NodeJS.ErrnoException;

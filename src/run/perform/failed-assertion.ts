@@ -8,7 +8,7 @@ export function withRun(error: unknown, resolved: ResolvedSpec): unknown {
   if (!(error instanceof InvariantError)) return error;
   const { spec } = resolved;
   const command = `momus ${testArguments(resolved).join(' ')}`;
-  // No flag describes a script, a branch or a crash point.
+  // Flags cannot express a script, a branch or a crash point, so the command does not reproduce those runs.
   return error.with(
     isChanged(spec) || spec.branch !== undefined
       ? `The run was a variant of: ${command}`

@@ -8,10 +8,9 @@ import { describeError } from './describe-error.ts';
 import { runSpec } from './run-spec.ts';
 
 /** A clock offset that changes the year, month, weekday and hour. It goes back in time, so that no cache looks expired. */
-const AGO = 400 * 24 * 3_600_000 + 7 * 3_600_000;
+const CLOCK_OFFSET = 400 * 24 * 3_600_000 + 7 * 3_600_000;
 
-/** Number of events in a message. */
-const BATCH = 10_000;
+const EVENTS_PER_MESSAGE = 10_000;
 
 const [{ spec }] = (await once(process, 'message')) as [Extract<Request, { readonly type: 'repeat' }>];
 setClockBack();
@@ -20,7 +19,7 @@ try {
   let events: string[] = [];
   const { outcome } = await runSpec(resolved, {
     onHappening(happening) {
-      if (events.push(jsonOf(happening)) < BATCH) return;
+      if (events.push(jsonOf(happening)) < EVENTS_PER_MESSAGE) return;
       void send({ type: 'message', value: events });
       events = [];
     },
@@ -41,7 +40,7 @@ function send(message: WorkerMessage): Promise<void> {
 /** Sets back the clock for programs that are imported after this. */
 function setClockBack(): void {
   const { now } = Date;
-  Date.now = () => now() - AGO;
+  Date.now = () => now() - CLOCK_OFFSET;
   globalThis.Date = new Proxy(Date, {
     construct: (target, args, newTarget) =>
       Reflect.construct(target, args.length === 0 ? [Date.now()] : args, newTarget),

@@ -4,20 +4,20 @@ import { TestProcess } from '../../worlds/hosts/worker-process/test-process.ts';
 
 const PROGRAM = new URL('./other-process-main.js', import.meta.url);
 
-/** Rare time zones and languages. There are two of each, so that one always differs from those of this process. */
+/** Uncommon time zones and locales. There are two of each, so that one always differs from this process's setting. */
 const ZONES = ['Asia/Kathmandu', 'America/St_Johns'] as const;
 const LANGUAGES = ['tr_TR.UTF-8', 'sv_SE.UTF-8'] as const;
 
 /**
- * Runs a test in another process, with a time zone, language and date that differ from those of this one. Resolves to the fingerprint, or to the
- * error that ended the run.
+ * Runs a test in another process with a different time zone, locale and date. Resolves to the fingerprint, or to the error
+ * that ended the run.
  */
 export function runInOtherProcess(
   spec: TestSpec,
   onEvent: (json: string) => void,
 ): Promise<{ readonly fingerprint: string } | { readonly error: string }> {
-  const language = LANGUAGES.find((one) => one !== process.env.LC_ALL) ?? LANGUAGES[0];
-  const zone = ZONES.find((one) => one !== process.env.TZ) ?? ZONES[0];
+  const language = LANGUAGES.find((candidate) => candidate !== process.env.LC_ALL) ?? LANGUAGES[0];
+  const zone = ZONES.find((candidate) => candidate !== process.env.TZ) ?? ZONES[0];
   return new TestProcess(PROGRAM, [], { TZ: zone, LANG: language, LC_ALL: language })
     .request({ type: 'repeat', spec }, (notification) => {
       if (notification.type === 'message') for (const json of notification.value as string[]) onEvent(json);

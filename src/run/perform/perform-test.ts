@@ -90,13 +90,16 @@ async function performHere(
   const boot =
     resumable || bootSeed !== String(spec.seed) ? new Boot(bootSeed, spec.seed, random.branch) : null;
   const onTraced = resumable?.onTraced;
-  const made = await makeWorld(resolved, boot?.random ?? random.fork('world'), {
+  const baseWorld = await makeWorld(resolved, boot?.random ?? random.fork('world'), {
     ...listeners,
     coverage,
     lineFileOf,
     onTraced,
   });
-  const { world: sabotaged, saboteur } = sabotagedWorld(ledger.watch(boot?.watch(made) ?? made), sabotage);
+  const { world: sabotaged, saboteur } = sabotagedWorld(
+    ledger.watch(boot?.watch(baseWorld) ?? baseWorld),
+    sabotage,
+  );
   const { world: surveyed, report } = surveyedWorld(sabotaged, spec);
   let readyAt: Nanos | undefined;
   const start = async () => {
@@ -104,7 +107,7 @@ async function performHere(
     readyAt = surveyed.now();
   };
   const world = spec.world === 'virtual' ? { ...surveyed, start } : surveyed;
-  // A snapshot of this run may later be resumed as a test that cuts the power.
+  // Also watch responses in a resumable run, because its snapshot may be resumed as a test with power failures.
   if (mayLosePower(resolved) || resumable !== undefined) world.watchResponses?.();
   let failFast = failFastOf(resolved);
   const plan = planFor(resolved, world, random, coverage);
@@ -113,8 +116,8 @@ async function performHere(
     boot: boot!,
     cues: coverage,
     isStopped: () => failFast.end !== undefined,
-    restartChecks(other, events) {
-      failFast = failFastOf(other);
+    restartChecks(newTest, events) {
+      failFast = failFastOf(newTest);
       for (const event of events) failFast.onEvent(event);
     },
   });
@@ -147,7 +150,7 @@ async function performHere(
   };
 }
 
-/** Ends a run at its first violation if the spec asks for that, and always at a crash loop of a server. */
+/** Creates the online checks that end a run early: all checkers with `failFast`, otherwise only the check for crash loops. */
 function failFastOf(resolved: SystemTest): FailFast {
   if (resolved.spec.failFast) return new FailFast(checkersOf(resolved));
   const endsLoops = resolved.servers && !semanticsOf(resolved.spec).unlimitedWork;
@@ -160,7 +163,7 @@ export async function perform(
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
 ): Promise<SpecResult> {
   const registry = await registryWith(spec);
-  const resolve = (one: TestSpec) => resolveSpec(one, registry) as SystemTest;
+  const resolve = (testSpec: TestSpec) => resolveSpec(testSpec, registry) as SystemTest;
   if (snapshots !== undefined && snapshots !== 'none') {
     const { performCached } = await import('../snapshots/perform-cached.ts');
     const result = await performCached({

@@ -52,7 +52,7 @@ export class ProgramLedger {
         else if (f === CLIENT_ERROR) this.clientErrors.add(value as Thrown, this.now());
         else listener(observation);
       });
-    // Simulations wait for each other in `run`, so only one of them receives invariants at a time.
+    // Install the invariant handler inside `run`, which serializes simulations, so that only one handler is active at a time.
     const runWatched: World['run'] = (body) =>
       world.run(() => withSpecInvariants((note) => this.recording.note('the system', note), body));
     const hasRealClients = world.kind === 'linux' || world.kind === 'running';
@@ -78,13 +78,13 @@ export class ProgramLedger {
   /** The verdicts on everything that the programs reported. Empty if they reported nothing. */
   verdicts(history: History): Verdict[] {
     this.readInboxes();
-    const own = this.recording.history;
+    const reported = this.recording.history;
     const errorVerdicts = [...this.ledger.verdicts(history, undefined), ...this.clientErrors.verdicts()];
-    if (own.length === 0) return errorVerdicts;
-    const verdict = runChecker(promises(), own, { budget: DEFAULT_BUDGET });
+    if (reported.length === 0) return errorVerdicts;
+    const verdict = runChecker(promises(), reported, { budget: DEFAULT_BUDGET });
     // Drop the event references, because these events are not in the history that reports show.
     const anomalies = verdict.anomalies.map(({ since: _, ...anomaly }) => ({ ...anomaly, ops: [] }));
-    return [{ ...verdict, anomalies }, ...unreadLines(own), ...errorVerdicts];
+    return [{ ...verdict, anomalies }, ...unreadLines(reported), ...errorVerdicts];
   }
 
   close(): void {

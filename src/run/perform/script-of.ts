@@ -19,10 +19,10 @@ export function scriptOf(
     const { time: at, process, f, value, key, node } = history.op(i);
     if (at >= end) break;
     if (history.process[i] === NEMESIS) {
-      const done = history.pair[i]!;
-      if (f === HEAL) end = history.time[done]! + recovery;
+      const completion = history.pair[i]!;
+      if (f === HEAL) end = history.time[completion]! + recovery;
       // Omit rejected faults: they had no effect, and a script that contained them would be rejected before it ran.
-      else if (done < 0 || history.error(done) === undefined)
+      else if (completion < 0 || history.error(completion) === undefined)
         faults.push({
           at: armedAt(at, value as Aim | null, faults.at(-1)?.at),
           kind: f,
@@ -35,9 +35,12 @@ export function scriptOf(
   return { operations, faults };
 }
 
-/** A fault at a site is armed early, so that it still finds its site after small changes to the run. Its `within` includes twice that lead. */
-function armedAt(struck: Nanos, aim: Aim | null, previous: Nanos = 0): Nanos {
-  if (aim?.site === undefined) return struck;
+/**
+ * Returns when to arm a scripted fault. A fault at a site is armed early, so that it still hits the site after small changes
+ * to the run. The lead is derived from `within`, which is `USUAL_WAIT` plus twice the lead.
+ */
+function armedAt(firedAt: Nanos, aim: Aim | null, previous: Nanos = 0): Nanos {
+  if (aim?.site === undefined) return firedAt;
   const lead = Math.max(0, Math.floor(((aim.within ?? USUAL_WAIT) - USUAL_WAIT) / 2));
-  return Math.min(struck, Math.max(previous, struck - lead));
+  return Math.min(firedAt, Math.max(previous, firedAt - lead));
 }

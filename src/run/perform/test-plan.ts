@@ -67,9 +67,9 @@ function drawnFaults(
   if (nemeses.length === 0) return null;
   const faulty = faultyNodes(world.nodes, { bears, model: spec.model }, random.fork('faulty'));
   const nemesisRandom = steerer?.load(random) ?? random;
-  // A steered run already times its faults by its own cues.
-  const byDefault = isSimulated(spec.world) && steerer === undefined && !semanticsOf(spec).timedFaults;
-  // A clock that is reset late would drift beyond the model's bound.
+  // Faults are aimed at events by default, except in a steered run, which already times them by its own cues.
+  const aimsByDefault = isSimulated(spec.world) && steerer === undefined && !semanticsOf(spec).timedFaults;
+  // With a bound on clock error, do not delay faults for bursts: a clock that is reset late would drift beyond the bound.
   const bursts = spec.model.clockError === undefined ? burstsOf(spec) : undefined;
   const generators = nemeses.map(({ nemesis, parameters }, i) => {
     const faults = nemesis.generator({
@@ -87,7 +87,12 @@ function drawnFaults(
       parameters,
     });
     const { name } = nemesis;
-    const aimed = aimedAtEvents(faults, { name, parameters, byDefault, random: random.fork(`${i}/events`) });
+    const aimed = aimedAtEvents(faults, {
+      name,
+      parameters,
+      byDefault: aimsByDefault,
+      random: random.fork(`${i}/events`),
+    });
     if (bursts === undefined || nemesis.ignoresBursts?.(parameters)) return aimed;
     return duringBursts(bursts, random.fork(`${i}/bursts`), aimed);
   });

@@ -1,10 +1,10 @@
 import { workerData } from 'node:worker_threads';
 import { threadNumber } from '../../core/watchdog/cpu-time.ts';
 
-/** The data with which a thread for one task is started. */
+/** The `workerData` of a thread that runs a single task. */
 export interface ThreadData {
   readonly task: unknown;
-  /** Shared with the thread that started it: 1 once this one runs, and its number for the operating system. */
+  /** Shared memory. Element 0 becomes 1 when the thread starts, and element 1 holds its OS thread ID. */
   readonly begun: Int32Array;
 }
 

@@ -4,10 +4,10 @@ import { join, relative, sep } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
 import type { Logs } from '../../store/run-folder.ts';
 
-/** The most bytes that are kept from the end of each log. */
-const LARGEST_LOG = 2 ** 20;
+/** Only this many bytes are kept from the end of each log. */
+const MAX_LOG_BYTES = 2 ** 20;
 
-/** A temporary directory for the server logs of a run whose result goes back to a campaign, perhaps on another machine. */
+/** A temporary directory for server logs that are returned with a run's result, for a campaign that may be on another machine. */
 export class BroughtLogs {
   readonly folder = mkdtempSync(join(tmpdir(), 'momus-logs-'));
 
@@ -20,7 +20,7 @@ export class BroughtLogs {
         .map(({ parentPath, name }) => join(parentPath, name))
         .map((file) => [
           relative(root, file).replaceAll(sep, '/'),
-          readFileSync(file).subarray(-LARGEST_LOG).toString(),
+          readFileSync(file).subarray(-MAX_LOG_BYTES).toString(),
         ]),
     );
   }

@@ -9,9 +9,9 @@ import type { RunResult, SeedRuns } from './run-task.ts';
 export type SeededTest = Pick<SeedRuns, 'spec' | 'seeds'>;
 
 /**
- * Runs of a test under other seeds. One seed that passes proves little, because any change of a program shifts the moments at which faults
- * strike. Half of the runs have the recorded faults with another timing, the others draw their faults anew. Where the test has a script, or no
- * faults were recorded, all are of one kind.
+ * Plans extra runs of a test with other seeds. One passing seed proves little, because any change to a program shifts the
+ * moments at which faults hit it. Half of the runs repeat the recorded faults with different timing, and half draw new
+ * faults. If the operations are scripted, or no faults were recorded, all runs use the spec unchanged.
  */
 export function otherRuns(
   spec: TestSpec,
@@ -19,58 +19,60 @@ export function otherRuns(
   runs: number,
 ): SeededTest[] {
   const seeds = (count: number): Seed[] => seedsFrom(spec.seed, count + 1).slice(1);
-  const { script, ...drawn } = spec;
+  const { script, ...unscripted } = spec;
   const faults = script?.faults ?? recorded ?? [];
   if (script?.operations !== undefined || faults.length === 0) return [{ spec, seeds: seeds(runs) }];
   const half = Math.ceil(runs / 2);
   return [
     { spec: { ...spec, script: { ...script, faults } }, seeds: seeds(half) },
-    { spec: drawn, seeds: seeds(runs - half) },
+    { spec: unscripted, seeds: seeds(runs - half) },
   ];
 }
 
-/** Performs such runs, all at once; gives fewer results when the pool is stopped. */
+/** Runs the tests concurrently. Returns fewer results if the pool is stopped. */
 export async function performOthers(
   tests: readonly SeededTest[],
   pool: RunPool,
-  kept: Pick<SeedRuns, 'store' | 'keep'>,
+  storage: Pick<SeedRuns, 'store' | 'keep'>,
 ): Promise<RunResult[]> {
   const results = tests
     .filter(({ seeds }) => seeds.length > 0)
-    .map((test) => pool.run({ ...test, ...kept, untilInvalid: false }));
+    .map((test) => pool.run({ ...test, ...storage, untilInvalid: false }));
   return (await Promise.all(results)).flat();
 }
 
 /** The number of extra runs that a command may make. */
 export interface RunLimit {
   readonly most: number;
-  /** Absent: all are made, however long they take. */
+  /** Without a budget, all `most` runs are made, however long they take. */
   readonly budget?: RunBudget | undefined;
 }
 
-/** Runs that are made whatever they cost: one of each kind. */
-const LEAST = 2;
+/** This many runs ignore the budget: one with recorded faults and one with new faults. */
+const MIN_RUNS = 2;
 
 /**
- * Performs as many other runs as fit a budget. They come in growing rounds, and each round improves the estimate of their cost. `onPlan` receives
- * the number of runs that is expected in all.
+ * Performs as many extra runs as fit the budget. The runs come in growing rounds, and each round improves the estimate of
+ * their cost. `onPlan` receives the expected total number of runs.
  */
 export async function performOthersWithin(
   testsFor: (runs: number) => readonly SeededTest[],
   { most, budget }: RunLimit,
   pool: RunPool,
-  kept: Pick<SeedRuns, 'store' | 'keep'>,
+  storage: Pick<SeedRuns, 'store' | 'keep'>,
   onPlan: (runs: number) => void,
 ): Promise<RunResult[]> {
-  if (budget === undefined) return performOthers(testsFor(most), pool, kept);
+  if (budget === undefined) return performOthers(testsFor(most), pool, storage);
   const results: RunResult[][] = [];
   let done = 0;
   for (let planned = most; done < planned; ) {
-    const next = Math.min(planned, Math.max(LEAST, done === 0 ? pool.threads : 4 * done));
+    const next = Math.min(planned, Math.max(MIN_RUNS, done === 0 ? pool.threads : 4 * done));
     await Promise.all(
       testsFor(next).map(async ({ spec, seeds }, i) => {
-        const before = (results[i] ??= []);
-        before.push(...(await performOthers([{ spec, seeds: seeds.slice(before.length) }], pool, kept)));
+        const testResults = (results[i] ??= []);
+        testResults.push(
+          ...(await performOthers([{ spec, seeds: seeds.slice(testResults.length) }], pool, storage)),
+        );
       }),
     );
     done = results.flat().filter(({ state }) => state !== 'stopped').length;

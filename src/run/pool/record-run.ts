@@ -20,8 +20,8 @@ import { Recorder } from './recorder.ts';
 import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './run-task.ts';
 
 /**
- * Performs one run, judges it and keeps it as the task asks. A run that throws is a result too. `unconfirmed`: the outcome from a snapshot
- * that this run must repeat from time zero.
+ * Performs and judges one run, and stores it according to `task.keep`. An exception becomes a `crashed` result.
+ * `unconfirmed` is the outcome of an earlier attempt, usually from a snapshot, which this run must reproduce from time zero.
  */
 export async function recordRun(
   seed: Seed,
@@ -29,9 +29,9 @@ export async function recordRun(
   store: Store,
   unconfirmed?: Outcome,
 ): Promise<RunResult> {
-  // No run in the real world can be repeated, so each is kept.
+  // Real-time runs cannot be replayed, so they are always stored.
   const repeatable = isSimulated(task.spec.world);
-  // A sabotaged run is never stored: its failure is no failure of the system.
+  // A sabotaged run is never stored, because its failure is not a bug in the system.
   const isMutant = task.spec.sabotage !== undefined;
   const keep = repeatable || task.keep === 'brought' ? task.keep : 'all';
   const recorder = new Recorder(store, isMutant ? 'brought' : keep);
@@ -41,7 +41,7 @@ export async function recordRun(
     const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec));
     recorder.begin(resolved.spec);
     const watch = watchStop(resolved, task, recorder);
-    // A run that is kept while it goes on also stores the logs of its servers, which a snapshot lacks.
+    // `keep: 'all'` stores the servers' logs, which a snapshot lacks, so it rules out snapshots.
     const snapshots =
       unconfirmed !== undefined || task.skipsSnapshots || keep === 'all'
         ? undefined
@@ -54,20 +54,20 @@ export async function recordRun(
     );
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     const { history } = performed;
-    const { outcome: own, ...mutation } = observeMutant(
+    const { outcome: judgedOutcome, ...mutation } = observeMutant(
       await judgeWatched(resolved, performed, task),
       performed,
     );
-    const outcome = unconfirmed === undefined ? own : confirmedOutcome(own, unconfirmed);
+    const outcome = unconfirmed === undefined ? judgedOutcome : confirmedOutcome(judgedOutcome, unconfirmed);
     const { crash, isFromSnapshot } = performed;
     const lacksLogs = wantsLogs && logs === undefined && outcome.valid === false;
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(seed, task, store, outcome);
     const took = performance.now() - began;
-    // A failing run would fail again in the same way, wherever it is entered.
+    // Discard the coverage of a failing run, because branches from it would only repeat the failure.
     const seen = outcome.valid === false ? undefined : seenIn(performed, resolved.spec);
     const printed = seed === task.spec.seed ? performed.printed : undefined;
-    const ended = {
+    const common = {
       state: 'judged',
       seed,
       outcome,
@@ -80,28 +80,31 @@ export async function recordRun(
       ...mutation,
     } as const;
     if (task.keep === 'brought') {
-      const whole =
+      const attachments =
         outcome.valid === true && repeatable ? {} : { history: encodeHistory(history), logs: logs?.read() };
       const judged = judgedWith(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
-      return { ...ended, ...whole, judged, run: undefined, notKept: undefined };
+      return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }
     if (!isMutant) recorder.finish(outcome, history);
     const judged = judgedOf(outcome.verdicts, history);
-    return { ...ended, judged, run: recorder.run, notKept: recorder.problem };
+    return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
     if (isStopped(task.signs) && !(error instanceof InvariantError))
       return { state: 'stopped', seed, run: recorder.run };
-    const why =
+    const message =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
-    recorder.fail(why);
-    return { state: 'crashed', seed, error: why, blame: blameOf(error), run: recorder.run };
+    recorder.fail(message);
+    return { state: 'crashed', seed, error: message, blame: blameOf(error), run: recorder.run };
   } finally {
     recorder.close();
     logs?.remove();
   }
 }
 
-/** Judges a run, and shows the pool that it came so far. A run that can't be repeated must not be lost with the thread. */
+/**
+ * Judges a run with the `JUDGING` flag set. A real-time run cannot be replayed, so it is judged in a separate thread, where
+ * a crashing checker cannot destroy it.
+ */
 async function judgeWatched(
   resolved: ResolvedSpec,
   performed: Performed,
@@ -116,30 +119,30 @@ async function judgeWatched(
   }
 }
 
-/** Listeners that record a run, and end it when the pool asks for that. */
+/** Listeners that record a run, and stop it when the pool sets the `STOP` flag. */
 interface StopWatch {
   readonly listeners: PerformListeners;
-  /** Whether the run was ended so. */
+  /** Whether the run was stopped by that flag. */
   stopped(): boolean;
   end(): void;
 }
 
-/** How often it is looked whether the pool wants an end, ms. */
-const LOOK_EVERY = 100;
+/** How often the `STOP` flag is polled, in ms. */
+const POLL_INTERVAL = 100;
 
 function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorder): StopWatch {
   let stopped = false;
   const controller = new AbortController();
-  // For long there may be no event at which the run could stop.
+  // Also poll the flag, because a run may go a long time without an event.
   const timer = blocksThread(resolved)
     ? undefined
-    : setInterval(() => isStopped(signs) && controller.abort(), LOOK_EVERY);
+    : setInterval(() => isStopped(signs) && controller.abort(), POLL_INTERVAL);
   return {
     listeners: {
       signal: controller.signal,
       onRestart: () => recorder.restart(),
       onEvent(op) {
-        // What follows a stop is no part of the run that a replay repeats.
+        // Ignore events after a stop, because a replay would not reproduce them.
         if (stopped) return;
         recorder.append(op);
         Atomics.add(signs, HEARTBEAT, 1);
@@ -153,7 +156,7 @@ function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorde
   };
 }
 
-/** Whether no timer of this thread fires until the run is over. */
+/** Whether the run blocks this thread's event loop until it ends. */
 function blocksThread(resolved: ResolvedSpec): boolean {
   return resolved.kind === 'system' && isSimulated(resolved.spec.world) && !resolved.servers;
 }

@@ -7,13 +7,13 @@ import type { Store } from '../../store/store.ts';
 import { describeError, isUsage } from '../perform/describe-error.ts';
 import type { Keep } from './run-task.ts';
 
-/** Writes one run into the store. A disk that fails costs the record and not the run. */
+/** Writes one run to the store. A disk error stops the recording, but does not fail the run. */
 export class Recorder {
   private readonly store: Store;
   private readonly keep: Keep;
   private folder: RunFolder | undefined;
   private id: string | undefined;
-  /** The reason why the record is incomplete; undefined while it is not. */
+  /** Why the recording failed, if it did. */
   problem: string | undefined;
 
   constructor(store: Store, keep: Keep) {
@@ -21,12 +21,12 @@ export class Recorder {
     this.keep = keep;
   }
 
-  /** The run's id in the store; undefined where it can't be replayed from there. */
+  /** The run's ID in the store. Undefined if the run was not stored, or only partly. */
   get run(): string | undefined {
     return this.problem === undefined ? this.id : undefined;
   }
 
-  /** The folder in which the run is being written; undefined where only failing runs are kept, once they are over. */
+  /** The directory to which the run is being written. Undefined unless `keep` is `all`. */
   get path(): string | undefined {
     return this.folder?.path;
   }
@@ -43,7 +43,7 @@ export class Recorder {
     this.attempt(() => this.folder?.append(op));
   }
 
-  /** Forgets the events so far: the run begins anew. */
+  /** Discards the recorded events, because the run starts over. */
   restart(): void {
     this.attempt(() => this.folder?.restart());
   }

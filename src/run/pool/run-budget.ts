@@ -1,4 +1,4 @@
-/** Real time that a command may spend on extra runs. The cost of a run is measured while they go on. */
+/** A real-time budget for a command's extra runs. The cost per run is estimated from the runs so far. */
 export class RunBudget {
   private readonly time: number;
   private readonly now: () => number;
@@ -16,15 +16,15 @@ export class RunBudget {
     return Math.max(0, this.time - (this.now() - this.began));
   }
 
-  /** How many more runs fit, after `done` runs. Before the first run nothing is known, so there is no limit. */
+  /** How many more runs fit after `done` runs. Unlimited if `done` is 0, since the cost is still unknown. */
   affords(done: number): number {
     if (done === 0) return Number.POSITIVE_INFINITY;
     return this.left === 0 ? 0 : Math.floor(this.left / this.costOfRun(done));
   }
 
-  /** How long so many more runs will take, in ms, but no longer than the budget allows. */
-  estimate(done: number, more: number): number {
-    return done === 0 ? this.left : Math.min(this.left, more * this.costOfRun(done));
+  /** Estimates the duration of `remaining` runs in ms, capped at the time left. */
+  estimate(done: number, remaining: number): number {
+    return done === 0 ? this.left : Math.min(this.left, remaining * this.costOfRun(done));
   }
 
   private costOfRun(done: number): number {

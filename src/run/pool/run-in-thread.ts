@@ -7,68 +7,68 @@ import { describeHang } from '../../core/watchdog/hang.ts';
 import { watchThread } from '../../core/watchdog/standstill.ts';
 import type { ThreadData } from './begin-task.ts';
 
-/** The end of a thread. `died`: by an uncaught error, `process.exit`, a hang, or a message that can't be read here. */
+/** How a thread ended. `died` covers an uncaught error, `process.exit`, a hang, and a message that cannot be deserialized. */
 export type ThreadEnd =
   | { readonly how: 'done' | 'out-of-memory' }
   | { readonly how: 'died'; readonly error: Error };
 
-/** The messages of a thread, and its end. */
+/** The messages that a thread sent, and how it ended. */
 export interface ThreadResult<Message> {
   readonly messages: readonly Message[];
   readonly end: ThreadEnd;
 }
 
 /**
- * Runs a task in a thread of its own, which has as much memory as this process, and can run out of it without ending the process. `isAll`
- * decides by the messages whether the thread is done, since a thread may end early in many ways, or never. `patience`: processor time that
- * it may use without a message, ms; default: no limit.
+ * Runs a task in a new worker thread. The thread gets the same heap limit as this process, and can exhaust it without ending
+ * the process. A thread may exit early or never, so `isComplete` decides from its messages whether it is done. `patience` is
+ * the CPU time in ms that it may use without sending a message (default: unlimited).
  */
 export async function runInThread<Message>(
   module: URL,
   task: unknown,
-  isAll: (messages: readonly Message[]) => boolean,
+  isComplete: (messages: readonly Message[]) => boolean,
   { patience = Number.POSITIVE_INFINITY }: { patience?: number } = {},
 ): Promise<ThreadResult<Message>> {
   const begun = new Int32Array(new SharedArrayBuffer(8));
   const thread = new Worker(module, {
     workerData: { task, begun } satisfies ThreadData,
-    resourceLimits: { maxOldGenerationSizeMb: megabytes() },
+    resourceLimits: { maxOldGenerationSizeMb: heapLimitMb() },
   });
   const messages: Message[] = [];
   let end: ThreadEnd | undefined;
-  const endIt = (how: ThreadEnd) => {
+  const terminate = (how: ThreadEnd) => {
     end ??= how;
     void thread.terminate();
   };
-  const dieOf = (why: string) => endIt({ how: 'died', error: new Error(why) });
+  const fail = (why: string) => terminate({ how: 'died', error: new Error(why) });
   const endWatch = watchThread(
     {
       number: () => begun[1]!,
       progress: () => (begun[0] === 0 ? null : messages.length),
       patience,
     },
-    (how) => dieOf(describeHang(how, null).error),
+    (how) => fail(describeHang(how, null).error),
   );
   thread.on('message', (message: Message) => {
     messages.push(message);
-    if (isAll(messages)) endIt({ how: 'done' });
+    if (isComplete(messages)) terminate({ how: 'done' });
   });
   thread.on('messageerror', (error) =>
-    dieOf(`a message from its thread cannot be read: ${errorMessage(error)}`),
+    fail(`a message from its thread cannot be read: ${errorMessage(error)}`),
   );
-  // Anything may be thrown.
+  // The thrown value need not be an `Error`.
   thread.on('error', (error: unknown) => {
-    const isOut = (error as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
-    if (isOut) end ??= { how: 'out-of-memory' };
+    const isOutOfMemory = (error as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
+    if (isOutOfMemory) end ??= { how: 'out-of-memory' };
     else end ??= { how: 'died', error: error instanceof Error ? error : new Error(errorMessage(error)) };
   });
-  // All messages have arrived by then.
+  // Node delivers all messages before the `exit` event.
   const code = await new Promise<number>((resolve) => thread.on('exit', resolve));
   endWatch();
   return { messages, end: end ?? { how: 'died', error: new Error(`its thread exited with code ${code}`) } };
 }
 
-/** The verdict of a checker whose thread ended before there was one. */
+/** Builds the `unknown` verdict for a checker whose thread ended prematurely. */
 export function withoutVerdict(checker: string, events: number, end: ThreadEnd): Verdict {
   const reason =
     end.how === 'died'
@@ -77,11 +77,11 @@ export function withoutVerdict(checker: string, events: number, end: ThreadEnd):
   return { checker, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
 }
 
-/** Advice for a run that has used up the memory. */
+/** Returns advice for a run that ran out of memory. */
 export function moreMemory(): string {
-  return `give node more than ${megabytes()} MB: NODE_OPTIONS=--max-old-space-size=${4 * megabytes()}`;
+  return `give node more than ${heapLimitMb()} MB: NODE_OPTIONS=--max-old-space-size=${4 * heapLimitMb()}`;
 }
 
-function megabytes(): number {
+function heapLimitMb(): number {
   return Math.floor(getHeapStatistics().heap_size_limit / 2 ** 20);
 }

@@ -33,34 +33,36 @@ import { Semaphore } from './semaphore.ts';
 const WORKER = new URL('./run-seeds.js', import.meta.url);
 const POOL_THREAD = fileURLToPath(new URL('./pool-thread.cjs', import.meta.url));
 
-/** Runs in one task of a worker: enough that its transport doesn't count, few enough to share the work well. */
-const MAX_RUNS_A_TASK = 20;
+/** Maximum runs per worker task: enough to amortize the messaging, and few enough to balance the load. */
+const MAX_RUNS_PER_TASK = 20;
 
-/** Runs at once that this thread can record by itself, where others perform them. */
-const MAX_HERE = 8;
+/** Maximum number of concurrent runs that this thread can record while child processes perform them. */
+const MAX_LOCAL_RUNS = 8;
 
-/** Grace period of the runs under way when the user stops everything (ms). */
+/** How long active runs get to finish after the pool is stopped, in ms. */
 const GRACE = 2_000;
 
-/** Grace period of runs whose servers must be ended and removed (ms). */
+/** The grace period for runs that must also stop and remove real servers, in ms. */
 export const REAL_GRACE = 20_000;
 
 export interface RunPoolOptions {
-  /** Worker threads; default: as many as the machine has cores. */
+  /** Number of worker threads. Default: the number of cores. */
   readonly threads?: number;
-  /** Processor time that a run may use without progress before it counts as hung, ms. */
+  /** CPU time that a run may use without progress before it counts as hung, in ms. */
   readonly patience?: number;
-  /** Grace period of runs when everything is stopped, ms. */
+  /** How long active runs get to finish after the pool is stopped, in ms. */
   readonly grace?: number;
-  /** The module whose `runSeeds` performs the runs; default: the real one. */
+  /** The module whose `runSeeds` performs the runs. Default: `run-seeds.ts`. */
   readonly worker?: URL;
-  /** Whether this thread hands runs of servers to its own worker processes, whose snapshots they can then use. */
+  /** Whether runs of servers use this thread's worker processes, so that they share those processes' snapshots. */
   readonly usesOwnWorkers?: boolean;
 }
 
 /**
- * Worker threads that perform runs. A run that throws, hangs or exhausts its memory fails only itself. A failed assertion of Momus stops
- * all runs, and `run`, `runInOneThread` and `close` reject with its `InvariantError`: no search can mistake it for a result.
+ * A pool of worker threads that perform runs. A run that throws, hangs or runs out of memory does not affect other runs.
+ *
+ * A failed internal assertion stops all runs, and `run`, `runInOneThread` and `close` reject with its `InvariantError`, so
+ * that a search cannot mistake it for a result.
  */
 export class RunPool {
   readonly threads: number;
@@ -69,12 +71,12 @@ export class RunPool {
   private readonly worker: URL;
   private readonly usesOwnWorkers: boolean;
   private piscina: Piscina<RunTask, Uint8Array[]> | undefined;
-  private readonly here: Semaphore;
-  private readonly underWay = new Set<RunTask['signs']>();
+  private readonly localSlots: Semaphore;
+  private readonly activeTasks = new Set<RunTask['signs']>();
   private finished = 0;
   private stopping = false;
-  private bails = false;
-  private broken: InvariantError | undefined;
+  private stopsAtFailure = false;
+  private invariantError: InvariantError | undefined;
 
   constructor({
     threads = availableParallelism(),
@@ -88,23 +90,23 @@ export class RunPool {
     this.grace = grace;
     this.worker = worker;
     this.usesOwnWorkers = usesOwnWorkers;
-    this.here = new Semaphore(threads);
+    this.localSlots = new Semaphore(threads);
   }
 
-  /** Number of runs of this pool that are over. */
+  /** Number of finished runs. */
   get runsDone(): number {
     let done = this.finished;
-    for (const signs of this.underWay) done += Atomics.load(signs, RUNS_DONE);
+    for (const signs of this.activeTasks) done += Atomics.load(signs, RUNS_DONE);
     return done;
   }
 
   /**
-   * Shares runs among the threads, unless they are to end at the first violation. Gives their results in the order of the seeds; fewer when
-   * stopped. `tasks`: the number of parts into which few runs are divided.
+   * Distributes runs over the threads, and returns their results in seed order (fewer if the pool is stopped). The seeds are
+   * split into `tasks` chunks, or more if there are many seeds.
    */
   async run(runs: SeedRuns, tasks = 2 * this.threads): Promise<RunResult[]> {
-    const share = Math.min(MAX_RUNS_A_TASK, Math.ceil(runs.seeds.length / tasks));
-    // Seeds after the first violation are not wanted.
+    const share = Math.min(MAX_RUNS_PER_TASK, Math.ceil(runs.seeds.length / tasks));
+    // With `untilInvalid`, run the seeds in sequence, so that none runs after the first violation.
     const size = runs.untilInvalid ? runs.seeds.length : share;
     const results = await Promise.all(
       chunksOf(runs.seeds, size).map((seeds) => this.runInOneThread({ ...runs, seeds })),
@@ -114,69 +116,69 @@ export class RunPool {
 
   /** Makes the first violation stop all other runs. */
   stopAtFailure(): void {
-    this.bails = true;
+    this.stopsAtFailure = true;
   }
 
-  /** Ends everything: runs under way are asked to stop, and their threads are ended if they don't. */
+  /** Stops the pool. Active runs get a grace period, after which their threads are terminated. */
   async stop(): Promise<void> {
-    this.askToStop();
+    this.requestStop();
     const deadline = Date.now() + this.grace;
-    while (this.underWay.size > 0 && Date.now() < deadline)
+    while (this.activeTasks.size > 0 && Date.now() < deadline)
       await new Promise((resolve) => setTimeout(resolve, 20));
     await this.piscina?.destroy();
   }
 
-  /** Ends the threads; runs under way have no results. */
+  /** Terminates the threads at once. Active runs return no results. */
   async close(): Promise<void> {
-    this.askToStop();
+    this.requestStop();
     await this.piscina?.destroy();
-    // A search may have dropped the run in which it happened.
-    if (this.broken !== undefined) throw this.broken;
+    // Rethrow here too, because a search may have discarded the run whose assertion failed.
+    if (this.invariantError !== undefined) throw this.invariantError;
   }
 
-  private askToStop(): void {
+  private requestStop(): void {
     this.stopping = true;
-    for (const signs of this.underWay) Atomics.store(signs, STOP, 1);
+    for (const signs of this.activeTasks) Atomics.store(signs, STOP, 1);
   }
 
-  /** The threads. They start with the first run, so that a command which is refused before it has none to end. */
+  /** Returns the thread pool. It starts lazily, so that a command that fails before its first run has no threads to terminate. */
   private workers(): Piscina<RunTask, Uint8Array[]> {
-    // Function tests need no threads, so they do not load the package.
+    // Load Piscina lazily, because function tests do not need it.
     const piscina = createRequire(import.meta.url)('piscina') as typeof import('piscina');
     this.piscina ??= new piscina.Piscina({
       filename: POOL_THREAD,
       workerData: { module: this.worker.href },
       maxThreads: this.threads,
-      // A thread that has nothing to do for a moment stays: to start one costs more than many runs.
+      // Keep idle threads, because starting a thread costs more than many runs.
       idleTimeout: Number.POSITIVE_INFINITY,
     });
     return this.piscina;
   }
 
   /**
-   * Performs runs in one thread. If that thread dies, each run gets a thread of its own, which shows the run that was the cause; and if its
-   * checkers were, these get another thread.
+   * Performs runs in one thread. If the thread dies, each seed is retried as a separate task to isolate the cause. If a
+   * run's thread dies during judging, the run is retried with its checkers in a separate thread.
    */
   async runInOneThread(runs: SeedRuns): Promise<RunResult[]> {
     const results = await this.attempt(runs);
-    if (this.broken === undefined) return results;
+    if (this.invariantError === undefined) return results;
     await this.stop();
-    throw this.broken;
+    throw this.invariantError;
   }
 
   private async attempt(runs: SeedRuns, apart = false): Promise<RunResult[]> {
     if (this.stopping) return [];
     const signs = newSigns();
-    this.underWay.add(signs);
+    this.activeTasks.add(signs);
     const watch = this.watch(signs);
     try {
-      const untilInvalid = runs.untilInvalid || this.bails;
+      const untilInvalid = runs.untilInvalid || this.stopsAtFailure;
       const serialized = await this.perform({ ...runs, untilInvalid, apart, signs }, watch.signal);
-      // Deserialized here, since the port between the threads drops what it can't read without an error.
+      // Deserialize explicitly, because a message port silently drops messages that it cannot deserialize.
       const results = serialized.map((bytes): RunResult => deserialize(bytes));
       const broken = results.find(isBroken);
-      if (broken !== undefined) this.broken ??= new InvariantError(broken.error);
-      if (broken !== undefined || (this.bails && results.some(isInvalid))) this.askToStop();
+      if (broken !== undefined) this.invariantError ??= new InvariantError(broken.error);
+      if (broken !== undefined || (this.stopsAtFailure && results.some(isInvalid))) this.requestStop();
       if (isCutShort(results, runs) && !this.stopping)
         throw new Error(`${results.length} results were returned for ${counted(runs.seeds.length, 'run')}`);
       this.finished += results.length;
@@ -187,30 +189,32 @@ export class RunPool {
         const wasJudging = Atomics.load(signs, JUDGING) !== 0;
         if (wasJudging && !apart) return this.attempt(runs, true);
         this.finished++;
-        const died = watch.hang ?? causeOfDeath(error, { ...runs, signs });
-        return [{ state: 'crashed', seed: runs.seeds[0]!, ...died, run: undefined }];
+        const failure = watch.hang ?? causeOfDeath(error, { ...runs, signs });
+        return [{ state: 'crashed', seed: runs.seeds[0]!, ...failure, run: undefined }];
       }
     } finally {
       watch.end();
-      this.underWay.delete(signs);
+      this.activeTasks.delete(signs);
     }
-    const alone: RunResult[] = [];
-    for (const seed of runs.seeds) alone.push(...(await this.attempt({ ...runs, seeds: [seed] })));
-    return alone;
+    const retried: RunResult[] = [];
+    for (const seed of runs.seeds) retried.push(...(await this.attempt({ ...runs, seeds: [seed] })));
+    return retried;
   }
 
   /**
-   * Performs a task in a thread. Tests that are functions run in processes of their own, which belong to the thread that starts them: recorded by this one
-   * they need no other, and get the process that has read which tests there are.
+   * Performs a task, usually in a worker thread. Function tests run in child processes that belong to the thread that
+   * started them, so this thread drives them directly. That needs no worker thread, and reuses the process that listed the
+   * tests.
    */
   private async perform(task: RunTask, signal: AbortSignal): Promise<Uint8Array[]> {
-    const isApart = this.usesOwnWorkers || (isFunctionTest(task.spec) && isSimulated(task.spec.world));
-    if (!isApart || this.threads > MAX_HERE) return this.workers().run(task, { signal });
+    const runsInChildProcess =
+      this.usesOwnWorkers || (isFunctionTest(task.spec) && isSimulated(task.spec.world));
+    if (!runsInChildProcess || this.threads > MAX_LOCAL_RUNS) return this.workers().run(task, { signal });
     const { runSeeds } = (await import(this.worker.href)) as typeof import('./run-seeds.ts');
-    return this.here.run(() => runSeeds(task));
+    return this.localSlots.run(() => runSeeds(task));
   }
 
-  /** Watches a task, and aborts it when it hangs. The time that a task waits for a thread doesn't count. */
+  /** Watches a task, and aborts it if it hangs. Time spent waiting for a free thread does not count. */
   private watch(signs: RunTask['signs']): Watch {
     const controller = new AbortController();
     const progress = () => Atomics.load(signs, HEARTBEAT) + Atomics.load(signs, PROGRESS);
@@ -232,22 +236,22 @@ export class RunPool {
   }
 }
 
-/** The watch over a task. */
+/** The hang watchdog of a task. */
 interface Watch {
   readonly signal: AbortSignal;
-  /** The reason why it was aborted. */
+  /** Why the task was aborted, if it was. */
   hang: Hang | undefined;
   end(): void;
 }
 
-/** The error and the blame for a single run whose thread has died. */
+/** Returns the error and the blame for a single run whose thread died. */
 function causeOfDeath(
   error: unknown,
   { spec, signs }: Pick<RunTask, 'spec' | 'signs'>,
 ): Pick<CrashedRun, 'error' | 'blame'> {
   if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_WORKER_OUT_OF_MEMORY')
     return { error: `the worker thread ended: ${errorMessage(error)}`, blame: 'momus' };
-  // In the simulator the heartbeat counts the beginning of a run, and then every event.
+  // In the simulator, the heartbeat counts 1 for the start of the run and 1 for each event.
   const after = isSimulated(spec.world)
     ? ` after ${counted(Atomics.load(signs, HEARTBEAT) - 1, 'event')},`
     : '';
@@ -257,7 +261,7 @@ function causeOfDeath(
   };
 }
 
-/** Whether results are missing though no violation has ended the runs. */
+/** Whether results are missing although no violation ended the batch. */
 function isCutShort(results: readonly RunResult[], { seeds, untilInvalid }: SeedRuns): boolean {
   if (results.length === seeds.length) return false;
   return !(untilInvalid && isInvalid(results.at(-1)));

@@ -20,17 +20,17 @@ import {
   WORKER_ID,
 } from './run-task.ts';
 
-/** How often a thread that waits shows that its event loop turns, ms. */
-const BEAT = 100;
+/** Interval of the timer that shows the pool that this thread's event loop is alive, in ms. */
+const HEARTBEAT_INTERVAL = 100;
 
-/** Runs one seed after another, in a worker thread. Gives a `RunResult` for each, serialized by `node:v8`. */
+/** Runs the seeds in sequence, usually in a worker thread. Returns a `RunResult` for each, serialized with `node:v8`. */
 export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
   const { signs, untilInvalid } = task;
   const store = new Store(task.store);
   const results: Uint8Array[] = [];
   if (task.isShortBatch) limitOptimizer();
   showProgramOutput();
-  const endProgress = showProgress(signs);
+  const stopHeartbeat = startHeartbeat(signs);
   try {
     for (const seed of task.seeds) {
       if (isStopped(signs)) break;
@@ -42,27 +42,27 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
       if (untilInvalid && result.state === 'judged' && result.outcome.valid === false) break;
     }
   } finally {
-    endProgress();
+    stopHeartbeat();
   }
   return results;
 }
 
-/** Bytes of a result. One that holds what can't be serialized fails its own run only. */
+/** Serializes a result. If that fails, only this run is reported as crashed. */
 function serialized(result: RunResult): Uint8Array {
   try {
     return serialize(result);
   } catch (error) {
     const { seed, run } = result;
-    const why = `the result of the run can't be sent from its worker thread: ${errorMessage(error)}`;
-    return serialize({ state: 'crashed', seed, error: why, blame: 'momus', run } satisfies RunResult);
+    const message = `the result of the run can't be sent from its worker thread: ${errorMessage(error)}`;
+    return serialize({ state: 'crashed', seed, error: message, blame: 'momus', run } satisfies RunResult);
   }
 }
 
-/** Shows the pool that this thread gets on: by events of the simulator, or because its event loop turns. */
-function showProgress(signs: RunTask['signs']): () => void {
+/** Reports progress to the pool, on each simulator event and from a timer. Returns a function that stops the timer. */
+function startHeartbeat(signs: RunTask['signs']): () => void {
   Atomics.store(signs, THREAD_NUMBER, threadNumber());
   Atomics.store(signs, WORKER_ID, threadId);
   THREAD.signs = signs.subarray(PROGRESS, JUDGING + 1);
-  const timer = setInterval(() => Atomics.add(signs, PROGRESS, 1), BEAT);
+  const timer = setInterval(() => Atomics.add(signs, PROGRESS, 1), HEARTBEAT_INTERVAL);
   return () => clearInterval(timer);
 }

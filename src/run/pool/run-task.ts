@@ -12,52 +12,55 @@ import type { Survey } from '../mutate/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';
 
 /**
- * The runs that are kept whole: all of them, written while they go on, or only those that aren't valid. `brought`: runs that aren't valid come
- * back whole in their results, and nothing is written.
+ * Which runs are stored.
+ * - `all`: every run, written while it executes.
+ * - `failures`: only runs that did not pass.
+ * - `brought`: none. Runs that did not pass return their history in their result instead.
  */
 export type Keep = 'all' | 'failures' | 'brought';
 
-/** One spec under many seeds. */
+/** One spec to run with several seeds. */
 export interface SeedRuns {
-  /** The test. The seed in it only says of which run the output of programs is kept. */
+  /** The test. Its own seed only selects the run whose program output is kept. */
   readonly spec: TestSpec;
   readonly seeds: readonly Seed[];
-  /** Folder of the store. */
+  /** The store's directory. */
   readonly store: string;
   readonly keep: Keep;
-  /** Whether to leave out the seeds after the first that isn't valid. */
+  /** Whether to skip the remaining seeds after the first violation. */
   readonly untilInvalid: boolean;
   /** Whether the process ends after these runs, before V8 has finished optimizing. This changes V8's flags for all threads. */
   readonly isShortBatch?: boolean | undefined;
   /**
-   * Whether these are trials of a search, which resemble its other runs and share snapshots with them. A trial that fails is not repeated from
-   * time zero, so the search must do that before it reports the failure.
+   * Whether these runs are trials of a search, which share snapshots with its other runs. A failing trial is not repeated
+   * from time zero, so the search must do that before it reports the failure.
    */
   readonly isTrial?: boolean | undefined;
   /** Whether these runs neither take nor use snapshots. */
   readonly skipsSnapshots?: boolean | undefined;
-  /** Whether a run that is `brought` comes back with the logs of its servers. */
+  /** With `keep: 'brought'`, whether a returned history comes with the servers' logs. */
   readonly bringsLogs?: boolean | undefined;
 }
 
 /** The task of a worker thread. */
 export interface RunTask extends SeedRuns {
-  /** Whether to judge in another thread than the runs are performed in, because a checker has brought one down before. */
+  /** Whether to judge in a separate thread, because a checker crashed the previous attempt. */
   readonly apart: boolean;
+  /** Counters and flags in memory that the worker shares with the pool. The constants below are its indices. */
   readonly signs: Int32Array<SharedArrayBuffer>;
 }
 
-/** Indices in `signs`, memory that a worker thread and the pool share. First: the number of runs that are over. */
+/** Number of finished runs. */
 export const RUNS_DONE = 0;
-/** Counts runs that begin, and events of histories. */
+/** Incremented at the start of each run and at each history event. */
 export const HEARTBEAT = 1;
-/** Not 0 once the pool wants the worker to end at the next opportunity. */
+/** Nonzero once the pool wants the worker to stop. */
 export const STOP = 2;
-/** Counts events of the simulator, and grows as long as the event loop turns. This sign and the next are `THREAD.signs` of the worker. */
+/** Incremented by each simulator event and by a timer. This slot and the next form the worker's `THREAD.signs`. */
 export const PROGRESS = 3;
-/** Not 0 while a run that is over is being judged. */
+/** Nonzero while a finished run is being judged. */
 export const JUDGING = 4;
-/** Numbers of the worker thread: for the operating system, and for Node. */
+/** The worker's OS thread ID, and its `threadId` in Node. */
 export const THREAD_NUMBER = 5;
 export const WORKER_ID = 6;
 
@@ -65,7 +68,7 @@ export function newSigns(): Int32Array<SharedArrayBuffer> {
   return new Int32Array(new SharedArrayBuffer(7 * Int32Array.BYTES_PER_ELEMENT));
 }
 
-/** Whether the pool wants an end. */
+/** Whether the pool has requested a stop. */
 export function isStopped(signs: RunTask['signs']): boolean {
   return Atomics.load(signs, STOP) !== 0;
 }
@@ -77,29 +80,29 @@ export interface JudgedRun {
   readonly state: 'judged';
   readonly seed: Seed;
   readonly outcome: Outcome;
-  /** The parts of its record; without proofs where the run came back whole. */
+  /** The summary for reports. With `keep: 'brought'`, it has no counterexamples. */
   readonly judged: Judged;
-  /** JSON Lines, where the run comes back whole. */
+  /** The history as JSON Lines. Only with `keep: 'brought'`. */
   readonly history?: string | undefined;
   readonly logs?: Logs | undefined;
-  /** Coverage, where the run was steered and no violation was found. */
+  /** The coverage, if the run was steered and found no violation. */
   readonly seen?: Seen | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
-  /** Output of its programs; only of a function test with the seed of its spec, since that of all runs would be too much. */
+  /** The output of a function test's programs. To limit memory, only the run with the spec's own seed has it. */
   readonly printed?: Printed | undefined;
-  /** In a mutation test: what the unchanged run offers to sabotage, or the result of a mutant. */
+  /** In a mutation test, a baseline run has a `survey` of what can be sabotaged, and a mutant has a `fate`. */
   readonly survey?: Survey | undefined;
   readonly fate?: Fate | undefined;
   /** The result for a search of crash points. */
   readonly crash?: CrashReport | undefined;
   /** Whether it continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
-  /** Real time that it took, ms. */
+  /** The real duration, in ms. */
   readonly took: number;
-  /** Its id in the store, if it was kept. */
+  /** The run's ID in the store, if it was stored. */
   readonly run: string | undefined;
-  /** The reason why it was not kept, though it should have been. */
+  /** Why storing the run failed, if it did. */
   readonly notKept: string | undefined;
 }
 
@@ -113,7 +116,7 @@ export interface CrashedRun {
   readonly run: string | undefined;
 }
 
-/** Whether an assertion of Momus has failed in a run. */
+/** Whether a run crashed on an internal assertion of Momus. */
 export function isBroken(result: RunResult): result is CrashedRun {
   return result.state === 'crashed' && isAssertionReport(result.error);
 }

@@ -1,15 +1,15 @@
-/** Runs work in the order in which it comes, so many at once. */
+/** Limits how many tasks run concurrently. Waiting tasks start in FIFO order. */
 export class Semaphore {
   private free: number;
   private readonly waiting: (() => void)[] = [];
 
-  constructor(atOnce: number) {
-    this.free = atOnce;
+  constructor(limit: number) {
+    this.free = limit;
   }
 
   async run<T>(work: () => Promise<T>): Promise<T> {
     if (this.free > 0) this.free--;
-    else await new Promise<void>((begin) => this.waiting.push(begin));
+    else await new Promise<void>((resolve) => this.waiting.push(resolve));
     try {
       return await work();
     } finally {

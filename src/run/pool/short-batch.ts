@@ -1,7 +1,7 @@
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { SECOND } from '../../core/world/nanos.ts';
 
-/** Operations of actors that a thread performs while V8 is still optimizing its code. */
+/** Approximate number of actor operations that a thread performs before V8 has optimized its code. */
 const WARM_UP_OPERATIONS = 100_000;
 
 /** Runs of one test. */

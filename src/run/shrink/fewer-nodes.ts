@@ -34,8 +34,8 @@ export function withoutNode(fault: ScriptedFault, removed: NodeId): ScriptedFaul
 }
 
 function withoutMember(grudge: Grudge, removed: NodeId): Grudge {
-  const left = Object.entries(grudge)
+  const remaining = Object.entries(grudge)
     .filter(([to]) => to !== removed)
     .map(([to, senders]): [NodeId, NodeId[]] => [to, senders.filter((from) => from !== removed)]);
-  return Object.fromEntries(left.filter(([, senders]) => senders.length > 0));
+  return Object.fromEntries(remaining.filter(([, senders]) => senders.length > 0));
 }

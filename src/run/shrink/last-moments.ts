@@ -20,10 +20,10 @@ export interface Bounds {
 }
 
 /**
- * Excerpts of a slow test that skip the time before its violation: the relevant faults and operations start as soon as
- * the servers are ready. One excerpt has only the counterexample's operations, and another has all of them. A different
- * node may be the leader at that earlier time, so further variants rotate the nodes. An excerpt costs a fraction of the
- * whole test, and if one fails, all later trials are just as cheap.
+ * Builds excerpts of a slow test that skip the time before its violation: the relevant faults and operations start as soon
+ * as the servers are ready. One excerpt has only the counterexample's operations, and another has all operations of that
+ * period. A different node may be the leader at the earlier time, so further variants rotate the nodes. An excerpt costs a
+ * fraction of the whole test, and if one fails, all later trials are just as cheap.
  */
 export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bounds): ScriptedSpec[] {
   const { operations: counterexample, complete } = violation;
@@ -40,11 +40,11 @@ export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bo
     return broughtForward(endedAt({ ...spec, script }, until, readyAt), from, Math.max(0, from - readyAt));
   };
   const { operations } = spec.script;
-  const bare = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);
-  if (first - BEFORE - readyAt < SECOND) return [bare];
-  const both = [bare, excerpt(operations, first - BEFORE, complete + AFTER)];
+  const counterexampleOnly = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);
+  if (first - BEFORE - readyAt < SECOND) return [counterexampleOnly];
+  const excerpts = [counterexampleOnly, excerpt(operations, first - BEFORE, complete + AFTER)];
   const seeds = seedsLike(spec.seed).slice(0, Math.min(VARIANTS.max, Math.max(VARIANTS.min, spec.nodes)));
-  return seeds.flatMap((seed, i) => both.map((one) => ({ ...rotated(one, i), seed })));
+  return seeds.flatMap((seed, i) => excerpts.map((variant) => ({ ...rotated(variant, i), seed })));
 }
 
 /** Moves the operations and faults of each node n(i) to node n(i + by), wrapping around. */

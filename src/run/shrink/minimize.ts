@@ -14,28 +14,28 @@ export async function minimize<T>(
   firstThatShows: FirstThatShows<readonly T[]>,
   needsSome = false,
 ): Promise<readonly T[]> {
-  const needsNone = async () => (await firstThatShows([[]])) === 0;
-  if (items.length === 0 || (!needsSome && (await needsNone()))) return [];
-  let left = items;
+  const failsWhenEmpty = async () => (await firstThatShows([[]])) === 0;
+  if (items.length === 0 || (!needsSome && (await failsWhenEmpty()))) return [];
+  let remaining = items;
   let parts = 2;
-  while (left.length > 1) {
-    const cuts = cutsOf(left.length, parts);
-    const found = await firstThatShows(cuts.map(([from, to]) => without(left, from, to)));
+  while (remaining.length > 1) {
+    const chunks = chunkBounds(remaining.length, parts);
+    const found = await firstThatShows(chunks.map(([from, to]) => without(remaining, from, to)));
     if (found >= 0) {
-      const [from, to] = cuts[found]!;
-      left = without(left, from, to);
-      parts = Math.max(2, Math.min(parts - 1, left.length));
-    } else if (parts >= left.length) {
-      return left;
+      const [from, to] = chunks[found]!;
+      remaining = without(remaining, from, to);
+      parts = Math.max(2, Math.min(parts - 1, remaining.length));
+    } else if (parts >= remaining.length) {
+      return remaining;
     } else {
-      parts = Math.min(left.length, parts * 2);
+      parts = Math.min(remaining.length, parts * 2);
     }
   }
-  return needsSome && (await needsNone()) ? [] : left;
+  return needsSome && (await failsWhenEmpty()) ? [] : remaining;
 }
 
 /** The bounds of `parts` chunks of about equal size. The last comes first, as late items are more often irrelevant. */
-function cutsOf(length: number, parts: number): [from: number, to: number][] {
+function chunkBounds(length: number, parts: number): [from: number, to: number][] {
   const bound = (i: number) => Math.floor((i * length) / parts);
   return Array.from({ length: parts }, (_, i): [number, number] => [bound(i), bound(i + 1)]).reverse();
 }
@@ -46,13 +46,15 @@ function without<T>(items: readonly T[], from: number, to: number): readonly T[]
 
 /** Memoizes `firstThatShows`, comparing candidates as JSON. `first` is already known to show the failure. */
 export function withoutRepeats<T>(firstThatShows: FirstThatShows<T>, first: T): FirstThatShows<T> {
-  const shows = new Map([[JSON.stringify(first), true]]);
+  const cache = new Map([[JSON.stringify(first), true]]);
   return async (candidates) => {
     const keys = candidates.map((candidate) => JSON.stringify(candidate));
-    const known = keys.findIndex((key) => shows.get(key));
-    const untried = [...new Set(known < 0 ? keys : keys.slice(0, known))].filter((key) => !shows.has(key));
+    const cachedHit = keys.findIndex((key) => cache.get(key));
+    const untried = [...new Set(cachedHit < 0 ? keys : keys.slice(0, cachedHit))].filter(
+      (key) => !cache.has(key),
+    );
     const found = await firstThatShows(untried.map((key) => candidates[keys.indexOf(key)]!));
-    for (const [i, key] of untried.entries()) if (found < 0 || i <= found) shows.set(key, i === found);
-    return found < 0 ? known : keys.indexOf(untried[found]!);
+    for (const [i, key] of untried.entries()) if (found < 0 || i <= found) cache.set(key, i === found);
+    return found < 0 ? cachedHit : keys.indexOf(untried[found]!);
   };
 }

@@ -21,7 +21,7 @@ export interface SmallRun {
 
 export interface ShrinkFunctionOptions extends Pick<ShrinkRunOptions, 'pool' | 'onSmaller'> {
   /** Called after each step, with its name, the smallest run so far and the number of runs. */
-  readonly onStep: (what: string, run: SmallRun, runs: number) => void;
+  readonly onStep: (step: string, run: SmallRun, runs: number) => void;
 }
 
 /** Number of seeds to try for each smaller parameter value, since a parameter changes the test's random choices. */
@@ -53,7 +53,7 @@ export async function shrinkFunctionTest(
   };
   const fewerFaults = async () => {
     const { spec: from } = best;
-    await minimize(from.script.faults, (lists) => attempt(lists.map((some) => withFaults(from, some))));
+    await minimize(from.script.faults, (lists) => attempt(lists.map((subset) => withFaults(from, subset))));
   };
   const fewerHosts = async () => {
     while ((await attempt(sparingOneMore(best.spec))) >= 0);
@@ -61,7 +61,9 @@ export async function shrinkFunctionTest(
   const smallerParameters = async () => {
     for (const name of Object.keys(best.spec.systemParameters))
       while (
-        (await attempt(withLess(best.spec, name).flatMap((one) => withSeeds(one, SEEDS_FOR_PARAMETERS)))) >= 0
+        (await attempt(
+          withLess(best.spec, name).flatMap((smaller) => withSeeds(smaller, SEEDS_FOR_PARAMETERS)),
+        )) >= 0
       );
   };
   const lessTime = async () => {
@@ -71,10 +73,10 @@ export async function shrinkFunctionTest(
   };
 
   onStep('as recorded', best, runs);
-  // In steady mode each message has independent randomness, so more can be removed.
+  // Try steady mode first. It gives each message independent randomness, so removing a fault disturbs the rest of the run less.
   await attempt(withSeeds({ ...best.spec, script: { ...best.spec.script, steady: true } }));
   onStep('steady', best, runs);
-  for (const [what, shrink] of [
+  for (const [step, shrink] of [
     ['faults', fewerFaults],
     ['hosts', fewerHosts],
     ['time', lessTime],
@@ -84,12 +86,12 @@ export async function shrinkFunctionTest(
   ] as const) {
     const before = best;
     await shrink();
-    if (best !== before) onStep(what, best, runs);
+    if (best !== before) onStep(step, best, runs);
   }
   return { ...best, runs };
 }
 
-/** The test under its own seed, and under others derived from it. */
+/** Returns copies of the spec with its own seed and with derived seeds. */
 function withSeeds(spec: FunctionSpec, limit = Number.POSITIVE_INFINITY): FunctionSpec[] {
   return seedsLike(spec.seed)
     .slice(0, limit)

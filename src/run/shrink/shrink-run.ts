@@ -47,8 +47,8 @@ export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
 
 /** The search budget, in simulated events over all runs. A time budget would give different results on each machine. */
 export const MAX_EVENTS = 20_000_000;
-/** How much later a slow test may fail in steady mode. */
-const LATER: Nanos = 2 * SECOND;
+/** A slow test may fail this much later in steady mode than in the recorded run. */
+const STEADY_MARGIN: Nanos = 2 * SECOND;
 /** Cost of starting a run, in events. */
 const STARTUP_COST = 1_000;
 
@@ -88,7 +88,7 @@ export async function shrinkRun(
   const first = failureOf(outcome);
   if (first === undefined) throw new Error('a run without a violation cannot be shrunk');
   const isSlow = outcome.spec.world === 'virtual';
-  // An excerpt of a run may crash a server for another reason.
+  // For slow tests, require the same error message too, because an excerpt may crash a server for an unrelated reason.
   const failure = isSlow ? { ...first, ...likeFirst(outcome) } : first;
   const recorded = { ...withoutPace(outcome.spec), script: scriptOf(history, outcome.spec) };
   onStep?.('as recorded', recorded, 0);
@@ -99,9 +99,9 @@ export async function shrinkRun(
   let steady = await firstFailing(likely, failure, pool);
   let runs = steady.tried;
   if (steady.found === undefined) {
-    const other = await replay?.();
-    if (other !== undefined)
-      return shrinkRun(other.outcome, other.history, { ...options, replay: undefined });
+    const replayed = await replay?.();
+    if (replayed !== undefined)
+      return shrinkRun(replayed.outcome, replayed.history, { ...options, replay: undefined });
     steady = await firstFailing(others, failure, pool);
     runs += steady.tried;
   }
@@ -117,7 +117,7 @@ export async function shrinkRun(
   if (steady.found !== undefined) onSmaller?.(spec, failure.kind);
   let last: FailedRun<ScriptedSpec> | undefined;
   const firstThatFails: FirstThatShows<ScriptedSpec> = async (candidates) => {
-    // A slow search's last step reduces the clients. No snapshot matches that run, and no later run could use a new one.
+    // A slow search's last step reduces the clients. Skip snapshots there: none matches, and no later run could use a new one.
     const isLast = isSlow && candidates.every(({ concurrency }) => concurrency !== spec.concurrency);
     const { found, tried, spent } = await firstFailing(
       candidates,
@@ -137,7 +137,7 @@ export async function shrinkRun(
     firstThatFails,
     isSlow,
     readyAt,
-    onStep: (what, now) => onStep?.(what, now, runs),
+    onStep: (step, smallest) => onStep?.(step, smallest, runs),
   });
   const confirmed = last?.spec === small ? { outcome: last.outcome, history: historyOf(last) } : undefined;
   return { spec: small, runs, confirmed };
@@ -183,10 +183,10 @@ function slowStartingPoints(
     likeliest?.begin ?? violation.complete,
     ...[...violation.operations].map(({ at }) => at),
   );
-  // A fault without a repair would keep every excerpt long.
+  // Ignore faults that never end, because they would keep every excerpt long.
   const active = spans.filter(({ end }) => end >= begin && Number.isFinite(end));
   const from = Math.min(begin, violation.complete, ...active.map((span) => span.begin));
-  const [first, ...others] = steadied(endedAt(recorded, violation.complete + LATER, readyAt));
+  const [first, ...others] = steadied(endedAt(recorded, violation.complete + STEADY_MARGIN, readyAt));
   return [[...lastMoments(first!, violation, { readyAt, from }), first!], others];
 }
 
@@ -204,14 +204,14 @@ export async function firstFailing<S extends TestSpec>(
   let spent = 0;
   let tried = 0;
   while (tried < specs.length) {
-    const some = specs.slice(tried, tried + pool.threads);
+    const batch = specs.slice(tried, tried + pool.threads);
     for (const result of await Promise.all(
-      some.map((spec) => performOne(spec, pool, true, skipsSnapshots)),
+      batch.map((spec) => performOne(spec, pool, true, skipsSnapshots)),
     )) {
       // There are no results once the pool was stopped.
       if (result === undefined || spent >= budget) return { found: undefined, tried, spent };
       spent += STARTUP_COST + eventsOf(result);
-      const found = failing(specs[tried]!, result, failure);
+      const found = asFailedRun(specs[tried]!, result, failure);
       tried++;
       if (found !== undefined) return { found, tried, spent };
     }
@@ -235,10 +235,10 @@ function eventsOf(result: RunResult): number {
 }
 
 /** The run as a `FailedRun`, if it shows the target failure. */
-function failing<S>(spec: S, result: RunResult, failure: Failure): FailedRun<S> | undefined {
+function asFailedRun<S>(spec: S, result: RunResult, failure: Failure): FailedRun<S> | undefined {
   if (result.state !== 'judged' || result.history === undefined) return undefined;
-  const verdict = result.outcome.verdicts.find((one) => one.checker === failure.checker);
-  const anomaly = verdict?.anomalies.find((one) => isLike(failure, one));
+  const verdict = result.outcome.verdicts.find((item) => item.checker === failure.checker);
+  const anomaly = verdict?.anomalies.find((item) => isLike(failure, item));
   if (verdict === undefined || anomaly === undefined) return undefined;
   // Keep only this anomaly, because the counterexample is taken from the first one.
   const { outcome } = result;

@@ -51,51 +51,51 @@ export async function shrink(
     if (found >= 0) spec = candidates[found]!;
     return found >= 0;
   };
-  const fewer = async (part: 'operations' | 'faults'): Promise<void> => {
+  const minimizePart = async (part: 'operations' | 'faults'): Promise<void> => {
     const withPart = (moves: readonly unknown[]): ScriptedSpec => ({
       ...spec,
       script: { ...spec.script, [part]: moves },
     });
     const needsSome = isSlow && part === 'operations' && violation.operations.size > 0;
-    const left = await minimize<unknown>(
+    const remaining = await minimize<unknown>(
       spec.script[part],
       (lists) => firstThatFails(lists.map(withPart)),
       needsSome,
     );
-    spec = withPart(left);
+    spec = withPart(remaining);
     onStep(part, spec);
   };
 
   const start = isSlow ? readyAt : 0;
-  if (!isSlow) await attempt(jumps(spec, violation, seedsLike(spec.seed)));
+  if (!isSlow) await attempt(shortcuts(spec, violation, seedsLike(spec.seed)));
   else {
     const seeds = seedsLike(spec.seed).slice(0, FEW_SEEDS);
     const short = endedAt(spec, violation.complete + MARGIN, start);
     if (violation.operations.size < spec.script.operations.length || spec.script.faults.length > 1)
-      await attempt(jumps(short, violation, seeds));
+      await attempt(shortcuts(short, violation, seeds));
     else if (spec.timeLimit - short.timeLimit > SHORT_GAP) await attempt([short]);
     await attempt(withoutRecovery(spec));
     await attempt(settledLess(spec));
   }
   onStep('the counterexample', spec);
-  await fewer('faults');
-  if (isSlow) await fewerOutside(violation.operations);
-  await fewer('operations');
-  // The test has just passed without faults, and each number of nodes costs a slow test another start of its servers.
+  await minimizePart('faults');
+  if (isSlow) await minimizeOtherOperations(violation.operations);
+  await minimizePart('operations');
+  // Skip candidates without faults: the slow test has just passed without them, and each node count costs another server start.
   const needsFault = isSlow && spec.script.faults.length > 0;
   await attempt(onFewerNodes(spec).filter(({ script }) => !needsFault || script.faults.length > 0));
   onStep('nodes', spec);
   if (!isSlow) await fewerClients();
   await lessTime();
   onStep('time', spec);
-  await fewer('faults');
-  await fewer('operations');
+  await minimizePart('faults');
+  await minimizePart('operations');
   // This comes last for slow tests, because a snapshot is valid for only one number of clients.
   if (isSlow) await fewerClients();
   return spec;
 
   /** Minimizes the operations outside the counterexample. Few are needed, so this takes far fewer runs than a full search. */
-  async function fewerOutside(counterexample: ReadonlySet<ScriptedOperation>): Promise<void> {
+  async function minimizeOtherOperations(counterexample: ReadonlySet<ScriptedOperation>): Promise<void> {
     const { operations } = spec.script;
     const withOthers = (others: readonly ScriptedOperation[]): ScriptedSpec => {
       const kept = new Set([...counterexample, ...others]);
@@ -114,7 +114,7 @@ export async function shrink(
     await attempt([endedEarly(spec, start)]);
     await attempt(withoutRecovery(spec));
     await attempt(settledLess(spec));
-    // Closing a gap moves the later ones, so a slow test begins with the last.
+    // Closing a gap shifts the later gaps, so a slow test closes the last gap first.
     for (const end of isSlow ? longGaps(spec).sort((a, b) => b - a) : longGaps(spec)) {
       const before = [...spec.script.operations, ...spec.script.faults]
         .map(({ at }) => at)
@@ -129,12 +129,12 @@ export async function shrink(
 /** Number of extra seeds to try for a smaller test, which may need different random choices to fail. */
 const OTHER_SEEDS = 20;
 
-/** Number of seeds to try for a jump if runs are slow. */
+/** Number of seeds to try for each shortcut if runs are slow. */
 const FEW_SEEDS = 3;
 /** How long a slow test continues after its counterexample. */
 export const MARGIN: Nanos = 200 * MILLISECOND;
 
-/** A seed, and further ones derived from it. */
+/** Returns `seed`, followed by seeds derived from it. */
 export function seedsLike(seed: Seed): Seed[] {
   return [seed, ...Array.from({ length: OTHER_SEEDS }, (_, i) => `${seed}/${i + 1}`)];
 }
@@ -143,31 +143,35 @@ export function seedsLike(seed: Seed): Seed[] {
  * Much smaller candidates that often still fail, smallest first: only the counterexample's operations, then only the
  * operations on its keys (each under several seeds), and finally all operations up to the counterexample's end.
  */
-function jumps(
+function shortcuts(
   spec: ScriptedSpec,
   { operations: counterexample, complete }: Violation,
   seeds: readonly Seed[],
 ): ScriptedSpec[] {
   const { operations, faults } = spec.script;
   const keys = new Set([...counterexample].map(({ key }) => key));
-  const until = faults.filter(({ at }) => at <= complete);
-  const early = operations.filter(({ at }) => at <= complete);
-  const only = (list: readonly ScriptedOperation[]) =>
-    endedEarly({ ...spec, script: { ...spec.script, operations: list, faults: until } });
-  const leaps = [early.filter((op) => counterexample.has(op)), early.filter(({ key }) => keys.has(key))].map(
-    only,
-  );
-  return [...leaps.flatMap((leap) => seeds.map((seed) => ({ ...leap, seed }))), only(early)];
+  const earlyFaults = faults.filter(({ at }) => at <= complete);
+  const earlyOperations = operations.filter(({ at }) => at <= complete);
+  const withOperations = (list: readonly ScriptedOperation[]) =>
+    endedEarly({ ...spec, script: { ...spec.script, operations: list, faults: earlyFaults } });
+  const reduced = [
+    earlyOperations.filter((op) => counterexample.has(op)),
+    earlyOperations.filter(({ key }) => keys.has(key)),
+  ].map(withOperations);
+  return [
+    ...reduced.flatMap((candidate) => seeds.map((seed) => ({ ...candidate, seed }))),
+    withOperations(earlyOperations),
+  ];
 }
 
 /** Variants of the test with fewer nodes, starting with one. */
 function onFewerNodes(spec: ScriptedSpec): ScriptedSpec[] {
-  const out: ScriptedSpec[] = [];
+  const variants: ScriptedSpec[] = [];
   for (let smaller = spec; smaller.nodes > 1; ) {
     smaller = withoutLastNode(smaller);
-    out.unshift(smaller);
+    variants.unshift(smaller);
   }
-  return out;
+  return variants;
 }
 
 /** Renumbers the client threads so that unused ones disappear. */

@@ -13,8 +13,8 @@ export function withFaults(spec: FunctionSpec, faults: readonly ScriptedFault[])
 /** For each host that a fault affects, a variant whose faults spare that host. */
 export function sparingOneMore(spec: FunctionSpec): FunctionSpec[] {
   const { faults } = spec.script;
-  const hit = new Set(faults.flatMap(hitBy));
-  return [...hit].sort().map((host) =>
+  const affected = new Set(faults.flatMap(hostsOf));
+  return [...affected].sort().map((host) =>
     withFaults(
       spec,
       faults.flatMap((fault) => withoutNode(fault, host)),
@@ -22,7 +22,7 @@ export function sparingOneMore(spec: FunctionSpec): FunctionSpec[] {
   );
 }
 
-function hitBy(fault: ScriptedFault): string[] {
+function hostsOf(fault: ScriptedFault): string[] {
   if ('node' in fault) return [fault.node];
   if ('grudge' in fault) return Object.entries(fault.grudge ?? {}).flatMap(([to, from]) => [to, ...from]);
   return 'links' in fault ? (fault.links ?? []).flat() : [];
@@ -30,10 +30,10 @@ function hitBy(fault: ScriptedFault): string[] {
 
 /** Tests with smaller values of this parameter, the smallest first. */
 export function withLess(spec: FunctionSpec, parameter: string): FunctionSpec[] {
-  const now = spec.systemParameters[parameter] as number;
-  const smaller = new Set([1, 2, 3, 5, Math.ceil(now / 4), Math.ceil(now / 2), now - 1]);
+  const current = spec.systemParameters[parameter] as number;
+  const smaller = new Set([1, 2, 3, 5, Math.ceil(current / 4), Math.ceil(current / 2), current - 1]);
   return [...smaller]
-    .filter((value) => value >= 1 && value < now)
+    .filter((value) => value >= 1 && value < current)
     .sort((a, b) => a - b)
     .map((value) => ({ ...spec, systemParameters: { ...spec.systemParameters, [parameter]: value } }));
 }
@@ -56,13 +56,13 @@ export function sooner(spec: FunctionSpec, i: number): FunctionSpec[] {
   const gap = faults[i]!.at - (faults[i - 1]?.at ?? 0);
   return [0.95, 0.75, 0.5]
     .map((part) => Math.floor((gap * part) / MILLISECOND) * MILLISECOND)
-    .filter((by) => by > 0)
-    .map((by) => ({
+    .filter((shift) => shift > 0)
+    .map((shift) => ({
       ...spec,
       script: {
         ...spec.script,
-        faults: faults.map((fault, j) => (j < i ? fault : { ...fault, at: fault.at - by })),
-        ...(until === undefined ? {} : { until: until - by }),
+        faults: faults.map((fault, j) => (j < i ? fault : { ...fault, at: fault.at - shift })),
+        ...(until === undefined ? {} : { until: until - shift }),
       },
     }));
 }

@@ -52,7 +52,7 @@ export function firstDifference(a: History, b: History): number {
 /** The first event before time `at` at which two runs differ, or undefined if they agree until then. */
 export function differenceBefore(at: Nanos, recorded: History, replayed: History): Difference | undefined {
   const lengthOf = ({ time, length }: History) => {
-    const after = time.subarray(0, length).findIndex((one) => one >= at);
+    const after = time.subarray(0, length).findIndex((eventTime) => eventTime >= at);
     return after < 0 ? length : after;
   };
   const index = firstDifference(recorded, replayed);

@@ -7,7 +7,7 @@ import { DEFAULT_STORE, Store } from '../../store/store.ts';
 import { writePage } from '../page/write-page.ts';
 
 /** The failure kinds that already have a page. A page for another seed would add little. */
-const shown = new Set<string>();
+const kindsWithPage = new Set<string>();
 
 /**
  * Stores a test runner's failed run in the current directory's store, and writes a page for the first failure of each
@@ -26,8 +26,8 @@ export async function keepFailure(
     const { spec, valid, fingerprint } = outcome;
     store.note([{ spec, valid, fingerprint, run }]);
     const kind = [spec.system, ...spec.bugs, spec.workload, ...anomalyKinds(outcome)].join();
-    if (valid === false && replay === undefined && !shown.has(kind)) {
-      shown.add(kind);
+    if (valid === false && replay === undefined && !kindsWithPage.has(kind)) {
+      kindsWithPage.add(kind);
       const folder = store.folderOf(run);
       await writePage({
         file: join(folder, REPORT_FILE),

@@ -25,22 +25,21 @@ export function faultsText(
   const lines: string[] = [];
   const dead = new Set<NodeId>();
   const paused = new Set<NodeId>();
-  /** The total clock offset of each host. */
-  const ahead = new Map<NodeId, Nanos>();
+  const clockOffsets = new Map<NodeId, Nanos>();
   let isCut = false;
   let since = began;
   const waitUntil = (time: Nanos) => {
     const { at, count, hasBegun } = lastOperation(history, time);
     if (at > since) {
-      const what = hasBegun ? 'ops.length' : 'ops.filter(({ end }) => end).length';
-      lines.push(`while (${what} < ${count}) await sleep(1);`);
+      const countExpression = hasBegun ? 'ops.length' : 'ops.filter(({ end }) => end).length';
+      lines.push(`while (${countExpression} < ${count}) await sleep(1);`);
       since = at;
     }
     const ms = Math.round((time - since) / MILLISECOND);
     if (ms > 0) lines.push(`await sleep(${ms});`);
     since = time;
   };
-  const end = endOf(history, faults.at(-1)?.at ?? began);
+  const end = healTime(history, faults.at(-1)?.at ?? began);
   for (const fault of faults) {
     waitUntil(fault.at);
     switch (fault.kind) {
@@ -59,11 +58,13 @@ export function faultsText(
         if (paused.delete(fault.node)) lines.push(`host('${fault.node}').resume();`);
         break;
       case 'clock/step':
-        ahead.set(fault.node, (ahead.get(fault.node) ?? 0) + fault.by);
-        lines.push(`host('${fault.node}').setClock(${Math.round(ahead.get(fault.node)! / MILLISECOND)});`);
+        clockOffsets.set(fault.node, (clockOffsets.get(fault.node) ?? 0) + fault.by);
+        lines.push(
+          `host('${fault.node}').setClock(${Math.round(clockOffsets.get(fault.node)! / MILLISECOND)});`,
+        );
         break;
       case 'clock/reset':
-        if (ahead.delete(fault.node)) lines.push(`host('${fault.node}').setClock(0);`);
+        if (clockOffsets.delete(fault.node)) lines.push(`host('${fault.node}').setClock(0);`);
         break;
       case 'network/reset':
         lines.push('network.reset();');
@@ -92,7 +93,7 @@ export function faultsText(
   for (const node of paused) lines.push(`host('${node}').resume();`);
   if (isCut) lines.push('network.heal();');
   for (const node of dead) lines.push(`await host('${node}').restart();`);
-  for (const node of ahead.keys()) lines.push(`host('${node}').setClock(0);`);
+  for (const node of clockOffsets.keys()) lines.push(`host('${node}').setClock(0);`);
   return `async function faults() {\n${lines.map((line) => `  ${line}`).join('\n')}\n}`;
 }
 
@@ -110,7 +111,7 @@ function lastOperation(history: History, until: Nanos) {
 }
 
 /** The time of the first heal at or after `after`, or `after` if there is none. */
-function endOf(history: History, after: Nanos): Nanos {
+function healTime(history: History, after: Nanos): Nanos {
   for (let i = 0; i < history.length; i++)
     if (history.time[i]! >= after && history.process[i] === NEMESIS && history.fName(i) === HEAL)
       return history.time[i]!;

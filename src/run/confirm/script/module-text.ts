@@ -1,8 +1,8 @@
-/** An import declaration. `usual` is its default import, and `all` its namespace import. */
+/** A parsed import declaration. */
 interface Import {
   readonly from: string;
-  readonly usual: string | undefined;
-  readonly all: string | undefined;
+  readonly defaultName: string | undefined;
+  readonly namespace: string | undefined;
   /** The named imports as written: `readFile`, `setTimeout as sleep`. */
   readonly names: readonly string[];
 }
@@ -14,14 +14,14 @@ export interface ModuleText {
 }
 
 const IMPORT =
-  /^import\s+(?:(?<usual>[\w$]+)\s*,?\s*)?(?:\*\s*as\s+(?<all>[\w$]+)\s*)?(?:\{(?<names>[^}]*)\}\s*)?(?:from\s*)?(?<quote>['"])(?<from>[^'"]+)\k<quote>;?[ \t]*\n?/gm;
+  /^import\s+(?:(?<defaultName>[\w$]+)\s*,?\s*)?(?:\*\s*as\s+(?<namespace>[\w$]+)\s*)?(?:\{(?<names>[^}]*)\}\s*)?(?:from\s*)?(?<quote>['"])(?<from>[^'"]+)\k<quote>;?[ \t]*\n?/gm;
 
 /** Splits a module's source. It must be formatted so that top-level statements start in the first column. */
 export function readModule(text: string): ModuleText {
   const imports = [...text.matchAll(IMPORT)].map(({ groups = {} }) => ({
     from: groups.from!,
-    usual: groups.usual,
-    all: groups.all,
+    defaultName: groups.defaultName,
+    namespace: groups.namespace,
     names: (groups.names ?? '')
       .split(',')
       .map((name) => name.trim())
@@ -70,18 +70,26 @@ export function importLines(imports: readonly Import[], text: string): string {
     (a, b) => Number(b.startsWith('node:')) - Number(a.startsWith('node:')) || (a < b ? -1 : 1),
   );
   for (const from of modules) {
-    const of = imports.filter((one) => one.from === from);
-    const names = [...new Set(of.flatMap((one) => one.names))].filter((name) =>
+    const fromModule = imports.filter((entry) => entry.from === from);
+    const names = [...new Set(fromModule.flatMap((entry) => entry.names))].filter((name) =>
       isUsed(name.split(' as ').at(-1)),
     );
-    const usual = [...new Set(of.map((one) => one.usual))].filter(isUsed);
-    for (const name of new Set(of.map(({ all }) => all)))
+    const defaultNames = [...new Set(fromModule.map((entry) => entry.defaultName))].filter(isUsed);
+    for (const name of new Set(fromModule.map(({ namespace }) => namespace)))
       if (isUsed(name)) lines.add(`import * as ${name} from '${from}';`);
-    for (const name of usual.slice(1)) lines.add(`import ${name} from '${from}';`);
-    const parts = [...usual.slice(0, 1), ...(names.length === 0 ? [] : [`{ ${names.sort().join(', ')} }`])];
+    for (const name of defaultNames.slice(1)) lines.add(`import ${name} from '${from}';`);
+    const parts = [
+      ...defaultNames.slice(0, 1),
+      ...(names.length === 0 ? [] : [`{ ${names.sort().join(', ')} }`]),
+    ];
     if (parts.length > 0) lines.add(`import ${parts.join(', ')} from '${from}';`);
     // A side-effect import.
-    if (of.some((one) => one.usual === undefined && one.all === undefined && one.names.length === 0))
+    if (
+      fromModule.some(
+        (entry) =>
+          entry.defaultName === undefined && entry.namespace === undefined && entry.names.length === 0,
+      )
+    )
       lines.add(`import '${from}';`);
   }
   return [...lines].join('\n');
@@ -91,8 +99,8 @@ export function uses(text: string, name: string): boolean {
   return new RegExp(`(?<![\\w$.])${name.replaceAll('$', '\\$')}(?![\\w$])`).test(text);
 }
 
-/** Indents a text by `by` spaces, or dedents it if `by` is negative. Empty lines stay empty. */
-export function indented(text: string, by: number): string {
-  if (by < 0) return text.replace(new RegExp(`^ {${-by}}`, 'gm'), '');
-  return text.replace(/^(?=.)/gm, ' '.repeat(by));
+/** Indents `text` by `spaces`, or dedents it if `spaces` is negative. Empty lines stay empty. */
+export function indented(text: string, spaces: number): string {
+  if (spaces < 0) return text.replace(new RegExp(`^ {${-spaces}}`, 'gm'), '');
+  return text.replace(/^(?=.)/gm, ' '.repeat(spaces));
 }

@@ -98,7 +98,7 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
   },
 };
 
-/** The simplified form of a checker. Throws if it could disagree with the real checker on this test or history. */
+/** Returns the simplified version of a checker. Throws if it could disagree with the real checker on this test or history. */
 export function plainChecker(name: string, test: string, history: History): PlainChecker {
   const checker = Object.hasOwn(PLAIN_CHECKERS, name) ? PLAIN_CHECKERS[name] : undefined;
   if (checker === undefined) return refuseScript(`the checker ${name}() is too complex to inline`);
@@ -108,8 +108,8 @@ export function plainChecker(name: string, test: string, history: History): Plai
     const { f, key, value } = history.op(i);
     if (history.process[i] === NEMESIS || !Object.hasOwn(checker.operations, f)) continue;
     const values = checker.operations[f] === 'list' ? [value].flat() : [value];
-    const isStructured = values.some((one) => typeof one === 'object' && one !== null);
-    const what =
+    const isStructured = values.some((item) => typeof item === 'object' && item !== null);
+    const unsupported =
       key !== undefined
         ? `${f} with keys`
         : isStructured
@@ -117,7 +117,8 @@ export function plainChecker(name: string, test: string, history: History): Plai
           : checker.operations[f] === 'unsupported'
             ? f
             : undefined;
-    if (what !== undefined) refuseScript(`the checker ${name}() is too complex to inline for ${what}`);
+    if (unsupported !== undefined)
+      refuseScript(`the checker ${name}() is too complex to inline for ${unsupported}`);
   }
   return checker;
 }

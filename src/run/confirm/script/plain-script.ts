@@ -53,37 +53,37 @@ export function plainScript(run: ScriptedRun, name: string): string {
   if (faultsBegan.length > 1) refuseScript('its test calls faults() more than once');
 
   const { programs, hasFiles } = programsOf(found.body, dirname(test.file.file));
-  const own = (module: ModuleText) => module.imports.filter((one) => !isMomusImport(one));
+  const externalImports = (module: ModuleText) => module.imports.filter((item) => !isMomusImport(item));
   const checkers = file.imports.filter(({ from }) => from === 'momus/checkers').flatMap(({ names }) => names);
-  const plain = checkers
+  const plainCheckers = checkers
     .filter((checker) => uses(found.body, checker))
     .map((checker) => plainChecker(checker, found.body, history));
 
   const helpers = usedStatements(
-    file.statements.filter((one) => !isTest(one)),
+    file.statements.filter((item) => !isTest(item)),
     found.body,
   );
-  const all = [
+  const source = [
     found.body,
     ...helpers,
     ...Object.values(programs).flatMap(({ statements }) => statements),
   ].join('\n');
   const ports = portsIn(
-    all,
-    started(found.body).map(({ host }) => host),
+    source,
+    startedPrograms(found.body).map(({ host }) => host),
   );
-  const injects =
+  const faultsCode =
     found.tools.includes('faults') && faults.length > 0
       ? faultsText(faults, faultsBegan[0] ?? 0, history, Object.keys(ports))
       : '';
-  const hasProxy = /network\.(cut|reset|heal)/.test(`${injects}${found.body}`);
-  const local = (text: string) => withPlainTimes(withLocalHosts(text, ports, hasProxy));
+  const hasProxy = /network\.(cut|reset|heal)/.test(`${faultsCode}${found.body}`);
+  const localize = (text: string) => withMilliseconds(withLocalHosts(text, ports, hasProxy));
 
   const parameters = found.tools.includes('parameters')
     ? `const parameters = ${literal(test.spec.systemParameters)};`
     : '';
-  const setsClock = injects.includes('setClock');
-  const text = [all, injects, ...plain.map(({ code }) => code)].join('\n');
+  const setsClock = faultsCode.includes('setClock');
+  const text = [source, faultsCode, ...plainCheckers.map(({ code }) => code)].join('\n');
   const hasRecords = Object.values(programs).some((program) => program.imports.some(isMomusImport));
   const tools = toolsText({
     text,
@@ -93,24 +93,28 @@ export function plainScript(run: ScriptedRun, name: string): string {
     hasRecords,
     watchesExits: failure.kind === 'crashed',
   });
-  const body = local(withoutPlan(found.body, injects !== ''));
+  const body = localize(withoutPlan(found.body, faultsCode !== ''));
   const hasPrograms = !hasFiles && Object.keys(programs).length > 0;
   const parts = [
     `async function test() {\n${indented(body, 2)}\n}`,
-    injects,
-    ...helpers.map(local),
-    hasPrograms ? programsText(programs, local, setsClock) : '',
+    faultsCode,
+    ...helpers.map(localize),
+    hasPrograms ? programsText(programs, localize, setsClock) : '',
     `// Minimal implementations of the tools that the test uses.`,
     parameters,
-    ...plain.map(({ code }) => code),
+    ...plainCheckers.map(({ code }) => code),
     tools,
-    folderText(all, dirname(test.file.file)),
-    ending(plain[0]?.promise ?? test.spec.workload, failure, history),
+    folderText(source, dirname(test.file.file)),
+    exitHandlingText(plainCheckers[0]?.promise ?? test.spec.workload, failure, history),
     hasPrograms ? RUN : 'await test();\nprocess.exit(0);',
   ].filter((part) => part !== '');
   const code = parts.join('\n\n');
   const imports = importLines(
-    [...own(file), ...Object.values(programs).flatMap(own), ...readModule(TOOL_IMPORTS).imports],
+    [
+      ...externalImports(file),
+      ...Object.values(programs).flatMap(externalImports),
+      ...readModule(TOOL_IMPORTS).imports,
+    ],
     code,
   );
   return `${header(test, name, packagesIn(imports, dirname(test.file.file)))}\n${imports}\n\n${code}\n`;
@@ -121,11 +125,11 @@ function isMomusImport({ from }: ModuleText['imports'][number]): boolean {
 }
 
 /** Removes the options from the test's `faults()` calls, or removes the calls if there are no faults to inject. */
-function withoutPlan(body: string, injects: boolean): string {
-  const called = body.replace(/\bfaults\(\{[^}]*\}\)/g, 'faults()');
-  return injects
-    ? called
-    : called
+function withoutPlan(body: string, hasFaults: boolean): string {
+  const withoutOptions = body.replace(/\bfaults\(\{[^}]*\}\)/g, 'faults()');
+  return hasFaults
+    ? withoutOptions
+    : withoutOptions
         .replace(/^ *(await )?faults\(\)[,;]\n/gm, '')
         .replace(/\bfaults\(\), /g, '')
         .replace(/\bfaults\(\)/g, 'undefined');
@@ -138,7 +142,7 @@ function sourceOf(path: string): string {
 }
 
 /** The programs that a test starts, with their hosts. */
-function started(body: string): { readonly host: string; readonly program: string }[] {
+function startedPrograms(body: string): { readonly host: string; readonly program: string }[] {
   const hosts = new Map(
     [...body.matchAll(/const (\w+) = host\('([^']+)'\)/g)].map(([, variable, host]) => [variable!, host!]),
   );
@@ -154,7 +158,7 @@ function started(body: string): { readonly host: string; readonly program: strin
 function programsOf(body: string, folder: string) {
   const programs: Record<string, ModuleText> = {};
   let hasFiles = false;
-  for (const { program } of started(body)) {
+  for (const { program } of startedPrograms(body)) {
     if (SERVERS.includes(program)) continue;
     const path = join(folder, program);
     if (!/\.[cm]?js$/.test(program) || !existsSync(path))
@@ -162,8 +166,8 @@ function programsOf(body: string, folder: string) {
     const text = sourceOf(path);
     const module = readModule(text);
     programs[program] = module;
-    const isOwn = module.imports.some(({ from }) => from.startsWith('.'));
-    if (isOwn || /\brequire\(|^export |import\.meta|import\(/m.test(text)) hasFiles = true;
+    const hasRelativeImport = module.imports.some(({ from }) => from.startsWith('.'));
+    if (hasRelativeImport || /\brequire\(|^export |import\.meta|import\(/m.test(text)) hasFiles = true;
   }
   const [momusUser] = Object.entries(programs).find(([, { imports }]) => imports.some(isMomusImport)) ?? [];
   if (hasFiles && momusUser !== undefined)
@@ -185,10 +189,11 @@ function portsIn(text: string, hosts: readonly string[]): Readonly<Record<string
   return Object.fromEntries(found);
 }
 
+/** Replaces the host names in URLs with `localhost`, using the proxy's port if there is a proxy. */
 function withLocalHosts(text: string, ports: Readonly<Record<string, number>>, hasProxy: boolean): string {
   return Object.entries(ports).reduce(
-    (now, [host, port]) =>
-      now.replace(
+    (result, [host, port]) =>
+      result.replace(
         new RegExp(`(://(?:[^/'\`]*@)?)${host}(?![\\w.-])(?::\\d+)?`, 'g'),
         `$1localhost:${hasProxy ? port + PROXY_OFFSET : port}`,
       ),
@@ -197,17 +202,18 @@ function withLocalHosts(text: string, ports: Readonly<Record<string, number>>, h
 }
 
 /** Converts durations to milliseconds: `sleep('10 s')` becomes `sleep(10000)`. */
-function withPlainTimes(text: string): string {
+function withMilliseconds(text: string): string {
   return text.replace(/\bsleep\('([^']+)'\)/g, (_, time: string) => `sleep(${timeOf(time)})`);
 }
 
 function programsText(
   programs: Readonly<Record<string, ModuleText>>,
-  local: (text: string) => string,
+  localize: (text: string) => string,
   setsClock: boolean,
 ): string {
   const functions = Object.entries(programs).map(
-    ([name, { statements }]) => `  async '${name}'() {\n${indented(local(statements.join('\n')), 4)}\n  },`,
+    ([name, { statements }]) =>
+      `  async '${name}'() {\n${indented(localize(statements.join('\n')), 4)}\n  },`,
   );
   return `${setsClock ? `${CLOCK}\n\n` : ''}const programs = {\n${functions.join('\n')}\n};`;
 }
@@ -251,7 +257,7 @@ function folderText(text: string, folder: string): string {
 }
 
 /** Generates the script's exit handling: status 1 for the violation, and 2 for any other error. */
-function ending(promise: string, { kind }: Failure, history: History): string {
+function exitHandlingText(promise: string, { kind }: Failure, history: History): string {
   // If a checker found the violation, no thrown error counts as the same failure.
   const isThrown = isError(kind);
   const thrown = thrownIn(history);
@@ -269,7 +275,7 @@ process.on('uncaughtException', (error) => {${isThrown ? `\n  if (${isSameError}
 });`;
 }
 
-/** The start of the error that ended the run, up to its first digit, which may vary. Undefined for an assertion. */
+/** Returns the message of the error that ended the run, up to its first digit (numbers may vary). Undefined for an assertion. */
 function thrownIn(history: History): string | undefined {
   for (let i = history.length - 1; i >= 0; i--) {
     if (history.fName(i) !== 'test/failed') continue;
@@ -293,10 +299,10 @@ function header(test: FunctionTest, name: string, packages: readonly string[]): 
 function packagesIn(imports: string, folder: string): string[] {
   const names = [...imports.matchAll(/from '((?!node:|\.)(?:@[^/']+\/)?[^/']+)/g)].map(([, name]) => name!);
   return [...new Set(names)].map((name) => {
-    for (let above = folder; ; above = dirname(above)) {
-      const path = join(above, 'node_modules', name, 'package.json');
+    for (let directory = folder; ; directory = dirname(directory)) {
+      const path = join(directory, 'node_modules', name, 'package.json');
       if (existsSync(path)) return `${name}@${JSON.parse(readFileSync(path, 'utf8')).version}`;
-      if (above === dirname(above)) return name;
+      if (directory === dirname(directory)) return name;
     }
   });
 }

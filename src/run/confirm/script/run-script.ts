@@ -7,17 +7,17 @@ import { removeTree } from '../../../core/runtime/remove.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { StagedRuns } from '../stage-runs.ts';
 
-/** How often a script reproduced the failure, and its output the first time. */
+/** How often a script reproduced the failure. `printed` is the output of the first reproduction. */
 export interface ScriptRuns extends StagedRuns {
   readonly printed?: string | undefined;
 }
 
 /** Whether a script reproduced the failure. The output matters, because a script that fails to load also exits with 1. */
-const isShown = (exitCode: number | undefined, printed = '') =>
+const isReproduced = (exitCode: number | undefined, printed = '') =>
   exitCode === 1 && /^promised: /m.test(printed);
 
 /** The timeout of one script run, in ms. Real time is slower than virtual time, especially on a busy machine. */
-const limitOf = (nanos: Nanos) => 60_000 + (3 * nanos) / 1e6;
+const timeoutFor = (nanos: Nanos) => 60_000 + (3 * nanos) / 1e6;
 
 /** Runs a script repeatedly, one run at a time. */
 export async function runScript(
@@ -28,10 +28,11 @@ export async function runScript(
 ): Promise<ScriptRuns> {
   let tally: ScriptRuns = { runs: 0, shown: 0, others: 0, open: 0 };
   while (tally.runs < times && !signal.aborted) {
-    const { exitCode, all, timedOut } = await runOnce(file, limitOf(nanos), signal);
+    const { exitCode, all, timedOut } = await runOnce(file, timeoutFor(nanos), signal);
     if (signal.aborted) break;
     tally = { ...tally, runs: tally.runs + 1 };
-    if (isShown(exitCode, all)) tally = { ...tally, shown: tally.shown + 1, printed: tally.printed ?? all };
+    if (isReproduced(exitCode, all))
+      tally = { ...tally, shown: tally.shown + 1, printed: tally.printed ?? all };
     else if (exitCode !== 0)
       tally = {
         ...tally,

@@ -12,16 +12,16 @@ export interface TestText {
 export function findTest({ statements }: ModuleText, name: string): TestText | undefined {
   const text = statements
     .filter(isTest)
-    .map((one) => fromLineOf(name, one))
-    .find((one) => one !== undefined);
+    .map((statement) => fromLineOf(name, statement))
+    .find((statement) => statement !== undefined);
   const [, indent, parameters, body] =
     /^( *)\S?.*?\basync\s*\(([^)]*)\)\s*=>\s*\{\n([\s\S]*?)\n\1\}/m.exec(text ?? '') ?? [];
   if (body === undefined) return undefined;
   const lines = indented(body, -(indent!.length + 2));
-  // `async (tools) => { const { host, record } = tools; ...`
-  const [whole = '', taken] =
+  // The tools may also be destructured in the first line: `async (tools) => { const { host, record } = tools; ...`
+  const [whole = '', destructured] =
     new RegExp(`^const \\{([^}]*)\\} = ${parameters!.trim()};\\n`).exec(lines) ?? [];
-  const tools = (parameters!.includes('{') ? parameters!.replace(/[{}]/g, '') : (taken ?? ''))
+  const tools = (parameters!.includes('{') ? parameters!.replace(/[{}]/g, '') : (destructured ?? ''))
     .split(',')
     .map((tool) => tool.trim())
     .filter((tool) => tool !== '');

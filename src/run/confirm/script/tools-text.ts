@@ -73,7 +73,7 @@ const CHECK = `function check(...checkers) {
   if (seen !== undefined) broken(seen);
 }`;
 
-/** Records that a program has exited, and so holds no lock. */
+/** Code that records a program's exit, which the lock checker treats as a release. */
 const EXIT = "ops.push({ f: 'exit', from: child.pid, begin: clock() })";
 
 function hostText({ text, ports, hasFiles, hasRecords, watchesExits }: Setting): string {
@@ -86,12 +86,12 @@ function hostText({ text, ports, hasFiles, hasRecords, watchesExits }: Setting):
   const forked = `fork(${file}${calls('output') ? ', { silent: true }' : ''})`;
   const isRedis = /start\('redis'/.test(text);
   const hosts = new Set([...text.matchAll(/host\('([^']+)'\)(?=\.start|;)/g)].map(([, host]) => host!));
-  const known = Object.values(ports);
-  const waits =
-    known.length === 0
+  const portNumbers = Object.values(ports);
+  const readyExpression =
+    portNumbers.length === 0
       ? 'sleep(1000)'
       : [...hosts].every((host) => host in ports)
-        ? `listens(${known.length === 1 ? known[0] : 'ports[name]'})`
+        ? `listens(${portNumbers.length === 1 ? portNumbers[0] : 'ports[name]'})`
         : 'ports[name] ? listens(ports[name]) : sleep(1000)';
   const hasLock = uses(text, 'lock');
   const lines = [
@@ -103,14 +103,14 @@ function hostText({ text, ports, hasFiles, hasRecords, watchesExits }: Setting):
     hasRecords && "child.on('message', (op) => ops.push(op));",
     hasLock && `child.on('exit', () => ${EXIT});`,
     `child.on('exit', (code) => code && ${watchesExits ? "broken(program + ' ended with an error')" : 'process.exit(2)'});`,
-    `await Promise.race([once(child, 'exit'), ${waits}]);`,
+    `await Promise.race([once(child, 'exit'), ${readyExpression}]);`,
   ];
   const signal = (method: string, name: string) =>
     `${method}() {\n  for (const { child } of this.started) child.kill('${name}');\n},`;
   const kill = hasLock
     ? `kill() {\n  for (const { child } of this.started) {\n    ${EXIT};\n    child.kill('SIGKILL');\n  }\n},`
     : signal('kill', 'SIGKILL');
-  const again = hasArguments
+  const restartCode = hasArguments
     ? 'for (const { program, args } of this.started.splice(0)) await this.start(program, ...args);'
     : 'for (const { program } of this.started.splice(0)) await this.start(program);';
   const methods = [
@@ -119,12 +119,12 @@ function hostText({ text, ports, hasFiles, hasRecords, watchesExits }: Setting):
     `async start(program${args}) {\n${indented(lines.filter((line) => line !== false).join('\n'), 2)}\n},`,
     calls('run') && 'run: (act, ...args) => act(...args),',
     (calls('kill') || calls('restart')) && kill,
-    calls('restart') && `async restart() {\n  this.kill();\n  ${again}\n},`,
+    calls('restart') && `async restart() {\n  this.kill();\n  ${restartCode}\n},`,
     calls('pause') && signal('pause', 'SIGSTOP'),
     calls('resume') && signal('resume', 'SIGCONT'),
     calls('setClock') && 'setClock(ahead) {\n  for (const { child } of this.started) child.send(ahead);\n},',
   ];
-  return `${waits.includes('ports') ? `const ports = ${literal(ports)};\n` : ''}${known.length > 0 ? `${LISTENS}\n\n` : ''}const hosts = {};
+  return `${readyExpression.includes('ports') ? `const ports = ${literal(ports)};\n` : ''}${portNumbers.length > 0 ? `${LISTENS}\n\n` : ''}const hosts = {};
 const host = (name) =>
   (hosts[name] ??= {
 ${indented(methods.filter((method) => method !== false).join('\n'), 4)}
@@ -141,7 +141,7 @@ const LISTENS = `async function listens(port) {
   if (!isOpen) await sleep(20).then(() => listens(port));
 }`;
 
-/** An object of numbers as code. */
+/** Formats an object of numbers as a JavaScript literal. */
 export function literal(numbers: object): string {
   return `{ ${Object.entries(numbers)
     .map(([name, value]) => `${/^[\w$]+$/.test(name) ? name : `'${name}'`}: ${value}`)
