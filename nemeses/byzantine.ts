@@ -41,19 +41,19 @@ export const byzantine = episodic({
   parameters,
   permits: () => ({ ...BENIGN, nodes: 'byzantine' }),
   uses: () => ['process/lie', 'process/honest'],
-  liars: ({ liars }, bears) => (liars > 0 ? liars : Math.max(1, bears)),
+  liars: ({ liars }, tolerated) => (liars > 0 ? liars : Math.max(1, tolerated)),
   episodes({ nodes: all, aim: nodes = all, mayLie, random }, { lies, liars, share, duration, spread }) {
     if (lies.length === 0) throw new UsageError('nemesis byzantine: lies is empty; name at least one');
     if (liars > nodes.length)
       throw new UsageError(
         `nemesis byzantine: liars=${liars} exceeds the number of nodes, which is ${nodes.length}`,
       );
-    const ways = LIES.filter((way) => lies.includes(way));
+    const enabledLies = LIES.filter((way) => lies.includes(way));
     const count = liars > 0 ? liars : Math.max(1, mayLie.length);
     const traitors = traitorsAmong(mayLie, random.shuffle(nodes)).slice(0, count);
     return {
       *episode() {
-        for (const node of traitors) yield { kind: 'process/lie', node, lies: ways, share };
+        for (const node of traitors) yield { kind: 'process/lie', node, lies: enabledLies, share };
         yield { wait: lasting(random, { duration, spread }) };
         for (const node of traitors) yield { kind: 'process/honest', node };
       },

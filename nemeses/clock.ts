@@ -67,13 +67,13 @@ export const clock = episodic({
   about: 'bumps, strobes and drifts clocks, then resets them',
   parameters,
   permits: ({ kinds, bump, strobe, drift }) => {
-    const sound = !kinds.includes('drift') || drift <= SOUND_PPM;
+    const isHealthyDrift = !kinds.includes('drift') || drift <= SOUND_PPM;
     const clockError = Math.max(
       kinds.includes('bump') ? bump : 0,
       kinds.includes('strobe') ? strobe : 0,
       kinds.includes('hours') ? WHOLE_HOURS.at(-1)! : 0,
     );
-    const timing = sound ? 'partially-synchronous' : 'asynchronous';
+    const timing = isHealthyDrift ? 'partially-synchronous' : 'asynchronous';
     return { ...BENIGN, timing, ...(clockError > 0 ? { clockError } : {}) };
   },
   uses: ({ kinds }): FaultKind[] => [...kinds.map((kind) => KINDS[kind]!), 'clock/reset'],
@@ -81,8 +81,8 @@ export const clock = episodic({
     { mayFail: nodes, primaries, random, model },
     { kinds, targets, duration, spread, bump, strobe, drift },
   ) {
-    const possible = feasible(targets, nodes.length, nodesForTarget, 'nemesis clock: targets');
-    const usable = feasible(kinds, nodes.length, () => 1, 'nemesis clock: kinds');
+    const feasibleTargets = feasible(targets, nodes.length, nodesForTarget, 'nemesis clock: targets');
+    const feasibleKinds = feasible(kinds, nodes.length, () => 1, 'nemesis clock: kinds');
     if (bump < MILLISECOND) throw new UsageError('nemesis clock: bump must be at least 1ms');
     if (strobe < MILLISECOND) throw new UsageError('nemesis clock: strobe must be at least 1ms');
 
@@ -95,18 +95,18 @@ export const clock = episodic({
       return { kind: 'clock/strobe', node, by: randomSigned(random, MILLISECOND, strobe), period, lasts };
     };
     // Reset a drifting clock before its offset exceeds the model's bound.
-    const longest = Math.floor(((model.clockError ?? Number.POSITIVE_INFINITY) * 1e6) / drift);
+    const maxDriftDuration = Math.floor(((model.clockError ?? Number.POSITIVE_INFINITY) * 1e6) / drift);
     return {
       *episode() {
-        const kind = random.pick(usable);
-        const hit = drawTargets(random.pick(possible), nodes.length, nodes, primaries(), random);
+        const kind = random.pick(feasibleKinds);
+        const victims = drawTargets(random.pick(feasibleTargets), nodes.length, nodes, primaries(), random);
         const lasts =
           kind === 'drift'
-            ? Math.min(lasting(random, { duration, spread }), longest)
+            ? Math.min(lasting(random, { duration, spread }), maxDriftDuration)
             : lasting(random, { duration, spread });
-        for (const node of hit) yield fault(kind, node, lasts);
+        for (const node of victims) yield fault(kind, node, lasts);
         yield { wait: lasts };
-        for (const node of hit) yield { kind: 'clock/reset', node };
+        for (const node of victims) yield { kind: 'clock/reset', node };
       },
     };
   },

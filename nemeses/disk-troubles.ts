@@ -3,7 +3,7 @@ import type { Nanos } from '../src/core/world/nanos.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, type SystemModel } from '../src/core/world/system-model.ts';
 
-/** A kind of disk fault: the model that it needs, its effect on a node, and its repair. */
+/** A kind of disk fault: the system model that it needs, its effect on a node, and its repair. */
 export interface Trouble {
   /** A power loss and a corruption end the process. A `condition` lasts until it is healed. */
   readonly type: 'power loss' | 'condition' | 'corruption';
@@ -15,19 +15,20 @@ export interface Trouble {
 }
 
 export interface Strength {
+  /** The probability that a write or sync fails. */
   readonly eio: number;
   /** The share of the files that I/O errors affect. */
   readonly share: number;
   readonly slow: Nanos;
   /** The pattern for the files to corrupt. */
   readonly files: string;
-  /** Draws the fate for a power loss that does not lose everything. */
+  /** Chooses what happens to unsynced data in a power loss that keeps some of it. */
   partial(): 'prefix' | 'subset';
 }
 
 const MAY_CRASH: SystemModel = { ...BENIGN, nodes: 'crash-recovery' };
 
-/** The process is killed first, so that it finds the damage when it restarts. */
+/** Defines a corruption fault. It kills the process first, so that the process finds the damage when it restarts. */
 function corruption(how: Corruption | 'bit-flip'): Trouble {
   return {
     type: 'corruption',

@@ -65,53 +65,55 @@ export const disk = episodic({
 function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
   const { mayFail: nodes, primaries, random, semantics } = options;
   const { kinds, targets, duration, spread, eio, share, slow, overlap, files } = values;
-  const possible = feasible(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
+  const feasibleTargets = feasible(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
   const troubles = feasible(kinds, nodes.length, () => 1, 'nemesis disk: kinds').map(
     (kind) => TROUBLES[kind]!,
   );
   const processes = trackProcesses();
-  // Choices that older semantics lack use a separate stream, so that they do not change a seed's times and targets.
-  const harsh = semantics?.forgivingDisk ? null : random.fork('harsh');
+  // Newer random choices use a separate stream, so that they do not change a seed's times and targets. Older semantics skip them.
+  const extraRandom = semantics?.forgivingDisk ? null : random.fork('harsh');
   const corruptibleCount = Math.max(1, minority((options.aim ?? options.nodes).length));
   const corruptible =
-    harsh !== null && targets.length === TARGETS.length
-      ? harsh.shuffle(nodes).slice(0, corruptibleCount)
+    extraRandom !== null && targets.length === TARGETS.length
+      ? extraRandom.shuffle(nodes).slice(0, corruptibleCount)
       : nodes;
 
-  const strength = (from: RandomStream): Strength => ({
+  const strength = (stream: RandomStream): Strength => ({
     eio,
     share,
     files,
-    slow: spread === 1 ? slow : lasting(from, { duration: slow, spread }),
-    partial: () => (harsh?.chance(0.75) ? 'subset' : 'prefix'),
+    slow: spread === 1 ? slow : lasting(stream, { duration: slow, spread }),
+    partial: () => (extraRandom?.chance(0.75) ? 'subset' : 'prefix'),
   });
 
   /** Injects the fault on the chosen nodes that are up, and returns those nodes. */
-  function* harm(
+  function* inject(
     trouble: Trouble,
     chosen: readonly NodeId[],
-    from: RandomStream,
+    stream: RandomStream,
   ): Generator<Move, NodeId[], Nanos> {
-    const hit: NodeId[] = [];
+    const victims: NodeId[] = [];
     for (const node of chosen) {
       if (!processes.isUp(node)) continue;
-      hit.push(node);
-      for (const fault of trouble.harm(node, strength(from), from)) yield fault;
+      victims.push(node);
+      for (const fault of trouble.harm(node, strength(stream), stream)) yield fault;
     }
-    return hit;
+    return victims;
   }
 
-  function* repair({ type, repair: repairs }: Trouble, hit: readonly NodeId[]): Script {
+  function* repair({ type, repair: repairs }: Trouble, victims: readonly NodeId[]): Script {
     // Restart a process that died of a disk error, but not one that another nemesis has killed since.
-    for (const node of hit)
+    for (const node of victims)
       for (const kind of repairs)
         if (kind !== 'process/start' || type !== 'condition' || processes.isUp(node)) yield { kind, node };
   }
 
-  /** The fault that coincides with this one, if any: a power loss for a condition, and a condition for a power loss. */
+  /** Chooses a fault to overlap with this fault, if any. A power loss pairs with a condition (errors, a full disk or a slow disk). */
   function partnerOf({ type }: Trouble): Trouble | null {
-    const others = troubles.filter((other) => other.type !== type && other.type !== 'corruption');
-    return type !== 'corruption' && others.length > 0 && harsh?.chance(overlap) ? harsh.pick(others) : null;
+    const candidates = troubles.filter((other) => other.type !== type && other.type !== 'corruption');
+    return type !== 'corruption' && candidates.length > 0 && extraRandom?.chance(overlap)
+      ? extraRandom.pick(candidates)
+      : null;
   }
 
   return {
@@ -119,30 +121,32 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
     *episode() {
       const trouble = random.pick(troubles);
       const up = (trouble.type === 'corruption' ? corruptible : nodes).filter(processes.isUp);
-      const hit = yield* harm(
+      const victims = yield* inject(
         trouble,
-        drawTargets(random.pick(possible), nodes.length, up, primaries(), random),
+        drawTargets(random.pick(feasibleTargets), nodes.length, up, primaries(), random),
         random,
       );
       const lasts = lasting(random, { duration, spread });
       const partner = partnerOf(trouble);
-      const overlapTime = () => Math.floor(Math.min(lasts, MAX_OVERLAP) * (0.25 + 0.75 * harsh!.float()));
+      const overlapTime = () =>
+        Math.floor(Math.min(lasts, MAX_OVERLAP) * (0.25 + 0.75 * extraRandom!.float()));
       if (partner?.type === 'power loss') {
         // The power fails while the disk is slow, full or failing.
         yield { wait: overlapTime() };
-        const down = yield* harm(partner, hit, harsh!);
+        const down = yield* inject(partner, victims, extraRandom!);
         yield { wait: lasts };
-        yield* repair(trouble, hit);
+        yield* repair(trouble, victims);
         yield* repair(partner, down);
         return;
       }
       yield { wait: lasts };
-      if (partner === null) return yield* repair(trouble, hit);
+      if (partner === null) return yield* repair(trouble, victims);
       // The node recovers on a disk that is slow, full or failing.
-      for (const node of hit) for (const fault of partner.harm(node, strength(harsh!), harsh!)) yield fault;
-      yield* repair(trouble, hit);
+      for (const node of victims)
+        for (const fault of partner.harm(node, strength(extraRandom!), extraRandom!)) yield fault;
+      yield* repair(trouble, victims);
       yield { wait: overlapTime() };
-      yield* repair(partner, hit);
+      yield* repair(partner, victims);
     },
   };
 }

@@ -30,27 +30,27 @@ export const kill = episodic({
   episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread, restart }) {
     const choices = restart ? targets : targets.filter((target) => target !== 'majority' && target !== 'all');
     if (choices.length === 0 && targets.length > 0) {
-      const asked = `targets=${targets.join('+')} with restart=no`;
+      const setting = `targets=${targets.join('+')} with restart=no`;
       throw new UsageError(
-        `nemesis kill: ${asked} would kill a majority permanently; use one, leader or minority`,
+        `nemesis kill: ${setting} would kill a majority permanently; use one, leader or minority`,
       );
     }
-    const needs = restart ? nodesForTarget : () => 3;
-    const possible = feasible(choices, nodes.length, needs, 'nemesis kill: targets');
+    const minNodes = restart ? nodesForTarget : () => 3;
+    const feasibleTargets = feasible(choices, nodes.length, minNodes, 'nemesis kill: targets');
     const processes = trackProcesses();
-    let mayDie = restart ? Number.POSITIVE_INFINITY : minority(nodes.length);
+    let killsLeft = restart ? Number.POSITIVE_INFINITY : minority(nodes.length);
     return {
       observe: processes.observe,
       *episode() {
         const up = nodes.filter(processes.isUp);
-        const drawn = drawTargets(random.pick(possible), nodes.length, up, primaries(), random);
+        const drawn = drawTargets(random.pick(feasibleTargets), nodes.length, up, primaries(), random);
         const victims: NodeId[] = [];
-        for (const node of drawn.slice(0, mayDie)) {
+        for (const node of drawn.slice(0, killsLeft)) {
           if (!processes.isUp(node)) continue;
           victims.push(node);
           yield restart ? { kind: 'process/kill', node } : { kind: 'process/kill', node, forever: true };
         }
-        mayDie -= victims.length;
+        killsLeft -= victims.length;
         yield { wait: lasting(random, { duration, spread }) };
         if (restart) for (const node of victims) yield { kind: 'process/start', node };
       },

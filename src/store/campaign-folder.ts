@@ -22,7 +22,7 @@ export interface CampaignRecord {
   readonly build: string;
   /** Whether the campaign finished. Otherwise it resumes where it stopped. */
   readonly ended: boolean;
-  /** Expected result. */
+  /** The expected result of the campaign. */
   readonly expect: 'valid' | 'bugs-found';
   /** Set for the general campaign of a server, in which each kind of anomaly counts as a separate failure. */
   readonly isGeneral?: true;
@@ -30,9 +30,9 @@ export interface CampaignRecord {
   readonly runs?: number | undefined;
   /** The results of reducing failing runs, by the ID of their cause. */
   readonly reductions?: Readonly<Record<string, unknown>> | undefined;
-  /** The entries of its known-findings file; absent if it has none. */
+  /** The entries of the campaign's known-findings file, if it has one. */
   readonly known?: readonly unknown[] | undefined;
-  /** The systems with their parameters, as known findings name them. */
+  /** The systems and their parameters, named as in known-findings files. */
   readonly subjects?: readonly string[] | undefined;
   /** The campaign's tests in the form of spec files, by the IDs that the index uses. */
   readonly cells: Readonly<Record<string, unknown>>;
@@ -99,7 +99,7 @@ export class CampaignFolder {
     const file = join(this.path, RUNS_FILE);
     if (hasFile(file)) {
       eachLine(file, 0, (text) => {
-        takeParsed(file, text, () => {});
+        parseLine(file, text, () => {});
         return 'enough';
       });
     }
@@ -112,22 +112,24 @@ export class CampaignFolder {
     const file = join(this.path, RUNS_FILE);
     ensureFile(file, { orDevice: true });
     storing(this.store, () => {
-      const before = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+      const previousSize = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
       try {
         appendFileSync(file, text);
       } catch (error) {
-        tryTruncate(file, before);
+        tryTruncate(file, previousSize);
         throw error;
       }
     });
   }
 
-  /** Passes each line to `take`, skipping damaged lines. Truncates a partial last line, which a killed process may leave. */
-  read(take: (line: unknown) => void): void {
+  /** Passes each line to `onLine`, skipping damaged lines. Truncates a partial last line, which a killed process may leave. */
+  read(onLine: (line: unknown) => void): void {
     const file = join(this.path, RUNS_FILE);
     if (!hasFile(file)) return;
-    const whole = storing(this.store, () => eachLine(file, 0, (text) => takeParsed(file, text, take)));
-    storing(this.store, () => truncateSync(file, whole));
+    const completeLength = storing(this.store, () =>
+      eachLine(file, 0, (text) => parseLine(file, text, onLine)),
+    );
+    storing(this.store, () => truncateSync(file, completeLength));
   }
 
   /** Whether a process holds the lock, or was killed while holding it. */
@@ -145,10 +147,13 @@ export class CampaignFolder {
     return statSync(join(this.path, CAMPAIGN_FILE), { throwIfNoEntry: false })?.mtimeMs;
   }
 
-  /** Passes the lines after byte offset `from` to `take`, while another process may be writing. Returns the offset after the last line. */
-  follow(from: number, take: (line: unknown) => void): number {
+  /**
+   * Passes the lines after byte offset `from` to `onLine`, while another process may be writing. Returns the offset after
+   * the last line.
+   */
+  follow(from: number, onLine: (line: unknown) => void): number {
     const file = join(this.path, RUNS_FILE);
-    return hasFile(file) ? eachLine(file, from, (text) => takeParsed(file, text, take)) : from;
+    return hasFile(file) ? eachLine(file, from, (text) => parseLine(file, text, onLine)) : from;
   }
 }
 
@@ -168,15 +173,15 @@ function tryTruncate(file: string, size: number): void {
   } catch {}
 }
 
-/** Parses a line and passes it to `take`. A damaged line is skipped, so its run is performed again. */
-function takeParsed(file: string, text: string, take: (line: unknown) => void): void {
+/** Parses a line and passes it to `onLine`. A damaged line is skipped, so its run is performed again. */
+function parseLine(file: string, text: string, onLine: (line: unknown) => void): void {
   let line: unknown;
   try {
     line = JSON.parse(text);
   } catch {
     return;
   }
-  take(checkVersion(file, line));
+  onLine(checkVersion(file, line));
 }
 
 /** Returns the data, or throws a `UsageError` if a newer release wrote it. */

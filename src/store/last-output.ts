@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 /** The number of lines kept per log, and the number of bytes at its end that are searched for them. */
 const LAST_LINES = 5;
-const TAIL = 16_384;
+const TAIL_BYTES = 16_384;
 
 /** Returns the last lines of a run's server logs, by host. If a host has several logs, each line is prefixed with its log's name. */
 export function lastLogLines(run: string): Readonly<Record<string, readonly string[]>> {
@@ -28,7 +28,7 @@ function linesOf(folder: string): string[] {
   });
 }
 
-/** False for a pipe or a dangling link, which has no last lines. */
+/** Whether a path is a readable regular file, as opposed to a pipe or a dangling link. */
 function isReadable(file: string): boolean {
   try {
     accessSync(file, constants.R_OK);
@@ -42,10 +42,10 @@ function tailOf(file: string): string {
   const handle = openSync(file, 'r');
   try {
     const { size } = statSync(file);
-    const tail = Buffer.alloc(Math.min(TAIL, size));
+    const tail = Buffer.alloc(Math.min(TAIL_BYTES, size));
     const text = tail.subarray(0, readSync(handle, tail, 0, tail.length, size - tail.length)).toString();
     // Drop the partial first line.
-    return size > TAIL ? text.slice(text.indexOf('\n') + 1) : text;
+    return size > TAIL_BYTES ? text.slice(text.indexOf('\n') + 1) : text;
   } finally {
     closeSync(handle);
   }

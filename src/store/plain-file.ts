@@ -6,13 +6,13 @@ import { statsAt } from '../core/runtime/stats-at.ts';
 
 /** Whether a regular file exists. Throws a `UsageError` if the path is something else, or is inaccessible. */
 export function hasFile(path: string): boolean {
-  const found = tryStat(path);
-  if (found !== undefined && !found.isFile()) throw notAFileError(path, found);
-  return found !== undefined;
+  const stats = tryStat(path);
+  if (stats !== undefined && !stats.isFile()) throw notAFileError(path, stats);
+  return stats !== undefined;
 }
 
-function notAFileError(path: string, found: Stats): UsageError {
-  return new UsageError(`${path}: is ${nameOf(found)}, but the store expects a regular file`);
+function notAFileError(path: string, stats: Stats): UsageError {
+  return new UsageError(`${path}: is ${describeType(stats)}, but the store expects a regular file`);
 }
 
 /** Whether a user-supplied path leads to a regular file. */
@@ -22,9 +22,9 @@ export function isFile(path: string): boolean {
 
 /** Throws a `UsageError` if the path exists but is not a regular file. `orDevice` also allows a character device, for append-only files. */
 export function ensureFile(path: string, { orDevice = false } = {}): void {
-  const found = tryStat(path);
-  if (found === undefined || found.isFile() || (orDevice && found.isCharacterDevice())) return;
-  throw notAFileError(path, found);
+  const stats = tryStat(path);
+  if (stats === undefined || stats.isFile() || (orDevice && stats.isCharacterDevice())) return;
+  throw notAFileError(path, stats);
 }
 
 /** Reads a file of the store. Returns undefined if it does not exist, and throws a `UsageError` if it cannot be read. */
@@ -58,8 +58,8 @@ function unreadable(path: string, cause: unknown): UsageError {
   return new UsageError(`${path}: can't be read: ${REASONS[code] ?? message}`, { cause });
 }
 
-function nameOf(found: Stats): string {
-  if (found.isDirectory()) return 'a directory';
-  if (found.isFIFO()) return 'a pipe';
-  return found.isSocket() ? 'a socket' : 'a device';
+function describeType(stats: Stats): string {
+  if (stats.isDirectory()) return 'a directory';
+  if (stats.isFIFO()) return 'a pipe';
+  return stats.isSocket() ? 'a socket' : 'a device';
 }

@@ -52,7 +52,7 @@ export interface RecordedRun {
   history(): Promise<History>;
 }
 
-/** Opens the folder of a run. */
+/** Opens a stored run by its directory. */
 export function openRun(folder: string): RecordedRun {
   const {
     valid,
@@ -85,18 +85,18 @@ export function openRun(folder: string): RecordedRun {
   };
 }
 
-/** Reads a stored spec. It lists every setting, except for a function test, whose other settings are filled in here. */
+/** Reads a stored spec. A function test's spec omits some settings, which are filled in here. */
 function specIn(file: string): TestSpec {
   ensureFile(file);
   const { anomalies, ...data } = readStoredSpec(file).data;
   const { system, seed, workload } = data;
   if (system === undefined || seed === undefined || workload === undefined)
     throw new UsageError(`${file}: is not the spec of a run: it lacks a system, a workload or a seed`);
-  const given = { ...data, world: chosenWorld(data.world) ?? 'sim' } as TestSpec;
-  return data.nodes === undefined ? functionTestSpec(given) : given;
+  const spec = { ...data, world: chosenWorld(data.world) ?? 'sim' } as TestSpec;
+  return data.nodes === undefined ? functionTestSpec(spec) : spec;
 }
 
-/** Reads a spec file. If it belongs to a stored run of an early release, adds the settings that this release implied but did not record. */
+/** Reads a spec file. For a run stored by an early release, adds the settings that the release implied but did not record. */
 export function readStoredSpec(file: string): YamlFile<SpecInput> {
   const { data, ...rest } = readSpecFile(file);
   const isFunctionTest = data.nodes === undefined;
@@ -132,8 +132,8 @@ function readOptional<T>(path: string): T | undefined {
   const text = textIn(path);
   if (text === undefined) return undefined;
   try {
-    const { formatVersion: _, ...found } = checkVersion(path, JSON.parse(text));
-    return found;
+    const { formatVersion: _, ...content } = checkVersion(path, JSON.parse(text));
+    return content;
   } catch (error) {
     if (error instanceof UsageError) throw error;
     return undefined;

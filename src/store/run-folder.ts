@@ -41,24 +41,21 @@ export interface RunManifest {
   readonly commit?: string | undefined;
   readonly node: string;
   readonly platform?: Outcome['platform'];
-  /** Logging uses no virtual time. Absent in runs of the first releases, in which it did. */
+  /** Marks a run in which a logger's clock reads took no virtual time. Absent in runs of the earliest releases. */
   readonly looks?: 'free';
   readonly counts: Readonly<Record<string, number>>;
   /** The replay command, if the spec is not enough because the system is an object in a test file. */
   readonly replay?: string | undefined;
-  /** As in the outcome. */
+  /** These four fields are copied from the `Outcome`. */
   readonly faults?: Outcome['faults'];
-  /** As in the outcome. */
   readonly servers?: Outcome['servers'];
-  /** As in the outcome. */
   readonly programs?: Outcome['programs'];
-  /** As in the outcome. */
   readonly files?: Outcome['files'];
   /** The failure rate of the runs that were started together with this one. */
   readonly rate?: FailureRate | undefined;
 }
 
-/** Outcome of a run, with the command that repeats it. */
+/** A run's outcome, with the command that replays it. */
 export type KeptOutcome = Outcome & Pick<RunManifest, 'replay'>;
 
 /** A run that is being written to disk. */
@@ -79,14 +76,14 @@ export interface RunFolder {
 
 /** Creates the directory for a new run, with the first free name among `id`, `id-2`, `id-3` ... */
 export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
-  const { path, id: unique } = makeFolder(runs, id);
-  const asked = formatSpec(spec);
-  writeAtomically(join(path, SPEC_FILE), asked);
+  const { path, id: uniqueId } = makeFolder(runs, id);
+  const initialSpec = formatSpec(spec);
+  writeAtomically(join(path, SPEC_FILE), initialSpec);
   // Write each line at once, so that no event is lost if this process is killed.
   const beginHistory = () => new JsonlWriter(join(path, HISTORY_FILE), { batch: 0 });
   let writer = beginHistory();
   return {
-    id: unique,
+    id: uniqueId,
     path,
     append: (op) => writer.append(op),
     restart() {
@@ -95,7 +92,7 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
     },
     finish(outcome) {
       writer.close();
-      const earlier = isSimulated(outcome.spec.world) ? earlierCopy(runs, id, unique, outcome) : undefined;
+      const earlier = isSimulated(outcome.spec.world) ? earlierCopy(runs, id, uniqueId, outcome) : undefined;
       if (earlier !== undefined) {
         replaceLogs(path, join(runs, earlier));
         writeOutcome(join(runs, earlier), earlier, outcome);
@@ -103,10 +100,10 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
         return earlier;
       }
       // The final spec may have more settings than the initial one.
-      const performed = formatSpec(outcome.spec);
-      if (performed !== asked) writeAtomically(join(path, SPEC_FILE), performed);
-      writeOutcome(path, unique, outcome);
-      return unique;
+      const finalSpec = formatSpec(outcome.spec);
+      if (finalSpec !== initialSpec) writeAtomically(join(path, SPEC_FILE), finalSpec);
+      writeOutcome(path, uniqueId, outcome);
+      return uniqueId;
     },
     fail(reason) {
       writer.close();
@@ -128,13 +125,13 @@ export function keepRun(
   history: History | string,
 ): string {
   for (let n = 1; ; n++) {
-    const unique = numbered(id, n);
-    const path = join(runs, unique);
+    const uniqueId = numbered(id, n);
+    const path = join(runs, uniqueId);
     if (!existsSync(path)) {
-      if (moveInto(path, unfinished, unique, outcome, history)) return unique;
+      if (moveInto(path, unfinished, uniqueId, outcome, history)) return uniqueId;
     } else if (isSameRun(path, outcome)) {
-      writeOutcome(path, unique, outcome);
-      return unique;
+      writeOutcome(path, uniqueId, outcome);
+      return uniqueId;
     }
   }
 }
@@ -169,7 +166,7 @@ function moveInto(
 }
 
 /** The age (ms) after which an unfinished run counts as abandoned. Writing a run takes only a moment. */
-const LEFT_FOR = 3_600_000;
+const ABANDONED_AFTER = 3_600_000;
 
 /** Removes unfinished runs that killed processes left. It goes by age, since processes in other containers are invisible. */
 export function sweepUnfinished(unfinished: string): void {
@@ -177,18 +174,21 @@ export function sweepUnfinished(unfinished: string): void {
   for (const name of readdirSync(unfinished)) {
     const draft = join(unfinished, name);
     const touched = statSync(draft, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    if (Date.now() - touched > LEFT_FOR) removeTree(draft);
+    if (Date.now() - touched > ABANDONED_AFTER) removeTree(draft);
   }
 }
 
-/** The id of a stored run with the same spec and history, among those that were numbered before `own`. */
-function earlierCopy(runs: string, id: string, own: string, outcome: Outcome): string | undefined {
-  for (let n = 1; numbered(id, n) !== own; n++)
+/** Finds a stored run with the same spec and history among `id`, `id-2`, ..., stopping before `ownId`. */
+function earlierCopy(runs: string, id: string, ownId: string, outcome: Outcome): string | undefined {
+  for (let n = 1; numbered(id, n) !== ownId; n++)
     if (isSameRun(join(runs, numbered(id, n)), outcome)) return numbered(id, n);
   return undefined;
 }
 
-/** Logs and captures are not part of the fingerprint, so a repeated run may have new ones, for example after a log statement was added. */
+/**
+ * Replaces a stored run's logs and captures with those of an identical newer run. They are not part of the fingerprint, so
+ * they can differ, for example after a log statement was added.
+ */
 function replaceLogs(from: string, to: string): void {
   for (const name of readdirSync(from)) {
     if (name === SPEC_FILE || name === HISTORY_FILE) continue;
@@ -197,7 +197,7 @@ function replaceLogs(from: string, to: string): void {
   }
 }
 
-/** The id of the newest run that has the same spec as run `id` and was stored after it, as happens after a change to the code under test. */
+/** Finds the newest later run with the same spec as run `id`. Such a run exists if the test was repeated after a code change. */
 export function newerRun(runs: string, id: string): string | undefined {
   const storedAt = (name: string) => statsAt(join(runs, name, RUN_FILE))?.mtimeMs ?? 0;
   const specOf = (name: string) => textIn(join(runs, name, SPEC_FILE));
@@ -221,11 +221,11 @@ function numbered(id: string, n: number): string {
 
 function makeFolder(runs: string, id: string): { path: string; id: string } {
   for (let n = 1; ; n++) {
-    const unique = numbered(id, n);
-    const path = join(runs, unique);
+    const uniqueId = numbered(id, n);
+    const path = join(runs, uniqueId);
     try {
       mkdirSync(path);
-      return { path, id: unique };
+      return { path, id: uniqueId };
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
@@ -250,8 +250,8 @@ export function writeRate(path: string, rate: FailureRate): void {
 }
 
 /** Stores the point at which a run's failure became inevitable. */
-export function writeInevitability(path: string, found: Inevitability): void {
-  writeAtomically(join(path, WHY_FILE), asJson(found));
+export function writeInevitability(path: string, inevitability: Inevitability): void {
+  writeAtomically(join(path, WHY_FILE), asJson(inevitability));
 }
 
 /** Stores the trail of a run's lost value. */
@@ -259,18 +259,21 @@ export function writeTrail(path: string, trail: DataTrail): void {
   writeAtomically(join(path, TRAIL_FILE), asJson(trail));
 }
 
-/** Returns a stored run's fingerprint. Returns undefined if it is unreadable or a newer release wrote part of the run, which must not be overwritten. */
+/**
+ * Returns a stored run's fingerprint. Returns undefined if the run is unreadable or a newer release wrote part of it, so
+ * that it is never overwritten.
+ */
 function fingerprintIn(path: string): string | undefined {
   try {
     const [record, verdict] = [RUN_FILE, VERDICT_FILE].map((name) =>
       JSON.parse(textIn(join(path, name)) ?? ''),
     );
-    let isKnown = whyTooNew('run', record) === undefined && whyTooNew('run', verdict) === undefined;
+    let isSupported = whyTooNew('run', record) === undefined && whyTooNew('run', verdict) === undefined;
     eachLine(join(path, HISTORY_FILE), 0, (first) => {
-      isKnown &&= whyTooNew('history', JSON.parse(first)) === undefined;
+      isSupported &&= whyTooNew('history', JSON.parse(first)) === undefined;
       return 'enough';
     });
-    return isKnown ? record.fingerprint : undefined;
+    return isSupported ? record.fingerprint : undefined;
   } catch {
     return undefined;
   }

@@ -7,13 +7,13 @@ import { makeFolders } from './make-folders.ts';
 import { textIn } from './plain-file.ts';
 import { storing } from './store-error.ts';
 
-/** One fault site, as campaigns remember it. */
+/** A fault site's statistics, which persist across campaigns. */
 export interface StoredSite {
   /** The number of trials, by kind of fault. */
   readonly trials: Readonly<Record<string, number>>;
   /** The number of runs that have reached it. */
   readonly runs: number;
-  /** The number of campaigns since the last one that reached it. */
+  /** The number of consecutive campaigns that have not reached the site. */
   readonly idle: number;
 }
 
@@ -39,7 +39,7 @@ export class SiteFile {
   read(): Readonly<Record<string, StoredSite>> {
     const text = textIn(this.path);
     if (text === undefined) return {};
-    const data = parsed(text);
+    const data = parseJson(text);
     const sites = schema.safeParse(data).data?.sites;
     const problem =
       whyTooNew('campaign', data) ?? (sites === undefined ? 'it is not a table of fault sites' : undefined);
@@ -56,7 +56,7 @@ export class SiteFile {
   }
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text.replace(/^\uFEFF/, ''));
   } catch {

@@ -71,7 +71,7 @@ export class Store {
     this.unfinished = join(folder, 'unfinished');
   }
 
-  /** Value of `--store` in commands for this store; undefined for the default. */
+  /** The `--store` value for commands that use this store. Undefined for the default store. */
   get named(): string | undefined {
     return this.folder === DEFAULT_STORE ? undefined : this.folder;
   }
@@ -105,9 +105,9 @@ export class Store {
   ): string {
     const id = runId(outcome.spec) + (suffix === undefined ? '' : `-${suffix}`);
     return storing(this.folder, () => {
-      const kept = keepRun(this.runs, this.unfinished, id, { ...outcome, replay }, history);
-      writeLogs(this.folderOf(kept), logs);
-      return kept;
+      const storedId = keepRun(this.runs, this.unfinished, id, { ...outcome, replay }, history);
+      writeLogs(this.folderOf(storedId), logs);
+      return storedId;
     });
   }
 
@@ -134,10 +134,10 @@ export class Store {
     const record = manifestIn(folder);
     const report = join(folder, REPORT_FILE);
     const trail = trailIn(folder);
-    const isHere = resolve(dirname(folder)) === resolve(this.runs);
+    const isInStore = resolve(dirname(folder)) === resolve(this.runs);
     return {
       // A run outside this store is identified by its path alone.
-      ...(isHere ? { run: basename(folder), store: this.named } : { run: folder, store: undefined }),
+      ...(isInStore ? { run: basename(folder), store: this.named } : { run: folder, store: undefined }),
       folder,
       output: lastLogLines(folder),
       ...(hasFile(report) ? { report } : {}),
@@ -156,18 +156,21 @@ export class Store {
     const file = join(this.folder, 'index.jsonl');
     ensureFile(file);
     // Terminate a partial line left by a killed process or a full disk, so that it does not corrupt the next line.
-    storing(this.folder, () => appendFileSync(file, `${endsTorn(file) ? '\n' : ''}${text.join('')}`));
+    storing(this.folder, () =>
+      appendFileSync(file, `${hasPartialLastLine(file) ? '\n' : ''}${text.join('')}`),
+    );
   }
 
-  /** The folder of a run, by its id or its path. */
+  /** Returns the directory of a run, given its ID or path. Throws a `UsageError` if there is no such run. */
   find(run: string): string {
     for (const folder of [this.folderOf(run), run]) {
       if (hasFile(join(folder, SPEC_FILE))) return folder;
     }
     const ids = this.ids();
-    const has = ids.length === 0 ? 'no run is stored there' : `the newest are ${ids.slice(0, 3).join(', ')}`;
+    const available =
+      ids.length === 0 ? 'no run is stored there' : `the newest are ${ids.slice(0, 3).join(', ')}`;
     const hint = this.hintFor(run) ?? didYouMean(run, ids);
-    throw new UsageError(`no run ${inQuotes(run)} in ${this.runs}${hint}; ${has}`);
+    throw new UsageError(`no run ${inQuotes(run)} in ${this.runs}${hint}; ${available}`);
   }
 
   /** Returns a hint if the name belongs to a campaign or a file rather than a run. */
@@ -190,8 +193,8 @@ export class Store {
     if (!existsSync(this.runs)) return [];
     // Skip entries that were deleted meanwhile or are not directories.
     const ages = storing(this.folder, () => readdirSync(this.runs)).flatMap((id) => {
-      const found = statsAt(join(this.runs, id));
-      return found?.isDirectory() ? [{ id, age: found.mtimeMs }] : [];
+      const stats = statsAt(join(this.runs, id));
+      return stats?.isDirectory() ? [{ id, age: stats.mtimeMs }] : [];
     });
     return ages.sort((a, b) => b.age - a.age).map(({ id }) => id);
   }
@@ -203,7 +206,7 @@ function createGitIgnored(folder: string): void {
 }
 
 /** Whether a file ends with an unterminated line. */
-function endsTorn(file: string): boolean {
+function hasPartialLastLine(file: string): boolean {
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   if (size === 0) return false;
   const handle = openSync(file, 'r');

@@ -40,7 +40,7 @@ export async function runInThread<Message>(
     end ??= how;
     void thread.terminate();
   };
-  const fail = (why: string) => terminate({ how: 'died', error: new Error(why) });
+  const fail = (reason: string) => terminate({ how: 'died', error: new Error(reason) });
   const endWatch = watchThread(
     {
       number: () => begun[1]!,

@@ -11,13 +11,13 @@ const CUT_SHORT = 'the run was cut short, so nothing was checked';
  * user runs Momus with. Throws a `UsageError` if the run does not exist or cannot be read.
  */
 export async function storedRecord(store: Store, run: string, momus: string): Promise<RunRecord> {
-  const place = store.place(run);
-  const recorded = openRun(place.folder);
+  const location = store.place(run);
+  const recorded = openRun(location.folder);
   const { record: manifest, beyond, endedBy, output, verdicts, why } = recorded;
   const reason = recorded.reason ?? (recorded.valid === undefined ? CUT_SHORT : undefined);
   const history = await recorded.history();
   const { fingerprint, servers, programs, counts = activity(history) } = manifest ?? {};
-  const known = {
+  const fields = {
     spec: recorded.spec(),
     beyond,
     endedBy,
@@ -29,5 +29,5 @@ export async function storedRecord(store: Store, run: string, momus: string): Pr
     reason,
     why,
   };
-  return recordOf(known, judgedOf(verdicts, history), { momus, ...place });
+  return recordOf(fields, judgedOf(verdicts, history), { momus, ...location });
 }

@@ -24,12 +24,12 @@ export function followLostValue(verdicts: readonly Verdict[], history: History):
   const mayBeDestroyed = faultsOf(history).spans.some(({ kind }) => destroysData(kind));
   const lost = verdicts
     .map(({ anomalies: [first] }) => first && lostWriteOf(first, history))
-    .find((one) => one !== undefined && (one.isCertain || mayBeDestroyed));
+    .find((write) => write !== undefined && (write.isCertain || mayBeDestroyed));
   if (lost === undefined) return undefined;
-  const seen = new Observations();
+  const observations = new Observations();
   return {
     halt: { at: 0, module: FOLLOWER, task: lost satisfies FollowedValue },
-    onHappening: seen.listen,
-    trail: () => trailOf(lost, seen),
+    onHappening: observations.listen,
+    trail: () => trailOf(lost, observations),
   };
 }

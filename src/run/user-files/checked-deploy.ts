@@ -9,8 +9,8 @@ export function checkedDeploy(deploy: () => Deployment, where: string): Deployme
     deployment = deploy();
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    const { error: what, at } = thrownBy(error);
-    throw new UsageError(`${where}: deploy threw ${what}${at === undefined ? '' : ` at ${at}`}`, {
+    const { error: message, at } = thrownBy(error);
+    throw new UsageError(`${where}: deploy threw ${message}${at === undefined ? '' : ` at ${at}`}`, {
       cause: error,
     });
   }
@@ -24,13 +24,13 @@ function problemWith(deployment: unknown): string | undefined {
     return 'deploy returns a promise; it must return { program, client } synchronously';
   if (typeof deployment !== 'object' || deployment === null)
     return `deploy returns ${deployment === null ? 'null' : typeof deployment}, where { program, client } was expected`;
-  const given = deployment as Readonly<Record<string, unknown>>;
-  const isServers = 'processes' in given || 'newClient' in given;
-  const served = 'greetings' in given ? ['greetings', 'services'] : ['ready'];
-  const needed = isServers ? ['processes', ...served, 'newClient'] : ['program', 'client'];
-  const missing = needed.find((name) => typeof given[name] !== 'function');
+  const fields = deployment as Readonly<Record<string, unknown>>;
+  const isServers = 'processes' in fields || 'newClient' in fields;
+  const protocolFunctions = 'greetings' in fields ? ['greetings', 'services'] : ['ready'];
+  const needed = isServers ? ['processes', ...protocolFunctions, 'newClient'] : ['program', 'client'];
+  const missing = needed.find((name) => typeof fields[name] !== 'function');
   if (missing !== undefined) return `deploy returns no function "${missing}"; it needs ${needed.join(', ')}`;
-  if (!isServers && /^class\b/.test(Function.prototype.toString.call(given.program)))
+  if (!isServers && /^class\b/.test(Function.prototype.toString.call(fields.program)))
     return 'deploy returns a class as its program; write program: (context) => new MyProgram(context)';
   return undefined;
 }

@@ -12,11 +12,11 @@ import { stampOf } from './follow-imports.ts';
 /** Matches an import of `momus/test`, which marks a file of function tests. Such files load only inside the simulation. */
 const IMPORTS_TEST = /\b(from|import|require\()\s*(['"`])momus\/test\2/;
 
-/** The export of a system, which may import `momus/test` for its invariants. */
+/** Matches the export of a system. A system may import `momus/test` for its invariants without being a test file. */
 const EXPORTS_SYSTEM = /^export\s+(const\s+system\b|\{[^}]*\bsystem\s*[,}])/m;
 
-/** Caches the tests of each file by its version stamp, because every run needs them. */
-const known = new Map<string, { readonly stamp: string; readonly tests: FunctionTests }>();
+/** Caches the tests of each file until the file changes, because every run needs them. */
+const cache = new Map<string, { readonly stamp: string; readonly tests: FunctionTests }>();
 
 /** Starts the process that `declaredTests` will need for this file, if it needs one. */
 export function prepareFor(path: string): void {
@@ -33,21 +33,21 @@ export async function declaredTests(
 ): Promise<FunctionTests | undefined> {
   const file = resolve(path);
   const stamp = `${stampOf(file)} ${JSON.stringify(variables)}`;
-  const before = known.get(file);
-  if (before?.stamp === stamp) return before.tests;
+  const cached = cache.get(file);
+  if (cached?.stamp === stamp) return cached.tests;
   if (!hasFunctionTests(file)) return undefined;
   // A real-time-only test may import modules that the simulator cannot load.
   const tests = await declaredInWorker(file, variables).catch(async (error) => {
     if (error instanceof InvariantError) throw error;
-    const really = await declaredInRealTime(file).catch(() => []);
-    if (really.some(({ world }) => isReal(world))) return really;
+    const realTimeTests = await declaredInRealTime(file).catch(() => []);
+    if (realTimeTests.some(({ world }) => isReal(world))) return realTimeTests;
     throw error;
   });
   if (tests.length === 0)
     throw new UsageError(
       `${path}: declares no test; write test('what must hold', async ({ host }) => { ... })`,
     );
-  known.set(file, { stamp, tests: { file, tests } });
+  cache.set(file, { stamp, tests: { file, tests } });
   return { file, tests };
 }
 

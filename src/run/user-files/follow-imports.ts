@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
 import { statsAt } from '../../core/runtime/stats-at.ts';
 
-/** An imported user file, with a stamp of its version. */
+/** An imported user file. `stamp` identifies its version (see `stampOf`). */
 export interface Followed {
   readonly file: string;
   readonly stamp: string;
@@ -46,8 +46,8 @@ export function follow<R extends Resolved>(
 
 /** A string that changes whenever the file does. */
 export function stampOf(file: string): string {
-  const found = statsAt(file);
-  return found === undefined ? 'none' : `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
+  const stats = statsAt(file);
+  return stats === undefined ? 'none' : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
 }
 
 let port: MessagePort;

@@ -12,43 +12,49 @@ import { placeText, shownFile } from '../../core/text/place.ts';
 import { placeOf } from './place.ts';
 
 /**
- * The error for a user module that cannot be loaded, with its location: `register.ts:3:5: Unexpected "*"`. `needed`
- * lists the files that were being loaded, since Node does not name the file that has a syntax error.
+ * Builds the error for a user module that cannot be loaded, with its location: `register.ts:3:5: Unexpected "*"`.
+ * `loadedFiles` are searched for that location, since Node does not name the file that has a syntax error.
  */
 export async function importError(
   file: string,
   error: unknown,
-  needed: readonly string[],
+  loadedFiles: readonly string[],
 ): Promise<UsageError> {
   if (error instanceof UsageError) return error;
-  return new UsageError(await described(file, error, needed), { cause: error });
+  return new UsageError(await describeImportError(file, error, loadedFiles), { cause: error });
 }
 
-async function described(file: string, error: unknown, needed: readonly string[]): Promise<string> {
+async function describeImportError(
+  file: string,
+  error: unknown,
+  loadedFiles: readonly string[],
+): Promise<string> {
   if (!(error instanceof Error)) return `${shownFile(file)}: threw ${thrownBy(error).error}`;
   const missing = missingModule(error);
   if (missing !== undefined) return missing;
-  const marked =
-    markedPlace(error) ??
-    (error instanceof SyntaxError ? await syntaxPlace(error.message, needed) : undefined);
-  if (marked !== undefined) return `${marked}: ${await messageFor(error, file)}`;
+  const markedLocation =
+    compileErrorLocation(error) ??
+    (error instanceof SyntaxError ? await syntaxErrorLocation(error.message, loadedFiles) : undefined);
+  if (markedLocation !== undefined) return `${markedLocation}: ${await messageFor(error, file)}`;
   const frame = framesOf(error.stack ?? '', error.message).find(({ of }) => of === 'user');
-  const place =
+  const location =
     frame === undefined
-      ? importPlace(error.message, needed)
+      ? importLocation(error.message, loadedFiles)
       : placeText(frame.file, frame.line, frame.column);
-  return `${place ?? shownFile(file)}: ${thrownBy(error).error.replace(/ imported from \/.*$/, '')}`;
+  return `${location ?? shownFile(file)}: ${thrownBy(error).error.replace(/ imported from \/.*$/, '')}`;
 }
 
-/** The location of the import that a Node error refers to, by the file or package subpath in its message. */
-function importPlace(message: string, needed: readonly string[]): string | undefined {
-  const [, named] = /["'](?:file:|\.)[^"']*?([^/"']+)["']/.exec(message) ?? [];
-  if (named === undefined) return undefined;
-  return needed.map((file) => placeOf(file, specifierOf(named))).find((place) => place !== undefined);
+/** Finds the import statement that a Node error refers to, using the file or package subpath in the error's message. */
+function importLocation(message: string, loadedFiles: readonly string[]): string | undefined {
+  const [, importedName] = /["'](?:file:|\.)[^"']*?([^/"']+)["']/.exec(message) ?? [];
+  if (importedName === undefined) return undefined;
+  return loadedFiles
+    .map((file) => placeOf(file, specifierPattern(importedName)))
+    .find((location) => location !== undefined);
 }
 
 /** A pattern for imports whose path ends with this name. */
-function specifierOf(name: string): RegExp {
+function specifierPattern(name: string): RegExp {
   return new RegExp(`(?<=['"\`])([^'"\`\\n]*/)?${name.replace(/\W/g, '\\$&')}(?=['"\`/])`);
 }
 
@@ -61,15 +67,15 @@ function missingModule({ message }: Error): string | undefined {
   if (kind === undefined || name === undefined || importer === undefined) return undefined;
   const file = importer.startsWith('file:') ? fileURLToPath(importer) : importer;
   const escaped = basename(name).replace(/\W/g, '\\$&');
-  const place =
+  const location =
     placeOf(file, new RegExp(`(?<=['"\`])([^'"\`\\n]*/)?${escaped}(?=['"\`/])`)) ?? shownFile(file);
   if (kind === 'package' || !/^[./]|^[A-Za-z]:/.test(name))
-    return `${place}: can't find package "${name}"; npm install ${name}`;
+    return `${location}: can't find package "${name}"; npm install ${name}`;
   const path = name.startsWith('.') ? join(dirname(file), name) : name;
-  return `${place}: no file ${shownFile(path)}${nearest(path)}`;
+  return `${location}: no file ${shownFile(path)}${suggestFile(path)}`;
 }
 
-function nearest(path: string): string {
+function suggestFile(path: string): string {
   try {
     const files = readdirSync(dirname(path));
     const sameName = files.find((name) => basename(name, extname(name)) === basename(path, extname(path)));
@@ -80,14 +86,14 @@ function nearest(path: string): string {
 }
 
 /** The location of a compile error. esbuild puts it in the message; Node puts it above the stack, with a caret. */
-function markedPlace({ message, stack = '' }: Error): string | undefined {
+function compileErrorLocation({ message, stack = '' }: Error): string | undefined {
   const [, file, line, column] = /^(.+?):(\d+):(\d+): ERROR: /m.exec(message) ?? [];
   if (file !== undefined) return placeText(file, Number(line), Number(column) + 1);
   const [head = ''] = stack.split(/\n\S*Error\b/);
-  const [, marked, row] = /^((?:file:\/\/|\/|[A-Za-z]:).+?):(\d+)\n/.exec(`${head}\n`) ?? [];
-  if (marked === undefined) return undefined;
-  const [path = ''] = marked.split('?');
-  const caret = /^([ \t]*)\^/m.exec(head.slice(marked.length));
+  const [, markedFile, row] = /^((?:file:\/\/|\/|[A-Za-z]:).+?):(\d+)\n/.exec(`${head}\n`) ?? [];
+  if (markedFile === undefined) return undefined;
+  const [path = ''] = markedFile.split('?');
+  const caret = /^([ \t]*)\^/m.exec(head.slice(markedFile.length));
   return placeText(
     path.startsWith('file:') ? fileURLToPath(path) : path,
     Number(row),
@@ -99,16 +105,19 @@ function markedPlace({ message, stack = '' }: Error): string | undefined {
  * Locates a syntax error by running `node --check` on each file, last first. The message must match, because Node
  * checks TypeScript as JavaScript and may report a different error.
  */
-async function syntaxPlace(expectedMessage: string, files: readonly string[]): Promise<string | undefined> {
+async function syntaxErrorLocation(
+  expectedMessage: string,
+  files: readonly string[],
+): Promise<string | undefined> {
   for (const file of files.toReversed()) {
     try {
       await promisify(execFile)(process.execPath, ['--check', file]);
     } catch (error) {
       const { stderr = '' } = error as { readonly stderr?: string };
-      const place = stderr.includes(expectedMessage)
-        ? markedPlace({ name: '', message: '', stack: stderr })
+      const location = stderr.includes(expectedMessage)
+        ? compileErrorLocation({ name: '', message: '', stack: stderr })
         : undefined;
-      if (place !== undefined) return place;
+      if (location !== undefined) return location;
     }
   }
   return undefined;

@@ -11,10 +11,10 @@ const imported = new Map<string, Promise<object>>();
 /** The stamps of all user files that those modules loaded, to detect changes. */
 const stamps = new Map<string, string>();
 let version = 0;
-let following: Following | undefined;
+let updateStamps: UpdateStamps | undefined;
 
 /** Records the files that the hooks have reported in `stamps`. */
-type Following = () => void;
+type UpdateStamps = () => void;
 
 /**
  * Imports a user's module, once per thread. If the module or a file that it imports has changed since, as may happen in
@@ -24,21 +24,21 @@ type Following = () => void;
  */
 export async function importOwn(file: string): Promise<object> {
   const { href } = pathToFileURL(file);
-  following ??= followImports();
+  updateStamps ??= followImports();
   if (/\.[cm]?ts$/.test(file)) await runTypeScript(file);
-  if ([...stamps].some(([path, stamp]) => stampOf(path) !== stamp)) forget();
+  if ([...stamps].some(([path, stamp]) => stampOf(path) !== stamp)) invalidateModules();
   const exports = imported.get(file) ?? import(version === 0 ? href : `${href}?version=${version}`);
   imported.set(file, exports);
   try {
     return await settled(exports, file);
   } catch (error) {
-    following();
-    const needed = [...stamps.keys()];
-    // Node caches the failure, though a missing file may be there the next time.
-    forget();
-    throw await importError(file, error, needed);
+    updateStamps();
+    const loadedFiles = [...stamps.keys()];
+    // Invalidate the modules, because Node caches a failed import even if the missing file appears later.
+    invalidateModules();
+    throw await importError(file, error, loadedFiles);
   } finally {
-    following();
+    updateStamps();
   }
 }
 
@@ -47,7 +47,7 @@ export function importedFiles(): Iterable<string> {
   return stamps.keys();
 }
 
-function forget(): void {
+function invalidateModules(): void {
   version++;
   imported.clear();
   const { cache } = createRequire(import.meta.url);
@@ -56,14 +56,14 @@ function forget(): void {
 }
 
 /** Installs module hooks that report each user file before it is read. */
-function followImports(): Following {
+function followImports(): UpdateStamps {
   const note = ({ file, stamp }: Followed) => stamps.set(file, stamp);
   // Since Node 22.15, hooks can run in this thread; before that they run in a separate one.
   if ('registerHooks' in module) {
     (module as unknown as HooksInThread).registerHooks({
       resolve: (specifier, context, next) => follow(next(specifier, context), context, note),
     });
-    return noteRequired;
+    return stampRequiredFiles;
   }
   const { port1, port2 } = new MessageChannel();
   module.register(new URL('./follow-imports.js', import.meta.url), {
@@ -71,19 +71,23 @@ function followImports(): Following {
     transferList: [port2],
   });
   return () => {
-    for (let got = receiveMessageOnPort(port1); got !== undefined; got = receiveMessageOnPort(port1))
-      note(got.message as Followed);
-    noteRequired();
+    for (
+      let received = receiveMessageOnPort(port1);
+      received !== undefined;
+      received = receiveMessageOnPort(port1)
+    )
+      note(received.message as Followed);
+    stampRequiredFiles();
   };
 }
 
 /** Records the files that CommonJS modules loaded with `require`, which bypasses the hooks. */
-function noteRequired(): void {
+function stampRequiredFiles(): void {
   for (const file of Object.keys(createRequire(import.meta.url).cache))
     if (!stamps.has(file) && !file.includes('node_modules')) stamps.set(file, stampOf(file));
 }
 
-/** Not in the types of Node 20. */
+/** Declares `module.registerHooks`, which the Node 20 typings lack. */
 interface HooksInThread {
   registerHooks(hooks: {
     resolve(

@@ -44,67 +44,74 @@ export async function withOwnParts(
   if (!paths.some((path) => path !== undefined && isPath(path))) return registry;
   // A function test's workload is the test's name, even if that looks like a path.
   if (system !== undefined && Object.hasOwn(registry.functionTests, system)) return registry;
-  const served = system === undefined ? undefined : own(registry.systems, system);
+  const baseSystem = system === undefined ? undefined : own(registry.systems, system);
   guardThread();
-  let all = registry;
+  let extended = registry;
   for (const { name } of nemeses)
-    if (isPath(name)) all = { ...all, nemeses: { ...all.nemeses, [name]: await nemesisIn(name) } };
+    if (isPath(name))
+      extended = { ...extended, nemeses: { ...extended.nemeses, [name]: await nemesisIn(name) } };
   for (const name of checkers)
-    if (isPath(name)) all = { ...all, checkers: { ...all.checkers, [name]: await checkerIn(name) } };
-  if (workload === undefined || !isPath(workload)) return all;
-  const { like, ...given } = await workloadIn(workload);
-  const whole: Workload = {
+    if (isPath(name))
+      extended = { ...extended, checkers: { ...extended.checkers, [name]: await checkerIn(name) } };
+  if (workload === undefined || !isPath(workload)) return extended;
+  const { like, ...fields } = await workloadIn(workload);
+  const completeWorkload: Workload = {
     about: 'a workload of your own',
     parameters: {},
     finale: () => ({ next: () => 'done' }),
-    ...given,
-    generator: (options) => withPlaceOfErrors(workload, () => given.generator(options)),
+    ...fields,
+    generator: (options) => withErrorLocations(workload, () => fields.generator(options)),
     name: workload,
   };
   const systems =
-    served === undefined
-      ? all.systems
-      : { ...all.systems, [system!]: serving(served, workload, like ?? Object.keys(served.serves)[0]!) };
-  return { ...all, systems, workloads: { ...all.workloads, [workload]: whole } };
+    baseSystem === undefined
+      ? extended.systems
+      : {
+          ...extended.systems,
+          [system!]: withWorkload(baseSystem, workload, like ?? Object.keys(baseSystem.serves)[0]!),
+        };
+  return { ...extended, systems, workloads: { ...extended.workloads, [workload]: completeWorkload } };
 }
 
 /** Wraps a user's generator so that its exceptions become usage errors with their source location. */
-function withPlaceOfErrors(path: string, make: () => Generator): Generator {
-  const attempt = <T>(act: () => T): T => {
+function withErrorLocations(path: string, make: () => Generator): Generator {
+  const attempt = <T>(action: () => T): T => {
     try {
-      return act();
+      return action();
     } catch (error) {
       if (error instanceof UsageError) throw error;
-      const { error: what, at } = thrownBy(error);
-      throw new UsageError(`${path}: its generator threw ${what}${at === undefined ? '' : ` at ${at}`}`, {
+      const { error: message, at } = thrownBy(error);
+      throw new UsageError(`${path}: its generator threw ${message}${at === undefined ? '' : ` at ${at}`}`, {
         cause: error,
       });
     }
   };
-  const made = attempt(make);
+  const generator = attempt(make);
   return {
-    next: (context) => attempt(() => made.next(context)),
-    ...(made.observe && { observe: (event, context) => attempt(() => made.observe?.(event, context)) }),
+    next: (context) => attempt(() => generator.next(context)),
+    ...(generator.observe && {
+      observe: (event, context) => attempt(() => generator.observe?.(event, context)),
+    }),
   };
 }
 
 /** Extends a system to serve the workload at `path` in the same way as the built-in workload `like`. */
-function serving(system: System, path: string, like: string): System {
+function withWorkload(system: System, path: string, like: string): System {
   const functions = own(system.serves, like);
   if (functions === undefined)
     throw new UsageError(
       `${path}: workload.like: ${system.name} does not support ${like}${didYouMean(like, Object.keys(system.serves))}; ` +
         `it supports ${Object.keys(system.serves).join(', ')}`,
     );
-  const known = (workload: string) => (workload === path ? like : workload);
+  const builtInName = (workload: string) => (workload === path ? like : workload);
   const { promises } = system;
   return {
     ...system,
     serves: { ...system.serves, [path]: functions },
     ...(promises && {
-      promises: (parameters, workload) => promises.call(system, parameters, known(workload)),
+      promises: (parameters, workload) => promises.call(system, parameters, builtInName(workload)),
     }),
-    deploy: (options) => system.deploy({ ...options, workload: known(options.workload) }),
+    deploy: (options) => system.deploy({ ...options, workload: builtInName(options.workload) }),
   };
 }
 
@@ -126,9 +133,16 @@ async function checkerIn(path: string): Promise<() => Checker> {
   return () => checker as Checker;
 }
 
-function requireFunctions(path: string, what: string, exported: unknown, functions: readonly string[]): void {
-  const given = (exported ?? {}) as Readonly<Record<string, unknown>>;
-  const missing = functions.find((name) => typeof given[name] !== 'function');
+function requireFunctions(
+  path: string,
+  exportName: string,
+  exported: unknown,
+  functions: readonly string[],
+): void {
+  const fields = (exported ?? {}) as Readonly<Record<string, unknown>>;
+  const missing = functions.find((name) => typeof fields[name] !== 'function');
   if (missing !== undefined)
-    throw new UsageError(`${path}: ${what} has no function "${missing}"; it needs ${functions.join(', ')}`);
+    throw new UsageError(
+      `${path}: ${exportName} has no function "${missing}"; it needs ${functions.join(', ')}`,
+    );
 }

@@ -9,8 +9,8 @@ export function placeOf(file: string, pattern: RegExp): string | undefined {
 }
 
 /**
- * The location of a property of the exported `system`, or of its nearest enclosing property. This is a text search for
- * the names in `path`, since values may be computed anywhere.
+ * Returns the source location of a property of the exported `system`, or of the nearest enclosing property that is found.
+ * This is only a text search for the names in `path`, since the values may be computed anywhere.
  */
 export function placeInSystem(file: string, path: readonly string[]): string {
   const text = textOf(file);

@@ -29,17 +29,17 @@ async function registryWithSystem({ system, variables }: Named): Promise<TestReg
   if (tests !== undefined) return { ...BUILT_IN, functionTests: { [system]: tests } };
   guardThread();
   const exported = (await exportedBy(system)) as UserSystem;
-  let whole = checked.get(exported);
-  if (whole === undefined) {
+  let complete = validatedSystems.get(exported);
+  if (complete === undefined) {
     refuseMisshapen(exported, registry, (path) => placeInSystem(system, path));
-    whole = wholeSystem(exported, placeInSystem(system, ['deploy']));
-    checked.set(exported, whole);
+    complete = wholeSystem(exported, placeInSystem(system, ['deploy']));
+    validatedSystems.set(exported, complete);
   }
-  return { ...BUILT_IN, systems: { ...registry.systems, [system]: whole } };
+  return { ...BUILT_IN, systems: { ...registry.systems, [system]: complete } };
 }
 
 /** Caches validated user systems, because every run needs them. */
-const checked = new Map<unknown, System>();
+const validatedSystems = new Map<unknown, System>();
 
 /** The registry plus this system, under its own name. */
 export function withSystem(system: UserSystem): Registry {
@@ -49,16 +49,16 @@ export function withSystem(system: UserSystem): Registry {
 
 /** The registry plus every part that any of these tests gives as a path. */
 export async function registryWithAll(tests: readonly Named[]): Promise<TestRegistry> {
-  let all = BUILT_IN;
+  let merged = BUILT_IN;
   for (const test of tests) {
-    // A system may be extended by several workloads, one after another.
-    const known = test.system !== undefined && Object.hasOwn(all.systems, test.system);
-    const { systems, functionTests } = known ? all : await registryWithSystem(test);
-    const more = {
-      systems: { ...systems, ...all.systems },
-      functionTests: { ...functionTests, ...all.functionTests },
+    // Keep a system that is already loaded, because earlier tests may have extended it with their workloads.
+    const isLoaded = test.system !== undefined && Object.hasOwn(merged.systems, test.system);
+    const { systems, functionTests } = isLoaded ? merged : await registryWithSystem(test);
+    const additions = {
+      systems: { ...systems, ...merged.systems },
+      functionTests: { ...functionTests, ...merged.functionTests },
     };
-    all = await withOwnParts({ ...all, ...more }, test);
+    merged = await withOwnParts({ ...merged, ...additions }, test);
   }
-  return all;
+  return merged;
 }

@@ -15,7 +15,7 @@ const IDLE_CPU = 10_000;
  */
 export async function settled(exports: Promise<object>, file: string): Promise<object> {
   let giveUp = () => {};
-  const never = new Promise<never>((_, reject) => {
+  const stuck = new Promise<never>((_, reject) => {
     giveUp = () =>
       reject(
         new UsageError(
@@ -24,18 +24,18 @@ export async function settled(exports: Promise<object>, file: string): Promise<o
       );
   });
   // The timer must not keep the process alive, or `beforeExit` could not signal an empty event loop.
-  let before = process.cpuUsage();
-  let idle = 0;
+  let lastUsage = process.cpuUsage();
+  let idleChecks = 0;
   const checkIdle = () => {
-    const { user, system } = process.cpuUsage(before);
-    before = process.cpuUsage();
-    idle = user + system < IDLE_CPU ? idle + 1 : 0;
-    if (idle === IDLE_CHECKS) giveUp();
+    const { user, system } = process.cpuUsage(lastUsage);
+    lastUsage = process.cpuUsage();
+    idleChecks = user + system < IDLE_CPU ? idleChecks + 1 : 0;
+    if (idleChecks === IDLE_CHECKS) giveUp();
   };
   const timer = setInterval(checkIdle, CHECK_INTERVAL).unref();
   process.once('beforeExit', giveUp);
   try {
-    return await Promise.race([exports, never]);
+    return await Promise.race([exports, stuck]);
   } finally {
     clearInterval(timer);
     process.off('beforeExit', giveUp);

@@ -9,7 +9,7 @@ import { LIVENESS } from '../../core/world/liveness.ts';
 import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../core/world/system-model.ts';
 import { WORLD_KINDS } from '../../core/world/world.ts';
 
-const texts = z.array(z.string('expected a string'), 'expected a list of strings');
+const stringList = z.array(z.string('expected a string'), 'expected a list of strings');
 const time = z.number('expected a time in ns').nonnegative('expected a time in ns');
 
 const livenessGuarantee = z.union(
@@ -29,7 +29,7 @@ const parameter = z.object(
   {
     type: oneOf(['duration', 'integer', 'number', 'probability', 'boolean', 'text', 'choice', 'choices']),
     default: z.union(
-      [z.number(), z.boolean(), z.string(), texts],
+      [z.number(), z.boolean(), z.string(), stringList],
       'expected a number, a string, true, false or a list of strings',
     ),
   },
@@ -40,7 +40,7 @@ const bug = z.object(
   {
     about: z.string('expected a string'),
     workload: z.string('expected the name of a workload'),
-    nemeses: texts,
+    nemeses: stringList,
   },
   'expected { about, workload, nemeses }',
 );
@@ -71,7 +71,7 @@ const SHAPE = {
   serves: z
     .record(
       z.string(),
-      texts,
+      stringList,
       'expected workloads with their functions, as in { register: ["read", "write"] }',
     )
     .refine((served) => Object.keys(served).length > 0, 'expected at least one workload'),
@@ -95,18 +95,18 @@ export type Locate = (path: readonly string[]) => string;
 
 /** Validates a system. Throws a `UsageError` with one line per problem, each starting with its source location. */
 export function refuseMisshapen(system: unknown, registry: Registry, locate: Locate): void {
-  const parsed = read(system, locate);
+  const parsed = parseSystem(system, locate);
   const lines = parsed.success
-    ? unknownWork(parsed.data.serves, registry, locate)
+    ? unknownWorkloadErrors(parsed.data.serves, registry, locate)
     : parsed.error.issues.map(({ path, message }) => {
         const missing = valueAt(system, path) === undefined ? ' is missing' : '';
         return `${locate(wordsOf(system, path))}: ${['system', ...path].join('.')}${missing}: ${message}`;
       });
-  lines.push(...mistyped(system, locate));
+  lines.push(...misspellingErrors(system, locate));
   if (lines.length > 0) throw new UsageError(lines);
 }
 
-function read(system: unknown, locate: Locate) {
+function parseSystem(system: unknown, locate: Locate) {
   try {
     return z.object(SHAPE, 'expected { name, about, assumes, ... }').safeParse(system);
   } catch (error) {
@@ -115,34 +115,37 @@ function read(system: unknown, locate: Locate) {
   }
 }
 
-/** Errors for workloads that don't exist, and for functions that no client ever calls. */
-function unknownWork(
+/** Returns errors for unknown workloads in `serves`, and for functions that the workload never invokes. */
+function unknownWorkloadErrors(
   serves: Readonly<Record<string, readonly string[]>>,
   { systems, workloads }: Registry,
   locate: Locate,
 ): string[] {
   return Object.entries(serves).flatMap(([workload, functions]) => {
     if (!Object.hasOwn(workloads, workload))
-      return `${locate(['serves', workload])}: unknown workload ${choice(workload, Object.keys(workloads))}`;
-    // The functions of a workload are those that built-in systems serve in it.
-    const known = new Set(Object.values(systems).flatMap(({ serves }) => serves[workload] ?? []));
+      return `${locate(['serves', workload])}: unknown workload ${withSuggestions(workload, Object.keys(workloads))}`;
+    // A workload's valid functions are taken from the built-in systems that serve it.
+    const validNames = new Set(Object.values(systems).flatMap(({ serves }) => serves[workload] ?? []));
     return functions
-      .filter((f) => !known.has(f))
-      .map((f) => `${locate(['serves', workload, f])}: workload ${workload} has no ${choice(f, [...known])}`);
+      .filter((f) => !validNames.has(f))
+      .map(
+        (f) =>
+          `${locate(['serves', workload, f])}: workload ${workload} has no ${withSuggestions(f, [...validNames])}`,
+      );
   });
 }
 
-function choice(typed: string, known: readonly string[]): string {
-  return `"${typed}"${didYouMean(typed, known)}; choose from ${known.join(', ')}`;
+function withSuggestions(typed: string, validNames: readonly string[]): string {
+  return `"${typed}"${didYouMean(typed, validNames)}; choose from ${validNames.join(', ')}`;
 }
 
 /** Errors for unknown properties that look like misspellings of known ones. */
-function mistyped(system: unknown, locate: Locate): string[] {
+function misspellingErrors(system: unknown, locate: Locate): string[] {
   if (typeof system !== 'object' || system === null) return [];
-  const known = [...Object.keys(SHAPE), ...DOCUMENTATION_FIELDS];
+  const validNames = [...Object.keys(SHAPE), ...DOCUMENTATION_FIELDS];
   return Object.keys(system).flatMap((name) => {
-    const meant = known.includes(name) || name.length < 4 ? '' : didYouMean(name, known);
-    return meant === '' ? [] : `${locate([name])}: a system has no "${name}"${meant}`;
+    const suggestion = validNames.includes(name) || name.length < 4 ? '' : didYouMean(name, validNames);
+    return suggestion === '' ? [] : `${locate([name])}: a system has no "${name}"${suggestion}`;
   });
 }
 

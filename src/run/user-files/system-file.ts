@@ -28,20 +28,25 @@ const DEFAULTS = {
 
 /** Fills in defaults for a user system's optional fields. `where` is the prefix for errors from its `deploy`. */
 export function wholeSystem(system: UserSystem, where = system.name): System {
-  const given = Object.fromEntries(Object.entries(system).filter(([, value]) => value !== undefined));
-  const whole = { ...DEFAULTS, ...(given as unknown as UserSystem) };
-  const checked = (options: DeployOptions) => checkedDeploy(() => system.deploy(options), where);
-  const parameters: AnyParameterValues = readParameters(whole.parameters, {}, whole.name);
-  const workload = Object.keys(whole.serves)[0] ?? '';
-  const usual = deploy({ ...whole, deploy: checked }, { workload, bugs: new Set(), parameters });
-  // Programs that are found by name can come from another installation.
+  const definedFields = Object.fromEntries(Object.entries(system).filter(([, value]) => value !== undefined));
+  const withDefaults = { ...DEFAULTS, ...(definedFields as unknown as UserSystem) };
+  const safeDeploy = (options: DeployOptions) => checkedDeploy(() => system.deploy(options), where);
+  const parameters: AnyParameterValues = readParameters(withDefaults.parameters, {}, withDefaults.name);
+  const workload = Object.keys(withDefaults.serves)[0] ?? '';
+  const defaultDeployment = deploy(
+    { ...withDefaults, deploy: safeDeploy },
+    { workload, bugs: new Set(), parameters },
+  );
+  // Add a `version` parameter if any program is looked up by name, because it could then come from another installation.
   const hasVersions =
-    usual.kind === 'servers' && usual.deployment.requires?.some(({ binary }) => !binary.startsWith('/'));
-  const version = hasVersions && !('version' in whole.parameters) && { version: SERVER_PARAMETERS.version };
+    defaultDeployment.kind === 'servers' &&
+    defaultDeployment.deployment.requires?.some(({ binary }) => !binary.startsWith('/'));
+  const version = hasVersions &&
+    !('version' in withDefaults.parameters) && { version: SERVER_PARAMETERS.version };
   return {
-    worlds: worldsFor(usual),
-    ...whole,
-    parameters: { ...whole.parameters, ...version },
-    deploy: checked,
+    worlds: worldsFor(defaultDeployment),
+    ...withDefaults,
+    parameters: { ...withDefaults.parameters, ...version },
+    deploy: safeDeploy,
   };
 }

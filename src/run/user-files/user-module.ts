@@ -13,16 +13,16 @@ export function isPath(system: string): boolean {
 /** Imports a user module and returns one export, unvalidated. Throws a `UsageError` if it is missing. */
 export async function exportedBy(
   path: string,
-  what: 'system' | 'workload' | 'nemesis' | 'checker' = 'system',
+  exportName: 'system' | 'workload' | 'nemesis' | 'checker' = 'system',
 ): Promise<unknown> {
-  const exports: Readonly<Record<string, unknown>> = { ...(await importOwn(moduleAt(path, what))) };
-  if (what in exports) return exports[what];
+  const exports: Readonly<Record<string, unknown>> = { ...(await importOwn(moduleAt(path, exportName))) };
+  if (exportName in exports) return exports[exportName];
   // Node may expose a CommonJS module's exports only as properties of the default export.
-  const whole = exports.default;
-  if (typeof whole === 'object' && whole !== null && what in whole)
-    return (whole as Readonly<Record<string, unknown>>)[what];
-  const example = `write export const ${what} = { ... }, or exports.${what} = { ... } in CommonJS`;
-  throw new UsageError(`${path}: exports ${namesIn(exports)}, but no "${what}"; ${example}`);
+  const defaultExport = exports.default;
+  if (typeof defaultExport === 'object' && defaultExport !== null && exportName in defaultExport)
+    return (defaultExport as Readonly<Record<string, unknown>>)[exportName];
+  const example = `write export const ${exportName} = { ... }, or exports.${exportName} = { ... } in CommonJS`;
+  throw new UsageError(`${path}: exports ${namesIn(exports)}, but no "${exportName}"; ${example}`);
 }
 
 function namesIn(exports: Readonly<Record<string, unknown>>): string {
@@ -31,14 +31,14 @@ function namesIn(exports: Readonly<Record<string, unknown>>): string {
 }
 
 /** Resolves a path to an importable module. Throws a `UsageError` for anything else. */
-function moduleAt(path: string, what: string): string {
+function moduleAt(path: string, exportName: string): string {
   const file = resolve(path);
-  const found = statsAt(file);
-  if (found === undefined)
-    throw new UsageError(`${path}: no such file; name a module that exports a ${what}`);
-  if (!found.isFile() || !MODULE.test(file))
+  const stats = statsAt(file);
+  if (stats === undefined)
+    throw new UsageError(`${path}: no such file; name a module that exports a ${exportName}`);
+  if (!stats.isFile() || !MODULE.test(file))
     throw new UsageError(
-      `${path}: ${found.isDirectory() ? 'is a directory' : 'not JavaScript or TypeScript'}; name a module that exports a ${what}`,
+      `${path}: ${stats.isDirectory() ? 'is a directory' : 'not JavaScript or TypeScript'}; name a module that exports a ${exportName}`,
     );
   return file;
 }

@@ -12,9 +12,9 @@ import { isShown, type Violation } from './violation.ts';
 export class Branches {
   /** The number of branches started. */
   count = 0;
-  /** The number of those that had faults removed. */
+  /** The number of started branches that had faults removed. */
   removals = 0;
-  /** Cost of a branch, in runs. */
+  /** The cost of one branch, as a fraction of a whole run. */
   readonly cost: number;
   private readonly spec: TestSpec;
   private readonly violation: Violation;
@@ -34,7 +34,7 @@ export class Branches {
     return Promise.all(moments.map((at) => this.shows({ ...this.spec, branch: { at, seed: ++this.count } })));
   }
 
-  /** Like `fail`, but for one run with these faults instead of the original ones. Also undefined if the budget is spent. */
+  /** Like `fail`, but for one run that uses `faults` instead of the original faults. Also returns undefined if the budget is spent. */
   async failWith(faults: readonly ScriptedFault[], at?: Nanos): Promise<boolean | undefined> {
     if (this.budget?.left === 0) return undefined;
     this.removals++;
@@ -55,7 +55,7 @@ export class Branches {
     // Only failed runs return a history.
     if (history === undefined) return false;
     if (isShown(this.violation, result.outcome.verdicts, historyOf({ history }))) return true;
-    // Fail-fast may have ended the branch at another anomaly, or before later events settled this one's kind.
+    // Retry without fail-fast, which may have ended the branch at another anomaly, or before this anomaly's kind was certain.
     return spec.failFast && spec.world === 'virtual' ? this.shows({ ...spec, failFast: false }) : false;
   }
 }

@@ -47,12 +47,12 @@ export async function findCause(
   const removal = new FaultRemoval(scriptedFaults(outcome, history), violation.shown, (faults, at) =>
     branches.failWith(faults, at),
   );
-  const test = async (suspect: CauseOptions['culprit']) => {
-    const number = suspect === undefined ? -1 : removal.find(suspect.kind, suspect.time);
-    return number < 0 ? undefined : removal.test(number);
+  const testSuspect = async (suspect: CauseOptions['culprit']) => {
+    const index = suspect === undefined ? -1 : removal.find(suspect.kind, suspect.time);
+    return index < 0 ? undefined : removal.test(index);
   };
   const { checker, kind, complete, shown } = violation;
-  const named = ({ fault: { at, after: _, ...fault }, removal }: ConfirmedFault): Inevitability => ({
+  const resultFor = ({ fault: { at, after: _, ...fault }, removal }: ConfirmedFault): Inevitability => ({
     answer: 'moment',
     violation: { checker, kind, complete, time: shown },
     event: turnOf(fault as Fault, at, turns),
@@ -67,32 +67,36 @@ export async function findCause(
 
   const [likeliest] = relevantFaults(violation.anomaly, history, faultsOf(history).spans).spans;
   const isLoss = likeliest !== undefined && destroysData(likeliest.kind) && isCertainLoss(violation, history);
-  const dataLossResult = await test(
+  const dataLossResult = await testSuspect(
     culprit ?? (isLoss ? { kind: likeliest.kind, time: likeliest.begin } : undefined),
   );
-  if (typeof dataLossResult === 'object') return named(dataLossResult);
+  if (typeof dataLossResult === 'object') return resultFor(dataLossResult);
 
-  const found = await findTurn(outcome.spec, violation, turns, branches);
-  const { answer, event } = found;
+  const bisection = await findTurn(outcome.spec, violation, turns, branches);
+  const { answer, event } = bisection;
   const turnResult =
-    answer === 'moment' && event?.kind ? await test({ kind: event.kind, time: event.time }) : undefined;
-  if (typeof turnResult === 'object') return { ...found, removal: turnResult.removal, runs: branches.count };
-  // A message points to a race, which removing faults cannot explain better. In a function test it usually just shifts a fault.
+    answer === 'moment' && event?.kind
+      ? await testSuspect({ kind: event.kind, time: event.time })
+      : undefined;
+  if (typeof turnResult === 'object')
+    return { ...bisection, removal: turnResult.removal, runs: branches.count };
+  // A turn at a message indicates a race, which removing faults cannot explain better. In a function test, however, a
+  // message usually just shifts a fault, so continue with fault removal there.
   const isSettled =
     answer === 'moment' &&
     turnResult !== 'refuted' &&
     (event?.what === 'fault' || !isFunctionTest(outcome.spec));
-  if (isSettled) return { ...found, runs: branches.count };
+  if (isSettled) return { ...bisection, runs: branches.count };
 
-  const other = removal.faults.length === 0 ? undefined : await removal.search();
-  if (other !== undefined) return { ...named(other), shares: found.shares };
+  const confirmed = removal.faults.length === 0 ? undefined : await removal.search();
+  if (confirmed !== undefined) return { ...resultFor(confirmed), shares: bisection.shares };
   const isInjectedByTest = likeliest !== undefined && removal.find(likeliest.kind, likeliest.begin) < 0;
   const injectedByTest =
     isInjectedByTest && isFunctionTest(outcome.spec)
       ? ({ kind: likeliest.kind, ...(history.value(likeliest.from) as object) } as Fault)
       : undefined;
   return {
-    ...found,
+    ...bisection,
     ...(turnResult === 'refuted' && { answer: 'unclear' }),
     ...(removal.faults.length > 0 && (await removal.failsWith(0)) && { needsNoFault: true }),
     ...(injectedByTest && { ownFault: turnOf(injectedByTest, likeliest!.begin, turns) }),
@@ -104,7 +108,7 @@ function isCertainLoss({ anomaly }: Violation, history: History): boolean {
   return lostWriteOf(anomaly, history)?.isCertain === true;
 }
 
-/** The faults and repairs that a script can replace. Those that a function test injects by its own code are not among them. */
+/** Returns the faults and repairs that a script can replace. This excludes faults that a function test injects by its own code. */
 function scriptedFaults(
   { spec, faults = [] }: FailedRun['outcome'],
   history: History,

@@ -10,7 +10,7 @@ export function refuseMissingModule({ verdicts }: Pick<Outcome, 'verdicts'>): vo
   if (!anomalies.every(({ kind }) => isError(kind))) return;
   const name = anomalies
     .map(({ message, error = message }) => MISSING.exec(error)?.[1])
-    .find((one) => one !== undefined);
+    .find((match) => match !== undefined);
   if (name === undefined) return;
   throw new UsageError(
     `the run failed because "${name}" is missing, which does not depend on the seed: install or add it, and test again`,

@@ -5,8 +5,8 @@ import type { ScriptedFault } from '../../core/spec/script.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 
 /**
- * Runs the test with only these faults, under its own seed or with other randomness from `branchAt` on. Resolves to whether the violation
- * shows, or to undefined if the run has no result.
+ * Runs the test with only these faults. If `branchAt` is given, the randomness differs from that time on. Resolves to
+ * whether the violation occurs, or to undefined if the run has no result.
  */
 export type Trial = (faults: readonly ScriptedFault[], branchAt?: Nanos) => Promise<boolean | undefined>;
 
@@ -44,27 +44,30 @@ export class FaultRemoval {
   /** Whether the violation shows with only the first `count` faults. */
   failsWith(count: number): Promise<boolean | undefined> {
     if (!this.prefixes.has(count))
-      this.prefixes.set(count, this.trial(this.only(this.faults.slice(0, count))));
+      this.prefixes.set(count, this.trial(this.scriptWith(this.faults.slice(0, count))));
     return this.prefixes.get(count)!;
   }
 
   /** Tests a suspect by removing it. Returns `refuted` if the violation shows without it, and undefined if inconclusive. */
   async test(suspect: number): Promise<ConfirmedFault | 'refuted' | undefined> {
     const fault = this.faults[suspect]!;
-    const [withIt, withoutIt] = await Promise.all([this.failsWith(suspect + 1), this.failsWith(suspect)]);
-    if (withoutIt !== false) return withoutIt && 'refuted';
+    const [withSuspect, withoutSuspect] = await Promise.all([
+      this.failsWith(suspect + 1),
+      this.failsWith(suspect),
+    ]);
+    if (withoutSuspect !== false) return withoutSuspect && 'refuted';
     const removal = { with: rateOf([true]), without: rateOf([false]) };
-    if (withIt !== false) return withIt && { fault, removal };
+    if (withSuspect !== false) return withSuspect && { fault, removal };
     // The violation also needs later faults.
-    const others = this.only(this.faults.toSpliced(suspect, 1));
+    const others = this.scriptWith(this.faults.toSpliced(suspect, 1));
     const [withAll, withOthers] = await Promise.all([this.failsWith(this.faults.length), this.trial(others)]);
     if (withOthers !== false) return withOthers && 'refuted';
     return withAll ? { fault, removal: { ...removal, needsLater: true } } : undefined;
   }
 
   /**
-   * Bisects the faults for the first one with which the violation shows. Any fault changes the timing of all that follows, so the result counts
-   * only if it also holds with other randomness.
+   * Bisects the fault list for the shortest prefix that causes the violation, and blames its last fault. Any fault changes
+   * the timing of later events, so the result counts only if it also holds with different randomness.
    */
   async search(): Promise<ConfirmedFault | undefined> {
     if ((await this.failsWith(0)) !== false) return undefined;
@@ -82,16 +85,16 @@ export class FaultRemoval {
     const repeat = (count: number) =>
       Promise.all(
         Array.from({ length: REPEATS }, () =>
-          this.trial(this.only(this.faults.slice(0, count)), fault.at + 1),
+          this.trial(this.scriptWith(this.faults.slice(0, count)), fault.at + 1),
         ),
       );
-    const [withIt, withoutIt] = await Promise.all([repeat(fails), repeat(passes)]);
-    const removal = { with: rateOf([true, ...withIt]), without: rateOf([false, ...withoutIt]) };
+    const [withSuspect, withoutSuspect] = await Promise.all([repeat(fails), repeat(passes)]);
+    const removal = { with: rateOf([true, ...withSuspect]), without: rateOf([false, ...withoutSuspect]) };
     const isClear = removal.without.failed === 0 && 2 * removal.with.failed > removal.with.runs;
     return isClear ? { fault, removal } : undefined;
   }
 
-  private only(kept: readonly ScriptedFault[]): ScriptedFault[] {
+  private scriptWith(kept: readonly ScriptedFault[]): ScriptedFault[] {
     return this.script.filter((fault) => isRepair(fault) || kept.includes(fault));
   }
 }
@@ -101,6 +104,6 @@ function isRepair({ kind }: ScriptedFault): boolean {
 }
 
 function rateOf(results: readonly (boolean | undefined)[]): FailureRate {
-  const known = results.filter((result) => result !== undefined);
-  return { failed: known.filter(Boolean).length, runs: known.length };
+  const conclusive = results.filter((result) => result !== undefined);
+  return { failed: conclusive.filter(Boolean).length, runs: conclusive.length };
 }

@@ -29,7 +29,10 @@ export interface Replay extends FailedRun {
   readonly isFromSnapshot?: boolean | undefined;
 }
 
-/** Replays a run and collects its turns. For a stored failure, whose history can verify the replay, it also takes snapshots. */
+/**
+ * Replays a run and collects its turns (see `Turns`). For a stored failure it also takes snapshots, since the stored history
+ * can verify that they did not change the run.
+ */
 export async function replay(resolved: ResolvedSpec, recorded: RecordedRun | undefined): Promise<Replay> {
   const stored = await recorded?.history();
   const attempt = async (snapshots?: PerformListeners['snapshots']): Promise<Replay> => {
@@ -49,8 +52,8 @@ export async function replay(resolved: ResolvedSpec, recorded: RecordedRun | und
   const partial = await replayUntilViolation(resolved, recorded, stored!);
   if (typeof partial === 'object') return partial;
   const first = await attempt({ at: likelyBranchPoints(violationOf(recorded.verdicts, stored!), stored!) });
-  const whole = first.repeats || !first.isFromSnapshot ? first : await attempt();
-  return { ...whole, needsWholeRun: partial === 'differs' };
+  const verified = first.repeats || !first.isFromSnapshot ? first : await attempt();
+  return { ...verified, needsWholeRun: partial === 'differs' };
 }
 
 /**
@@ -72,16 +75,16 @@ async function replayUntilViolation(
   const ready = spec.script?.operations === undefined ? history.time[history.type.indexOf(INVOKE)] : 0;
   const trial = trialSpecOf({ outcome, history, readyAt: ready }, violation);
   if (trial.cost === 1) return undefined;
-  const short = { ...resolved, spec: trial.spec };
+  const shortened = { ...resolved, spec: trial.spec };
   const turns = new Turns();
-  const performed = await performTest(short, {
+  const performed = await performTest(shortened, {
     onHappening: turns.listen,
     onRestart: () => turns.clear(),
     states: true,
     snapshots: { at: likelyBranchPoints(violation, history) },
   });
   if (differenceBefore(violation.shown, history, performed.history) !== undefined) return 'differs';
-  if (!isShown(violation, judge(short, performed).verdicts, performed.history)) return 'differs';
+  if (!isShown(violation, judge(shortened, performed).verdicts, performed.history)) return 'differs';
   const { readyAt, isFromSnapshot } = performed;
   return { outcome, history, readyAt, turns, trail: () => undefined, repeats: true, isFromSnapshot };
 }

@@ -13,8 +13,8 @@ import type { Violation } from './violation.ts';
 const BATCH_SIZE = 4;
 /** Branches needed on each side of the likeliest moment. */
 const SAMPLES_PER_SIDE = 6;
-/** Replaces both numbers above for traced programs, whose runs are slow. */
-const FEW = 2;
+/** Replaces `BATCH_SIZE` and `SAMPLES_PER_SIDE` for traced programs, whose runs are slow. */
+const TRACED_BATCH_SIZE = 2;
 /** Once a moment has this probability, the search samples both sides of it. */
 const LIKELY = 0.6;
 /** Once a moment has this probability, it is the answer. */
@@ -31,7 +31,7 @@ const MAX_COST = 26;
 const MAX_COST_TRACED = 8;
 
 /** The number of runs to reserve in the budget for removing faults. */
-const RESERVED = 4;
+const RESERVED_RUNS = 4;
 
 /** Finds the moment after which a run's violation was inevitable, by noisy bisection over branches (see `Suspicion`). */
 export async function findTurn(
@@ -52,28 +52,31 @@ export async function findTurn(
   const last = candidates.length === 0 ? 0 : violation.shown;
   /** The start time of branch number `branch`, which keeps the first `branch` candidates. */
   const momentOf = (branch: number): Nanos => candidates[branch - 1]?.happening.time ?? last;
-  const at = (branch: number) => results.get(branch) ?? { failed: 0, runs: 0 };
+  const rateAt = (branch: number) => results.get(branch) ?? { failed: 0, runs: 0 };
 
   const isTraced = tracesPrograms(spec);
   const maxCost = isTraced ? MAX_COST_TRACED : MAX_COST;
-  const atOnce = isTraced ? FEW : BATCH_SIZE;
+  const atOnce = isTraced ? TRACED_BATCH_SIZE : BATCH_SIZE;
   while ((branches.count - branches.removals + atOnce) * branches.cost <= maxCost) {
-    const points = nextPoints(suspicion, at, { atOnce, enough: isTraced ? FEW : SAMPLES_PER_SIDE });
+    const points = nextPoints(suspicion, rateAt, {
+      atOnce,
+      enough: isTraced ? TRACED_BATCH_SIZE : SAMPLES_PER_SIDE,
+    });
     if (points.length === 0) break;
     const failed = await branches.fail(points.map(momentOf));
-    if (failed.every((one) => one === undefined)) break;
+    if (failed.every((value) => value === undefined)) break;
     for (const [i, branch] of points.entries()) {
       const hasFailed = failed[i];
       if (hasFailed === undefined) continue;
-      results.set(branch, sumRates([at(branch), { failed: Number(hasFailed), runs: 1 }]));
+      results.set(branch, sumRates([rateAt(branch), { failed: Number(hasFailed), runs: 1 }]));
       suspicion.learn(branch, hasFailed);
     }
-    if (!branches.affords(atOnce + RESERVED)) break;
+    if (!branches.affords(atOnce + RESERVED_RUNS)) break;
   }
 
   const probabilities = suspicion.probabilities();
   const turn = argmax(probabilities);
-  const before = at(turn);
+  const before = rateAt(turn);
   const after = sumRates([...results].filter(([branch]) => branch > turn).map(([, rate]) => rate));
   const shares = [...results].map(([branch, rate]): Share => ({ at: momentOf(branch), ...rate }));
   const happening = candidates[turn - 1]?.happening;
@@ -104,7 +107,7 @@ export async function findTurn(
 /** The next branch points: both sides of the likeliest moment, or the most informative ones. Empty when the search is done. */
 function nextPoints(
   suspicion: Suspicion,
-  at: (branch: number) => FailureRate,
+  rateAt: (branch: number) => FailureRate,
   { atOnce, enough }: { readonly atOnce: number; readonly enough: number },
 ): number[] {
   const probabilities = suspicion.probabilities();
@@ -112,7 +115,7 @@ function nextPoints(
   if (probabilities[turn]! < LIKELY) return suspicion.ask(atOnce);
   const sides = turn === 0 ? [1] : [turn, turn + 1];
   const missing = sides.flatMap((branch) =>
-    Array.from({ length: Math.max(0, enough - at(branch).runs) }, (_, i) => ({ branch, i })),
+    Array.from({ length: Math.max(0, enough - rateAt(branch).runs) }, (_, i) => ({ branch, i })),
   );
   if (missing.length > 0)
     return missing
@@ -145,9 +148,9 @@ function argmax(values: readonly number[]): number {
 /** The indexes that bound the central 90% of the probability. */
 function credibleInterval(probabilities: readonly number[]): [number, number] {
   let sum = 0;
-  const sums = probabilities.map((one) => {
-    sum += one;
+  const sums = probabilities.map((value) => {
+    sum += value;
     return sum;
   });
-  return [sums.findIndex((one) => one > 0.05), sums.findIndex((one) => one >= 0.95)];
+  return [sums.findIndex((value) => value > 0.05), sums.findIndex((value) => value >= 0.95)];
 }

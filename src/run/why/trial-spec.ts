@@ -23,7 +23,10 @@ export interface FailedRun {
   readonly needsWholeRun?: boolean | undefined;
 }
 
-/** Shortens a test to the time by which a branch must have shown the violation, unless that needs the final reads. */
+/**
+ * Shortens a test so that branches end soon after the time of the violation. The test stays whole if the violation needs the
+ * final reads.
+ */
 export function trialSpecOf(run: FailedRun, violation: Violation): TrialSpec {
   const { spec } = run.outcome;
   if (isFunctionTest(spec) || run.needsWholeRun) return { spec, cost: 1 };

@@ -25,7 +25,7 @@ export const ALWAYS = 0.1;
 
 /** Collects a run's turns (the moments with a random fault or message), its leaders and its clock corrections. */
 export class Turns {
-  private readonly moments = new Map<Nanos, { readonly happening: Happening; readonly of: Class }>();
+  private readonly moments = new Map<Nanos, { readonly happening: Happening; readonly eventClass: Class }>();
   private readonly leaderChanges: { readonly time: Nanos; readonly node: string; readonly leads: boolean }[] =
     [];
   /** Clock corrections. One without a node applies to all clocks. */
@@ -41,11 +41,11 @@ export class Turns {
     if (happening.what === 'healed') this.corrections.push({ time: happening.time });
     if (happening.what === 'fault' && happening.fault.kind === 'clock/reset')
       this.corrections.push({ time: happening.time, node: happening.fault.node });
-    const of = classOf(happening);
-    if (of === undefined) return;
-    const known = this.moments.get(happening.time);
-    if (known === undefined || CLASSES.indexOf(of) < CLASSES.indexOf(known.of))
-      this.moments.set(happening.time, { happening, of });
+    const eventClass = classOf(happening);
+    if (eventClass === undefined) return;
+    const existing = this.moments.get(happening.time);
+    if (existing === undefined || CLASSES.indexOf(eventClass) < CLASSES.indexOf(existing.eventClass))
+      this.moments.set(happening.time, { happening, eventClass });
   };
 
   /** Discards everything, when the run restarts. */
@@ -64,20 +64,21 @@ export class Turns {
     const ranks = new Map<Class, number>();
     const weights = new Map<Nanos, number>();
     const distance = ({ happening }: { readonly happening: Happening }) => Math.abs(happening.time - near);
-    for (const { happening, of } of [...all].sort((a, b) => distance(a) - distance(b))) {
-      const rank = (ranks.get(of) ?? 0) + 1;
-      ranks.set(of, rank);
-      weights.set(happening.time, WEIGHTS[of] / rank);
+    for (const { happening, eventClass } of [...all].sort((a, b) => distance(a) - distance(b))) {
+      const rank = (ranks.get(eventClass) ?? 0) + 1;
+      ranks.set(eventClass, rank);
+      weights.set(happening.time, WEIGHTS[eventClass] / rank);
     }
-    return all.map(({ happening, of }) => {
+    return all.map(({ happening, eventClass }) => {
       // Normalize by 1 + 1/2 + ... + 1/n, which is about 1 + ln n.
-      const weight = weights.get(happening.time)! / (1 + Math.log(ranks.get(of)!));
+      const weight = weights.get(happening.time)! / (1 + Math.log(ranks.get(eventClass)!));
       return { happening, weight };
     });
   }
 
   correctedAfter(node: string, time: Nanos): Nanos | undefined {
-    return this.corrections.find((one) => one.time > time && (one.node ?? node) === node)?.time;
+    return this.corrections.find((correction) => correction.time > time && (correction.node ?? node) === node)
+      ?.time;
   }
 
   /** Whether a node believed itself leader just before this time. */
@@ -91,7 +92,7 @@ export class Turns {
 function classOf(happening: Happening): Class | undefined {
   switch (happening.what) {
     case 'fault':
-      // Repairs follow from their faults.
+      // A repair is not a random decision, because it follows from its fault.
       return REPAIRS[happening.fault.kind] === undefined ? 'fault' : undefined;
     case 'sent':
       return happening.arrives === null ? 'lost' : 'message';

@@ -15,7 +15,7 @@ export interface Violation extends Failure {
   /** The time of the violation, as reports give it. A write may be lost long after it was acknowledged. */
   readonly shown: Nanos;
   readonly anomaly: Anomaly;
-  /** In another run, a counterexample that completes in this period is the same violation. `after` is exclusive. */
+  /** The time window in which another run's counterexample must complete to count as the same violation. `after` is exclusive. */
   readonly period: { readonly after: Nanos; readonly until: Nanos };
 }
 
@@ -35,7 +35,10 @@ export function violationOf(verdicts: readonly Verdict[], history: History): Vio
   return { ...failure, ...first, period: { after: Math.max(-1, ...earlier), until } };
 }
 
-/** Whether a violation is a check that failed after the last fault and had never held. Other randomness may move it by any amount of time. */
+/**
+ * Whether the violation is a check that never held and that failed after the last fault. In a branch, it can occur at any
+ * later time.
+ */
 function isFinalCheck(anomaly: Anomaly, history: History): boolean {
   const event = eventOf(anomaly, history);
   if (event === undefined || anomaly.kind === 'crashed' || anomaly.since) return false;

@@ -18,7 +18,7 @@ export async function makeWorld(
   const { spec, system, systemParameters } = resolved;
   const faults = faultKindsOf(resolved);
   const changesMembers = faults.has('members/leave');
-  const deployIt = () =>
+  const deploySystem = () =>
     deploy(system, {
       workload: spec.workload,
       bugs: new Set(spec.bugs),
@@ -26,17 +26,17 @@ export async function makeWorld(
       changesMembers,
       images: spec.images,
     });
-  const deployed = spec.world === 'sim' ? guardedCall(random.fork('deploy'), deployIt) : deployIt();
+  const deployed = spec.world === 'sim' ? guardedCall(random.fork('deploy'), deploySystem) : deploySystem();
   if (deployed.kind === 'servers' && faults.has('maintenance/upgrade') && spec.world !== 'running') {
     const { refuseUpgrades } = await import('./upgrades.ts');
     refuseUpgrades(resolved, deployed.deployment);
   }
   const { coverage } = listeners;
-  // The simulator covers actors directly, because tracing their events would be slower than running them.
-  const covered = coverage && deployed.kind !== 'programs' ? coverHappenings(coverage) : undefined;
+  // The simulator records the coverage of actors itself, because tracing their events would be slower than running them.
+  const coverageListener = coverage && deployed.kind !== 'programs' ? coverHappenings(coverage) : undefined;
   const world = await openWorld(spec.world, deployed, {
     ...listeners,
-    onHappening: allOf([listeners.onHappening, covered]),
+    onHappening: allOf([listeners.onHappening, coverageListener]),
     resolved,
     random,
     faults,

@@ -23,10 +23,10 @@ export async function rehearse(resolved: SystemTest): Promise<void> {
     const { nodes } = world;
     const events =
       nemesis === null ? [] : simulateGenerator(onNemesis(nemesis), { nodes, maxEvents: MAX_EVENTS });
-    const shown = new Set<string>();
+    const seenKinds = new Set<string>();
     for (const { type, f, value, time } of events) {
-      if (type !== 'invoke' || shown.has(f)) continue;
-      shown.add(f);
+      if (type !== 'invoke' || seenKinds.has(f)) continue;
+      seenKinds.add(f);
       console.log(
         `# ${formatDuration(Math.round(time / MILLISECOND) * MILLISECOND)}: ${f} ${JSON.stringify(value)}`,
       );

@@ -12,7 +12,7 @@ import { registry } from '../registry.ts';
 import { isPath } from '../user-files/user-module.ts';
 import type { WorldMaker, WorldSetting } from './world-factory.ts';
 
-/** Node programs in the simulator. */
+/** Actors in the simulator. */
 export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) => {
   const { resolved, nodes, random, onHappening, halt, states = false, coverage } = setting;
   const steady = resolved.spec.script?.steady ?? false;
@@ -30,7 +30,7 @@ export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) =
   });
 };
 
-/** Servers that are Node programs, in the simulator. */
+/** Node.js servers in the simulator. */
 export const simulatedServers: WorldMaker<'servers'> = async (deployment, setting) => {
   const options = serversOptions(deployment, setting);
   const { serversWorld } = await import('../../worlds/node/servers/servers-world.ts');

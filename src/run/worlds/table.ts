@@ -33,12 +33,12 @@ const DEFAULT_WORLDS: Readonly<Record<DeploymentKind, WorldKind>> = {
 
 /** The worlds that can run a deployment, with the default first. */
 export function worldsFor(deployed: Deployed): readonly [WorldKind, ...WorldKind[]] {
-  const usual = DEFAULT_WORLDS[deployed.kind];
+  const defaultWorld = DEFAULT_WORLDS[deployed.kind];
   const others = (Object.keys(WORLDS) as WorldKind[]).filter(
-    (world) => world !== usual && WORLDS[world][deployed.kind] !== undefined,
+    (world) => world !== defaultWorld && WORLDS[world][deployed.kind] !== undefined,
   );
   const isForNode = deployed.kind !== 'servers' || runsOnNode(deployed.deployment);
-  return [usual, ...others.filter((world) => world !== 'sim' || isForNode)];
+  return [defaultWorld, ...others.filter((world) => world !== 'sim' || isForNode)];
 }
 
 /** Creates a world of this kind for the deployment. Throws a `UsageError` if the world cannot run it. */

@@ -16,7 +16,7 @@ export function refuseUpgrades({ spec, nemeses }: SystemTest, { requires = [] }:
     ...upgrading.map(({ parameters }) => parameters.version),
     ...(spec.script?.faults ?? []).map((fault) => ('version' in fault ? fault.version : undefined)),
   ];
-  for (const version of versions.filter((one) => typeof one === 'string')) {
+  for (const version of versions.filter((value) => typeof value === 'string')) {
     if (version !== '' && !version.startsWith('/'))
       throw new UsageError(
         `version: expected the absolute path of an installation, but got ${inQuotes(version)}`,

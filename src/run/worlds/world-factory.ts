@@ -20,7 +20,7 @@ export interface WorldListeners {
   readonly halt?: Halt | undefined;
   /** Whether `onHappening` also receives each node's state after every event. This is several times slower. */
   readonly states?: boolean | undefined;
-  /** Gives the file to which the real processes of a node write lines for their test. */
+  /** Returns the file to which a node's real processes write their reports for the test (`MOMUS_OUTPUT`). */
   readonly lineFileOf?: ((node: NodeId) => string) | undefined;
   /** Receives coverage features of a virtual-time run. */
   readonly coverage?: Coverage | undefined;
@@ -33,7 +33,7 @@ export interface WorldSetting extends WorldListeners {
   readonly resolved: SystemTest;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
-  /** Every kind of fault that its nemeses or its script may use. */
+  /** Every kind of fault that the test's nemeses or script may inject. */
   readonly faults: ReadonlySet<FaultKind>;
   /** Whether nodes leave and rejoin the cluster during the test. */
   readonly changesMembers: boolean;
