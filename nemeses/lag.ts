@@ -16,7 +16,7 @@ import { drawTargets, feasible } from './shared/targets.ts';
 /** The ways to hold a node back: a fault and its repair. */
 const DELAYS: Readonly<Record<string, (node: NodeId, nodes: readonly NodeId[]) => readonly [Fault, Fault]>> =
   {
-    // Only a reset loses messages, since TCP retransmits what a partition has dropped.
+    // Use `reset` mode so that the node really misses messages. TCP would retransmit packets that were merely dropped.
     partition: (node, nodes) => [
       { kind: 'network/cut', grudge: isolate(nodes, node), mode: 'reset' },
       { kind: 'network/heal', grudge: isolate(nodes, node) },
@@ -66,10 +66,10 @@ const DOWNTIME: Nanos = 50 * MILLISECOND;
 /** The range of the delay added to each sync, so that catching up lasts long enough to overlap with maintenance. */
 const SLOW_SYNC = [10 * MILLISECOND, 80 * MILLISECOND] as const;
 
-/** An interruption follows one of the first few syncs or renames with which the node stores the missed data. */
+/** An interruption follows one of the first few syncs or renames that the node makes while it stores the missed data. */
 const MAX_NTH = { 'after-sync': 6, rename: 2 } as const;
 
-/** A rename usually completes one of several steps, so it is the likelier place for a race. */
+/** Renames are listed twice: a rename usually completes one of several steps, so a race is more likely there. */
 const EVENTS = ['rename', 'rename', 'after-sync'] as const;
 
 /** The number of acknowledged changes that shows that a majority is working. */
@@ -108,15 +108,15 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   const interruptions = feasible(values.interruptions, nodes.length, () => 2, 'nemesis lag: interruptions');
   const processes = trackProcesses();
   const up = (): NodeId[] => mayFail.filter(processes.isUp);
-  const upBesides = (node: NodeId): NodeId[] => up().filter((other) => other !== node);
-  const upTo = (max: Nanos): Nanos => logScale(random, Math.ceil((max + 1) / 16), Math.ceil(max + 1));
-  const until = (changes: number): Script =>
+  const otherUpNodes = (node: NodeId): NodeId[] => up().filter((other) => other !== node);
+  const randomDelay = (max: Nanos): Nanos => logScale(random, Math.ceil((max + 1) / 16), Math.ceil(max + 1));
+  const waitForChanges = (changes: number): Script =>
     untilAcknowledged(acknowledged, changes, 2 * lasting(random, values));
 
   /** Returns the event that triggers an interruption. In a world without such events, waits for a random time instead. */
-  function* aimed(): Generator<Move, Aim, Nanos> {
+  function* chooseTrigger(): Generator<Move, Aim, Nanos> {
     if (options.hasEvents !== true) {
-      yield { wait: upTo(duration) };
+      yield { wait: randomDelay(duration) };
       return {};
     }
     const on = random.pick(EVENTS);
@@ -148,45 +148,45 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
    * so any write that it forgets in a crash between the two is lost.
    */
   function* rotate(node: NodeId, repair: Fault): Script {
-    const others = random.shuffle(upBesides(node));
+    const others = random.shuffle(otherUpNodes(node));
     const first = others.slice(0, Math.ceil(others.length / 2));
     const second = yield* kill(others.slice(first.length));
     if (random.chance(values.restart / 2)) yield* restart(first);
     yield repair;
-    const crashed = random.chance(3 / 4) ? yield* kill([node], yield* aimed()) : [];
-    if (crashed.length === 0) yield* until(PROGRESS_CHANGES);
+    const crashed = random.chance(3 / 4) ? yield* kill([node], yield* chooseTrigger()) : [];
+    if (crashed.length === 0) yield* waitForChanges(PROGRESS_CHANGES);
     const victims = yield* kill(first);
     yield* start([...crashed, ...second]);
-    yield* until(PROGRESS_CHANGES);
+    yield* waitForChanges(PROGRESS_CHANGES);
     yield* start(victims);
   }
 
   function* maintain(node: NodeId): Script {
     yield { kind: 'disk/slow', node, fsync: logScale(random, ...SLOW_SYNC) };
     for (const [i, operation] of random.shuffle(operations).entries())
-      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && (yield* aimed())) };
+      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && (yield* chooseTrigger())) };
     yield { wait: around(random, duration / 2) };
     yield { kind: 'disk/heal', node };
-    // Damage to its files shows only when the node reads them again.
+    // Restart the node, because damage to its files shows only when it reads them again.
     yield* restart([node]);
   }
 
   function* catchUp(node: NodeId, repair: Fault, interruption: string): Script {
     if (random.chance(values.restart)) {
-      yield* restart(upBesides(node));
-      yield* until(PROGRESS_CHANGES);
+      yield* restart(otherUpNodes(node));
+      yield* waitForChanges(PROGRESS_CHANGES);
     }
     yield repair;
     if (interruption === 'maintenance') yield* maintain(node);
-    if (interruption === 'kill-node') yield* restart([node], DOWNTIME, yield* aimed());
+    if (interruption === 'kill-node') yield* restart([node], DOWNTIME, yield* chooseTrigger());
     if (interruption !== 'kill-leader') return;
-    yield { wait: upTo(duration) };
+    yield { wait: randomDelay(duration) };
     // The leader stays down for an election, which the node may win before it has caught up.
-    yield* restart(drawTargets('leader', nodes.length, upBesides(node), primaries(), random), duration);
+    yield* restart(drawTargets('leader', nodes.length, otherUpNodes(node), primaries(), random), duration);
   }
 
-  // A run has only a few episodes, so they cycle through the interruptions.
-  let unused: string[] = [];
+  // A run has only a few episodes, so cycle through the interruptions instead of drawing each independently.
+  let remainingInterruptions: string[] = [];
   return {
     observe: processes.observe,
     *episode() {
@@ -197,9 +197,9 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
       }
       const [fault, repair] = DELAYS[random.pick(kinds)]!(node, nodes);
       yield fault;
-      yield* until(random.between(Math.ceil(values.behind / 2), Math.ceil(1.5 * values.behind)));
-      if (unused.length === 0) unused = random.shuffle(interruptions);
-      const interruption = unused.pop()!;
+      yield* waitForChanges(random.between(Math.ceil(values.behind / 2), Math.ceil(1.5 * values.behind)));
+      if (remainingInterruptions.length === 0) remainingInterruptions = random.shuffle(interruptions);
+      const interruption = remainingInterruptions.pop()!;
       yield* interruption === 'rotate' ? rotate(node, repair) : catchUp(node, repair, interruption);
     },
   };

@@ -7,14 +7,14 @@ import type { RandomStream } from '../src/core/world/random.ts';
 import type { Processes } from './shared/processes.ts';
 import type { Move, Script } from './shared/script.ts';
 
-/** The range for the share of files whose syncs fail, per mille. An operation stops at its first error, so a higher share would stop it too early. */
+/** The range for the share of files whose syncs fail, per mille. It is low, because an operation stops at its first error. */
 const FAILING_FILES = [40, 160] as const;
 
-/** How often to check whether an operation has ended. A longer fault would mostly hit the log, which stops the server. */
-const POLL: Nanos = 5 * MILLISECOND;
+/** How often to check whether an operation has ended. The disk must heal promptly, or the errors hit the log and stop the server. */
+const POLL_INTERVAL: Nanos = 5 * MILLISECOND;
 
-/** The probability that an operation whose retry has just succeeded is chosen again. Other operations may sync nothing. */
-const SAME_AGAIN = 2 / 3;
+/** The probability of choosing the operation from the previous successful retry again. Other operations may not sync at all. */
+const REPEAT_PROBABILITY = 2 / 3;
 
 /**
  * Runs maintenance operations while syncs fail, and retries those that failed on a healthy disk, as an operator would. A failed sync drops
@@ -27,7 +27,7 @@ export class Retries {
   /** The latest operation, and the event with which it ended. */
   private last: { readonly node: NodeId; readonly operation: string; end?: string } | undefined;
   /** The operation that failed at first and succeeded on retry in the latest episode. */
-  private failed: string | undefined;
+  private retriedOperation: string | undefined;
 
   constructor(random: RandomStream, processes: Pick<Processes, 'isUp'>) {
     this.random = random;
@@ -42,20 +42,20 @@ export class Retries {
   }
 
   /** `timeout` is the longest time to wait for an operation. */
-  *episode(node: NodeId, drawn: string, timeout: Nanos): Script {
+  *episode(node: NodeId, randomOperation: string, timeout: Nanos): Script {
     const { random, failed } = this;
-    const operation = failed !== undefined && random.chance(SAME_AGAIN) ? failed : drawn;
-    this.failed = undefined;
+    const operation = failed !== undefined && random.chance(REPEAT_PROBABILITY) ? failed : randomOperation;
+    this.retriedOperation = undefined;
     yield { kind: 'disk/eio', node, probability: 1, share: logScale(random, ...FAILING_FILES) / 1000 };
-    const first = yield* this.run(node, operation, timeout);
+    const firstResult = yield* this.run(node, operation, timeout);
     yield { kind: 'disk/heal', node };
-    if (first !== MAINTENANCE_FAILED) return;
+    if (firstResult !== MAINTENANCE_FAILED) return;
     if ((yield* this.run(node, operation, timeout)) === MAINTENANCE_DONE && this.processes.isUp(node)) {
-      this.failed = operation;
+      this.retriedOperation = operation;
       yield { kind: 'disk/lose-unsynced', node, fate: 'lost' };
       yield { kind: 'process/start', node };
     }
-    // The server is recovering, from the power loss or from the error.
+    // Give the server time to recover from the power loss or the error.
     yield { wait: Math.floor(timeout / 2) };
   }
 
@@ -64,8 +64,8 @@ export class Retries {
     const current: NonNullable<Retries['last']> = { node, operation };
     this.last = current;
     yield { kind: 'maintenance/run', node, operation };
-    for (let waited = 0; current.end === undefined && waited < timeout; waited += POLL)
-      yield { wait: Math.min(POLL, timeout - waited) };
+    for (let waited = 0; current.end === undefined && waited < timeout; waited += POLL_INTERVAL)
+      yield { wait: Math.min(POLL_INTERVAL, timeout - waited) };
     return current.end;
   }
 }

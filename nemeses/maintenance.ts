@@ -47,10 +47,10 @@ export const maintenance = episodic({
     kinds.every((kind) => kind === 'operation') ? BENIGN : { ...BENIGN, nodes: 'crash-recovery' },
   uses: ({ kinds }) => kinds.flatMap((kind) => FAULTS[kind]!),
   ignoresBursts: ({ kinds }) => kinds.includes('retry'),
-  episodes(options, { kinds, operations: named, version, interval, duration, spread }) {
+  episodes(options, { kinds, operations: requested, version, interval, duration, spread }) {
     const { mayFail: nodes, primaries, random } = options;
     const operations = (kind: string) =>
-      kinds.includes(kind) ? selectOperations(named, options.operations ?? []) : [];
+      kinds.includes(kind) ? selectOperations(requested, options.operations ?? []) : [];
     // Each operation is as likely as a restart.
     const choices = [
       ...operations('operation').map((operation) => ({ operation })),
@@ -80,7 +80,7 @@ export const maintenance = episodic({
         if (typeof choice !== 'string') yield { kind: 'maintenance/run', node, ...choice };
         else if (choice === 'restart') yield { kind: 'maintenance/restart', node };
         else yield { kind: 'maintenance/upgrade', node: nodes[upgraded++ % nodes.length]!, version };
-        // Operations would follow each other without any time passing if the interval is nearly zero.
+        // After a maintenance operation, wait only if `interval` is nearly zero, since no time would pass otherwise.
         if (typeof choice === 'string' || interval < MILLISECOND)
           yield { wait: lasting(random, { duration, spread }) };
       },
@@ -88,13 +88,13 @@ export const maintenance = episodic({
   },
 });
 
-function selectOperations(named: string, declared: readonly string[]): readonly string[] {
-  if (named === '') return declared;
-  const names = named.split('+');
+function selectOperations(requested: string, declared: readonly string[]): readonly string[] {
+  if (requested === '') return declared;
+  const names = requested.split('+');
   const unknown = names.find((name) => !declared.includes(name));
   if (unknown === undefined) return names;
-  const has = declared.length === 0 ? 'this system declares none' : `choose from ${declared.join(', ')}`;
+  const hint = declared.length === 0 ? 'this system declares none' : `choose from ${declared.join(', ')}`;
   throw new UsageError(
-    `nemesis maintenance: unknown operation ${inQuotes(unknown)}${didYouMean(unknown, declared)}; ${has}`,
+    `nemesis maintenance: unknown operation ${inQuotes(unknown)}${didYouMean(unknown, declared)}; ${hint}`,
   );
 }

@@ -25,10 +25,10 @@ export const membership = episodic({
   permits: () => BENIGN,
   uses: () => ['members/leave', 'members/join'],
   episodes({ nodes, aim = nodes, primaries, random }, { targets, duration, spread }) {
-    const possible = feasible(targets, aim.length, nodesForTarget, 'nemesis membership: targets');
+    const feasibleTargets = feasible(targets, aim.length, nodesForTarget, 'nemesis membership: targets');
     return {
       *episode() {
-        const leaving = drawTargets(random.pick(possible), aim.length, aim, primaries(), random);
+        const leaving = drawTargets(random.pick(feasibleTargets), aim.length, aim, primaries(), random);
         for (const node of leaving) yield { kind: 'members/leave', node };
         yield { wait: lasting(random, { duration, spread }) };
         for (const node of leaving) yield { kind: 'members/join', node };

@@ -25,7 +25,7 @@ export interface NemesisOptions {
   readonly operations?: readonly string[] | undefined;
   /** Whether faults can be aimed at events, as in virtual time. */
   readonly hasEvents?: boolean | undefined;
-  /** The sites that programs reach, and the trials of earlier runs; only in virtual time. */
+  /** Watches the fault sites that programs reach. `tried` has the sites that earlier runs tested. Only in virtual time. */
   readonly sites?: (Pick<Sites, 'watch'> & { readonly tried: TriedSites }) | undefined;
   /** Returns the current leaders. */
   readonly primaries: () => readonly NodeId[];
@@ -56,7 +56,7 @@ export interface Nemesis {
   shapes?(parameters: AnyParameterValues): Partial<LinkPolicy>;
   /** How many nodes it makes Byzantine, given that the system tolerates `bears`. Default: none. */
   liars?(parameters: AnyParameterValues, bears: number): number;
-  /** Whether its moves must keep their distances in time. Otherwise most of them wait for a burst of operations. */
+  /** Whether its faults need exact relative timing. Otherwise, most faults are delayed until the next burst of operations. */
   ignoresBursts?(parameters: AnyParameterValues): boolean;
   /** An endless generator of faults and repairs. The caller stops it and heals everything. */
   generator(options: NemesisOptions): Generator;

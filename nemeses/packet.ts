@@ -11,7 +11,7 @@ const LATE: SystemModel = { ...BENIGN, timing: 'partially-synchronous' };
 const LOSSY: SystemModel = { ...BENIGN, network: 'fair-loss' };
 
 /** The model that each kind of fault needs. A reordered packet is both out of order and late. */
-const NEEDS: Readonly<Record<string, SystemModel>> = {
+const REQUIRED_MODELS: Readonly<Record<string, SystemModel>> = {
   delay: LATE,
   loss: LOSSY,
   duplicate: LOSSY,
@@ -21,8 +21,8 @@ const NEEDS: Readonly<Record<string, SystemModel>> = {
 const parameters = {
   kinds: {
     type: 'choices',
-    of: Object.keys(NEEDS),
-    default: Object.keys(NEEDS),
+    of: Object.keys(REQUIRED_MODELS),
+    default: Object.keys(REQUIRED_MODELS),
     about: 'the possible effects on packets; each fault combines a random subset',
   },
   targets: {
@@ -55,21 +55,21 @@ export const packet = episodic({
   name: 'packet',
   about: 'delays, loses, duplicates and reorders packets between nodes',
   parameters,
-  permits: ({ kinds }) => kinds.map((kind) => NEEDS[kind]!).reduce(wilder, BENIGN),
+  permits: ({ kinds }) => kinds.map((kind) => REQUIRED_MODELS[kind]!).reduce(wilder, BENIGN),
   uses: (): FaultKind[] => ['network/shape', 'network/unshape'],
   shapes: (values) => policyOf(values.kinds, values),
   episodes({ nodes, aim, random }, values) {
     const { kinds, targets, duration, spread } = values;
     feasible(kinds, nodes.length, () => 2, 'nemesis packet: kinds');
     const candidates = aim ?? nodes;
-    const needs = aim === undefined ? nodesForLinks : nodesForTarget;
-    const possible = feasible(targets, candidates.length, needs, 'nemesis packet: targets');
+    const minNodes = aim === undefined ? nodesForLinks : nodesForTarget;
+    const feasibleTargets = feasible(targets, candidates.length, minNodes, 'nemesis packet: targets');
     return {
       *episode() {
-        const some = random.shuffle(kinds).slice(0, random.between(1, kinds.length));
-        const policy = policyOf(some, values);
-        const hit = drawTargets(random.pick(possible), candidates.length, candidates, [], random);
-        const links = linksOf(hit, nodes);
+        const chosenKinds = random.shuffle(kinds).slice(0, random.between(1, kinds.length));
+        const policy = policyOf(chosenKinds, values);
+        const victims = drawTargets(random.pick(feasibleTargets), candidates.length, candidates, [], random);
+        const links = linksOf(victims, nodes);
         yield { kind: 'network/shape', links, policy };
         yield { wait: lasting(random, { duration, spread }) };
         yield { kind: 'network/unshape', links };
@@ -97,11 +97,11 @@ export function nodesForLinks(target: string): number {
   return target === 'minority' ? 3 : 2;
 }
 
-/** The directed links that begin or end at one of `hit`. */
-function linksOf(hit: readonly NodeId[], nodes: readonly NodeId[]): Link[] {
+/** Returns the directed links that begin or end at any of the `victims`. */
+function linksOf(victims: readonly NodeId[], nodes: readonly NodeId[]): Link[] {
   return nodes.flatMap((from) =>
     nodes
-      .filter((to) => to !== from && (hit.includes(from) || hit.includes(to)))
+      .filter((to) => to !== from && (victims.includes(from) || victims.includes(to)))
       .map((to): Link => [from, to]),
   );
 }

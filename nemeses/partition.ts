@@ -15,25 +15,25 @@ import { drawTargets, feasible } from './shared/targets.ts';
 
 interface Cut {
   /** The minimum number of nodes for this kind of cut. */
-  readonly needs: number;
+  readonly minNodes: number;
   draw(nodes: readonly NodeId[], primaries: readonly NodeId[], random: RandomStream): Grudge;
 }
 
-const randomHalves: Cut = { needs: 2, draw: (nodes, _, random) => halves(random.shuffle(nodes)) };
+const randomHalves: Cut = { minNodes: 2, draw: (nodes, _, random) => halves(random.shuffle(nodes)) };
 
 const CUTS: Readonly<Record<string, Cut>> = {
-  halves: { needs: 2, draw: (nodes) => halves(nodes) },
+  halves: { minNodes: 2, draw: (nodes) => halves(nodes) },
   'random-halves': randomHalves,
-  one: { needs: 2, draw: (nodes, _, random) => isolate(nodes, random.pick(nodes)) },
+  one: { minNodes: 2, draw: (nodes, _, random) => isolate(nodes, random.pick(nodes)) },
   leader: {
-    needs: 2,
+    minNodes: 2,
     draw: (nodes, primaries, random) =>
       isolate(nodes, drawTargets('leader', nodes.length, nodes, primaries, random)[0]!),
   },
-  bridge: { needs: 3, draw: (nodes, _, random) => bridge(random.shuffle(nodes)) },
-  ring: { needs: 4, draw: (nodes, _, random) => ring(random.shuffle(nodes)) },
+  bridge: { minNodes: 3, draw: (nodes, _, random) => bridge(random.shuffle(nodes)) },
+  ring: { minNodes: 4, draw: (nodes, _, random) => ring(random.shuffle(nodes)) },
   'one-way': {
-    needs: 2,
+    minNodes: 2,
     draw: (nodes, _, random) => {
       const shuffled = random.shuffle(nodes);
       const receiverCount = random.between(1, nodes.length - 1);
@@ -51,9 +51,9 @@ const AIMED_CUTS: Readonly<Record<string, (aim: readonly NodeId[], options: Neme
   leader: (aim, { nodes, primaries, random }) =>
     isolate(nodes, drawTargets('leader', nodes.length, aim, primaries(), random)[0]!),
   'one-way': (aim, options) => {
-    const some = someOf(aim, options);
-    const others = options.nodes.filter((node) => !some.includes(node));
-    return options.random.chance(0.5) ? oneWay(some, others) : oneWay(others, some);
+    const isolated = someOf(aim, options);
+    const others = options.nodes.filter((node) => !isolated.includes(node));
+    return options.random.chance(0.5) ? oneWay(isolated, others) : oneWay(others, isolated);
   },
   flapping: (aim, options) => cutOff(someOf(aim, options), options.nodes),
 };
@@ -65,7 +65,7 @@ export function canBeAimed(kind: string): boolean {
 
 /** The minimum number of nodes for a kind of partition. */
 export function nodesForCut(kind: string): number {
-  return CUTS[kind]!.needs;
+  return CUTS[kind]!.minNodes;
 }
 
 const parameters = {
@@ -106,7 +106,7 @@ export const partition = episodic({
     const choices = aim === undefined ? kinds : kinds.filter(canBeAimed);
     if (choices.length === 0 && kinds.length > 0)
       throw new UsageError(`nemesis partition: kinds=${kinds.join('+')} cannot target specific nodes`);
-    const possible = feasible(choices, nodes.length, nodesForCut, 'nemesis partition: kinds');
+    const feasibleKinds = feasible(choices, nodes.length, nodesForCut, 'nemesis partition: kinds');
     if (flap < MILLISECOND) throw new UsageError('nemesis partition: flap must be at least 1ms');
 
     function* cutFor(grudge: Grudge, lasts: number): Script {
@@ -116,18 +116,18 @@ export const partition = episodic({
     }
 
     function* flapping(grudge: Grudge): Script {
-      for (let left = lasting(random, { duration, spread }); left > 0; ) {
-        const apart = Math.min(left, around(random, flap));
+      for (let remaining = lasting(random, { duration, spread }); remaining > 0; ) {
+        const apart = Math.min(remaining, around(random, flap));
         yield* cutFor(grudge, apart);
         const together = around(random, flap);
         yield { wait: together };
-        left -= apart + together;
+        remaining -= apart + together;
       }
     }
 
     return {
       *episode() {
-        const kind = random.pick(possible);
+        const kind = random.pick(feasibleKinds);
         const grudge =
           aim === undefined ? CUTS[kind]!.draw(nodes, primaries(), random) : AIMED_CUTS[kind]!(aim, options);
         yield* kind === 'flapping' ? flapping(grudge) : cutFor(grudge, lasting(random, { duration, spread }));

@@ -22,16 +22,16 @@ export const pause = episodic({
   permits: () => ({ ...BENIGN, timing: 'partially-synchronous' }),
   uses: () => ['process/pause', 'process/resume'],
   episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread }) {
-    const possible = feasible(targets, nodes.length, nodesForTarget, 'nemesis pause: targets');
+    const feasibleTargets = feasible(targets, nodes.length, nodesForTarget, 'nemesis pause: targets');
     const processes = trackProcesses();
     return {
       observe: processes.observe,
       *episode() {
         const up = nodes.filter(processes.isUp);
-        const hit = drawTargets(random.pick(possible), nodes.length, up, primaries(), random);
-        for (const node of hit) yield { kind: 'process/pause', node };
+        const victims = drawTargets(random.pick(feasibleTargets), nodes.length, up, primaries(), random);
+        for (const node of victims) yield { kind: 'process/pause', node };
         yield { wait: lasting(random, { duration, spread }) };
-        for (const node of hit) yield { kind: 'process/resume', node };
+        for (const node of victims) yield { kind: 'process/resume', node };
       },
     };
   },

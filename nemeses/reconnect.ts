@@ -44,39 +44,42 @@ export const reconnect = episodic({
     const available = between.filter((kind) => kind === 'nodes' || clients);
     if (available.length === 0 && between.length > 0)
       throw new UsageError('nemesis reconnect: between=clients: in this test, clients are ordinary nodes');
-    const needs = (kind: string) => (kind === 'nodes' ? 2 : 1);
-    const possible = feasible(available, nodes.length, needs, 'nemesis reconnect: between');
+    const minNodes = (kind: string) => (kind === 'nodes' ? 2 : 1);
+    const feasibleKinds = feasible(available, nodes.length, minNodes, 'nemesis reconnect: between');
     return {
       *episode() {
-        const ofClients = random.pick(possible) === 'clients';
-        const all = ofClients ? [...nodes, CLIENTS] : nodes;
-        const hit = someOf(aim, { nodes: all, random });
-        const others = ofClients ? [CLIENTS] : nodes.filter((node) => !hit.includes(node));
-        yield* outage(hit, others, lasting(random, { duration, spread }), random);
+        const targetsClients = random.pick(feasibleKinds) === 'clients';
+        const endpoints = targetsClients ? [...nodes, CLIENTS] : nodes;
+        const victims = someOf(aim, { nodes: endpoints, random });
+        const others = targetsClients ? [CLIENTS] : nodes.filter((node) => !victims.includes(node));
+        yield* outage(victims, others, lasting(random, { duration, spread }), random);
       },
     };
   },
 });
 
 function* outage(
-  hit: readonly NodeId[],
+  victims: readonly NodeId[],
   others: readonly NodeId[],
-  lasts: number,
+  duration: number,
   random: RandomStream,
 ): Script {
-  const [first, second] = random.shuffle([oneWay(others, hit), oneWay(hit, others)]) as [Grudge, Grudge];
-  const part = (of: number) => Math.floor(random.float() * of);
-  const silence = random.chance(0.5) ? lasts : part(lasts);
-  const halfSilence = random.pick([0, part(silence), silence]);
+  const [first, second] = random.shuffle([oneWay(others, victims), oneWay(victims, others)]) as [
+    Grudge,
+    Grudge,
+  ];
+  const randomPart = (total: number) => Math.floor(random.float() * total);
+  const dropTime = random.chance(0.5) ? duration : randomPart(duration);
+  const oneWayTime = random.pick([0, randomPart(dropTime), dropTime]);
   yield cut(first, 'drop');
-  yield { wait: halfSilence };
+  yield { wait: oneWayTime };
   yield cut(second, 'drop');
-  yield { wait: silence - halfSilence };
+  yield { wait: dropTime - oneWayTime };
   yield { kind: 'network/reset', links: cutLinks(first) };
-  if (silence < lasts) {
+  if (dropTime < duration) {
     // While the network is down, new connections either time out or are refused at once.
     if (random.chance(0.5)) for (const grudge of [first, second]) yield cut(grudge, 'reset');
-    yield { wait: lasts - silence };
+    yield { wait: duration - dropTime };
   }
   for (const grudge of [first, second]) yield { kind: 'network/heal', grudge };
 }

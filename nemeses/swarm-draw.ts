@@ -43,7 +43,10 @@ interface Setting {
   readonly model: SystemModel;
 }
 
-/** A nemesis, and a function that draws its parameters. An empty list among them means that it can inject no fault, so it is left out. */
+/**
+ * A nemesis, and a function that draws its parameters. If a drawn list is empty, the nemesis has nothing to inject and is
+ * left out.
+ */
 type Feature = readonly [nemesis: EpisodicNemesis, draw: (setting: Setting) => AnyParameterValues];
 
 /** The smallest jumps that the clock nemesis allows. */
@@ -53,7 +56,7 @@ const FEATURES: readonly Feature[] = [
   [
     partition,
     ({ random, nodes, aim }) => ({
-      kinds: some(
+      kinds: randomSubset(
         random,
         choicesOf(partition, 'kinds').filter(
           (kind) => nodesForCut(kind) <= nodes && (aim === undefined || canBeAimed(kind)),
@@ -66,8 +69,8 @@ const FEATURES: readonly Feature[] = [
   [
     packet,
     ({ random, nodes, aim = nodes, model }) => ({
-      kinds: some(random, permitted(packet, choicesOf(packet, 'kinds'), {}, model)),
-      targets: some(
+      kinds: randomSubset(random, permittedKinds(packet, choicesOf(packet, 'kinds'), {}, model)),
+      targets: randomSubset(
         random,
         choicesOf(packet, 'targets').filter(
           (target) => nodesForLinks(target) <= nodes && nodesForTarget(target) <= aim,
@@ -84,13 +87,13 @@ const FEATURES: readonly Feature[] = [
     ({ random, mayFail, model }) => {
       const drift = logScale(random, 10, model.timing === 'asynchronous' ? 200_000 : SOUND_PPM);
       return {
-        kinds: some(
+        kinds: randomSubset(
           random,
-          permitted(clock, defaultsOf(clock).kinds as readonly string[], { ...MIN_JUMPS, drift }, model),
+          permittedKinds(clock, defaultsOf(clock).kinds as readonly string[], { ...MIN_JUMPS, drift }, model),
         ),
-        targets: someTargets(random, mayFail),
-        bump: jump(random, 10 * MINUTE, model),
-        strobe: jump(random, MINUTE, model),
+        targets: randomTargets(random, mayFail),
+        bump: drawMaxJump(random, 10 * MINUTE, model),
+        strobe: drawMaxJump(random, MINUTE, model),
         drift,
       };
     },
@@ -99,16 +102,19 @@ const FEATURES: readonly Feature[] = [
     kill,
     ({ random, mayFail, model }) =>
       model.nodes === 'crash-stop'
-        ? { restart: false, targets: mayFail < 3 ? [] : some(random, ['one', 'leader', 'minority']) }
-        : { restart: true, targets: someTargets(random, mayFail) },
+        ? { restart: false, targets: mayFail < 3 ? [] : randomSubset(random, ['one', 'leader', 'minority']) }
+        : { restart: true, targets: randomTargets(random, mayFail) },
   ],
-  [pause, ({ random, mayFail }) => ({ targets: someTargets(random, mayFail) })],
+  [pause, ({ random, mayFail }) => ({ targets: randomTargets(random, mayFail) })],
   [
     disk,
     ({ random, mayFail, model }) => ({
       // Corruption is left out even in a Byzantine model: few nodes may be faulty there, and a lie does more harm.
-      kinds: some(random, permitted(disk, defaultsOf(disk).kinds as readonly string[], {}, model)),
-      targets: someTargets(random, mayFail),
+      kinds: randomSubset(
+        random,
+        permittedKinds(disk, defaultsOf(disk).kinds as readonly string[], {}, model),
+      ),
+      targets: randomTargets(random, mayFail),
       eio: logScale(random, 10, 800) / 1000,
       slow: logScale(random, MILLISECOND, SECOND),
     }),
@@ -116,18 +122,18 @@ const FEATURES: readonly Feature[] = [
   [
     byzantine,
     ({ random, mayLie }) => ({
-      lies: mayLie === 0 ? [] : some(random, LIES),
+      lies: mayLie === 0 ? [] : randomSubset(random, LIES),
       share: logScale(random, 50, 1000) / 1000,
     }),
   ],
   [
     reconnect,
     ({ random, nodes, clients = false }) => ({
-      between: some(
+      between: randomSubset(
         random,
         choicesOf(reconnect, 'between').filter((kind) => (kind === 'nodes' ? nodes > 1 : clients)),
       ),
-      // No fault may outlast the lull.
+      // Keep durations near their mean, so that no fault outlasts the quiet period.
       spread: 1,
     }),
   ],
@@ -143,7 +149,7 @@ export const SWARM_NEMESES: readonly EpisodicNemesis[] = FEATURES.map(([nemesis]
  */
 export function drawSwarm(names: readonly string[], setting: Setting): SwarmDraw {
   const { random, model } = setting;
-  const possible: SwarmMember[] = [];
+  const candidates: SwarmMember[] = [];
   for (const [nemesis, draw] of FEATURES) {
     const stream = random.fork(nemesis.name);
     const pace = {
@@ -153,11 +159,11 @@ export function drawSwarm(names: readonly string[], setting: Setting): SwarmDraw
     const drawnParameters = draw({ ...setting, random: stream });
     const parameters = { ...defaultsOf(nemesis), ...pace, ...drawnParameters };
     if (names.includes(nemesis.name) && isPossible(nemesis, parameters, model))
-      possible.push({ nemesis, parameters });
+      candidates.push({ nemesis, parameters });
   }
   const chance = random.pick([1 / 4, 1 / 2, 3 / 4]);
-  const drawn = possible.filter(() => random.chance(chance));
-  const members = drawn.length > 0 || possible.length === 0 ? drawn : [random.pick(possible)];
+  const drawn = candidates.filter(() => random.chance(chance));
+  const members = drawn.length > 0 || candidates.length === 0 ? drawn : [random.pick(candidates)];
   const longest = Math.max(0, ...members.map(({ parameters }) => parameters.duration as Nanos));
   const lull = Math.ceil(longest * 1.5) + random.between(1, 3) * SECOND;
   return { members, storm: logScale(random, 2 * SECOND, 10 * SECOND), lull };
@@ -169,30 +175,30 @@ function isPossible(nemesis: EpisodicNemesis, parameters: AnyParameterValues, mo
 }
 
 /** Draws the maximum jump of a wall clock, within the model's bound if it has one. */
-function jump(random: RandomStream, max: Nanos, { clockError }: SystemModel): Nanos {
+function drawMaxJump(random: RandomStream, max: Nanos, { clockError }: SystemModel): Nanos {
   if (clockError === undefined) return logScale(random, 10 * MILLISECOND, max);
   return logScale(random, MILLISECOND, Math.min(max, clockError));
 }
 
 /** The kinds of fault that the model allows. */
-function permitted(
+function permittedKinds(
   nemesis: EpisodicNemesis,
   kinds: readonly string[],
-  others: AnyParameterValues,
+  overrides: AnyParameterValues,
   model: SystemModel,
 ): string[] {
-  const needs = (kind: string) => nemesis.permits({ ...defaultsOf(nemesis), ...others, kinds: [kind] });
+  const needs = (kind: string) => nemesis.permits({ ...defaultsOf(nemesis), ...overrides, kinds: [kind] });
   return kinds.filter((kind) => beyond(model, needs(kind)).length === 0);
 }
 
 /** Picks a random subset of the choices, which is non-empty unless there are no choices. */
-function some(random: RandomStream, choices: readonly string[]): string[] {
+function randomSubset(random: RandomStream, choices: readonly string[]): string[] {
   const drawn = choices.filter(() => random.chance(0.5));
   return drawn.length > 0 || choices.length === 0 ? drawn : [random.pick(choices)];
 }
 
-function someTargets(random: RandomStream, nodes: number): string[] {
-  return some(
+function randomTargets(random: RandomStream, nodes: number): string[] {
+  return randomSubset(
     random,
     TARGETS.filter((target) => nodesForTarget(target) <= nodes),
   );

@@ -40,12 +40,14 @@ export const swarm: Nemesis = {
   parameters,
   permits: () => BENIGN,
   uses(values, model) {
-    const among = SWARM_NEMESES.filter(({ name }) => typed(values).faults.includes(name));
-    const kinds = among.flatMap((nemesis) => {
+    const selected = SWARM_NEMESES.filter(({ name }) => typed(values).faults.includes(name));
+    const kinds = selected.flatMap((nemesis) => {
       const defaults = readParameters(nemesis.parameters, {}, nemesis.name);
-      // Milder parameters may keep other nemeses within the model, but never a Byzantine one.
-      const lies = nemesis.permits(defaults).nodes === 'byzantine';
-      return lies && model !== undefined && model.nodes !== 'byzantine' ? [] : [...nemesis.uses(defaults)];
+      // Leave out a Byzantine nemesis unless the model allows it. Other nemeses may fit the model with milder parameters.
+      const isByzantine = nemesis.permits(defaults).nodes === 'byzantine';
+      return isByzantine && model !== undefined && model.nodes !== 'byzantine'
+        ? []
+        : [...nemesis.uses(defaults)];
     });
     return new Set(kinds);
   },
@@ -56,10 +58,12 @@ export const swarm: Nemesis = {
         nemesis.shapes?.(readParameters(nemesis.parameters, {}, nemesis.name)),
       ),
     ),
-  generator(given) {
-    const places = placesOf(given, 'swarm');
+  generator(baseOptions) {
+    const places = placesOf(baseOptions, 'swarm');
     const options = aimed(
-      places.length === 0 ? given : { ...given, aim: [...new Set(places.flatMap(({ aim }) => aim))] },
+      places.length === 0
+        ? baseOptions
+        : { ...baseOptions, aim: [...new Set(places.flatMap(({ aim }) => aim))] },
     );
     const { faults } = typed(options.parameters);
     const { random, model, nodes, mayFail, mayLie } = options;
@@ -76,12 +80,16 @@ export const swarm: Nemesis = {
       const where = `on ${nodes.length} node${nodes.length === 1 ? '' : 's'} within ${formatModel(model)}`;
       throw new UsageError(`nemesis swarm: none of ${faults.join(', ')} is possible ${where}`);
     }
-    return any(...draw.members.map((member) => memberOf(draw, member, options)));
+    return any(...draw.members.map((member) => memberGenerator(draw, member, options)));
   },
 };
 
 /** The generator of one member of the swarm. All members draw the storm times from identical streams, so their storms coincide. */
-function memberOf(draw: SwarmDraw, { nemesis, parameters }: SwarmMember, options: NemesisOptions): Generator {
+function memberGenerator(
+  draw: SwarmDraw,
+  { nemesis, parameters }: SwarmMember,
+  options: NemesisOptions,
+): Generator {
   const random = options.random.fork(nemesis.name);
   const episodes = nemesis.episodes({ ...options, parameters, random });
   const stormRandom = options.random.fork('weather');

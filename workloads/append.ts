@@ -41,7 +41,7 @@ export const append: Workload = {
   name: 'append',
   about: 'transactions that read lists and append unique values to them',
   parameters: PARAMETERS,
-  // A list with fewer writes than clients is retired before any of them commits, so no transaction builds on another.
+  // Keep `max-writes` high enough. With fewer writes than clients, a list is retired before any transaction can build on another.
   shapes: {
     keys: [2, 4, 4, 10],
     skew: [0, 0, 1, 2],

@@ -34,10 +34,10 @@ export const broadcast: Workload = {
   },
   finale: (options) => readEverywhere(options, [{ f: 'log', value: null }]),
   checkers(options) {
-    const promised = BROADCAST_LEVELS.filter((level) => options.guarantees.includes(`${level}-broadcast`));
-    const judged = promised.flatMap((level) =>
+    const levels = BROADCAST_LEVELS.filter((level) => options.guarantees.includes(`${level}-broadcast`));
+    const levelCheckers = levels.flatMap((level) =>
       judgedInTime(options, 'delivery', (deadline) => delivering({ level, deadline })),
     );
-    return [...judged, stats()];
+    return [...levelCheckers, stats()];
   },
 };

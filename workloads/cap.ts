@@ -21,9 +21,9 @@ export const cap: Workload = {
   name: 'cap',
   about: 'reads and writes one register, to measure consistency and availability on each side of a partition',
   parameters: PARAMETERS,
-  generator: (options) => register.generator(ofOneRegister(options)),
+  generator: (options) => register.generator(singleRegisterOptions(options)),
   afterHealing: (options) => register.afterHealing?.(options),
-  finale: (options) => register.finale(ofOneRegister(options)),
+  finale: (options) => register.finale(singleRegisterOptions(options)),
   checkers(options) {
     const { guarantees } = options;
     const consistent = promisesLinearizability(guarantees);
@@ -36,6 +36,6 @@ export const cap: Workload = {
   },
 };
 
-function ofOneRegister(options: WorkloadOptions): WorkloadOptions {
+function singleRegisterOptions(options: WorkloadOptions): WorkloadOptions {
   return { ...options, parameters: { ...options.parameters, keys: 1, cas: 0, deletes: 0 } };
 }

@@ -28,15 +28,16 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /**
- * One consensus decision per key. `propose` takes a unique value and returns the decided value, which may be another client's.
- * At the end, a late proposal asks every node for each decision. The nodes must respond, so termination is checked too.
+ * One consensus decision per key. `propose` takes a unique value and returns the decided value, which may be another
+ * client's. At the end, each key gets one more proposal on every node. The nodes must respond, so termination is checked
+ * too.
  */
 export const consensus: Workload = {
   name: 'consensus',
   about: 'clients propose unique values for many keys; one value must be decided for each key',
   parameters: PARAMETERS,
   generator({ parameters }) {
-    const { proposals, proposers } = typed(parameters);
+    const { proposals, proposers } = valuesOf(parameters);
     let proposed = 0;
     const propose = () => operations(() => ({ f: 'propose', value: ++proposed }));
     return concurrentKeys(proposers, keys(), () => limit(proposals, propose()));
@@ -49,7 +50,7 @@ export const consensus: Workload = {
   },
 };
 
-function typed(parameters: AnyParameterValues): ParameterValues<typeof PARAMETERS> {
+function valuesOf(parameters: AnyParameterValues): ParameterValues<typeof PARAMETERS> {
   return parameters as ParameterValues<typeof PARAMETERS>;
 }
 
@@ -60,17 +61,17 @@ function* keys(): Iterable<Key> {
 /** Proposes a last value for each used key on every node, which must respond with the decision. */
 function askEveryNode(options: WorkloadOptions): Generator {
   const touched = new Set<Key>();
-  let asking: Generator | undefined;
+  let finalProposals: Generator | undefined;
   return {
     next(context) {
-      asking ??= readEverywhere(
+      finalProposals ??= readEverywhere(
         options,
         [...touched].map((key) => ({ f: 'propose', key, value: `last-${key}` })),
       );
-      return asking.next(context);
+      return finalProposals.next(context);
     },
     observe(event, context) {
-      if (asking !== undefined) asking.observe?.(event, context);
+      if (finalProposals !== undefined) finalProposals.observe?.(event, context);
       else if (event.key !== undefined) touched.add(event.key);
     },
   };

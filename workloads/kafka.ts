@@ -46,7 +46,7 @@ export const kafka: Workload = {
   about: 'clients append unique values to logs, and poll each log from their last offset',
   parameters: PARAMETERS,
   generator(options) {
-    const { sends, assigns, 'max-length': maxLength } = typed(options);
+    const { sends, assigns, 'max-length': maxLength } = valuesOf(options);
     const names = logNames(options);
     const positions = new Positions();
     const transactions = options.functions.includes('txn');
@@ -55,7 +55,7 @@ export const kafka: Workload = {
     const ops = operations(({ random }, thread): Draft => {
       const position = positions.of(thread);
       if (position === undefined || random.chance(assigns))
-        return { f: 'assign', value: someOf(names, random) };
+        return { f: 'assign', value: randomSubset(names, random) };
       const poll: MicroOperation = ['poll', position];
       if (transactions && random.chance(0.5)) {
         // At most one poll, since a second would not know its start offset. It precedes the sends, which it must not see.
@@ -71,18 +71,18 @@ export const kafka: Workload = {
   checkers: () => [logs(), stats()],
 };
 
-function typed({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {
+function valuesOf({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {
   return parameters as ParameterValues<typeof PARAMETERS>;
 }
 
 function logNames(options: WorkloadOptions): string[] {
-  return Array.from({ length: typed(options).logs }, (_, i) => `log${i}`);
+  return Array.from({ length: valuesOf(options).logs }, (_, i) => `log${i}`);
 }
 
 /** Returns a random non-empty subset of the logs. */
-function someOf(names: readonly string[], random: RandomStream): readonly string[] {
-  const some = names.filter(() => random.chance(0.5));
-  return some.length > 0 ? some : [random.pick(names)];
+function randomSubset(names: readonly string[], random: RandomStream): readonly string[] {
+  const subset = names.filter(() => random.chance(0.5));
+  return subset.length > 0 ? subset : [random.pick(names)];
 }
 
 /** Delay between the final polls, so that an unavailable system is not polled endlessly at one instant. */
@@ -109,8 +109,8 @@ function pollToTheEnd(names: readonly string[]): Generator {
     },
     observe(event, context) {
       if (!begun) return;
-      const known = positions.of(threadOf(event.process, context.concurrency)) !== undefined;
-      ended ||= known && polledNothing(event);
+      const isAssigned = positions.of(threadOf(event.process, context.concurrency)) !== undefined;
+      ended ||= isAssigned && polledNothing(event);
       positions.observe(event, context);
     },
   });

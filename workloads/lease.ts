@@ -29,7 +29,7 @@ const PARAMETERS = {
 } as const satisfies Parameters;
 
 /** Share of the operations that use the long-lived lease. */
-const KEPT = 0.2;
+const LONG_LIVED_SHARE = 0.2;
 
 type Values = ParameterValues<typeof PARAMETERS>;
 
@@ -50,7 +50,7 @@ export const lease: Workload = {
   },
 };
 
-/** Reads each lease that was never seen to end, until it has expired or is provably late. */
+/** Polls each lease that was never seen to end, until it has expired or its expiry is provably late. */
 function awaitExpiry({ parameters, concurrency }: WorkloadOptions): Generator {
   const { ttl, grace } = parameters as Values;
   const alive = new Set<number>();
@@ -67,7 +67,7 @@ function awaitExpiry({ parameters, concurrency }: WorkloadOptions): Generator {
       );
     });
   });
-  // Twice the grace, because the last fault may also postpone an expiry.
+  // Allow twice the grace period, because the last fault may also postpone an expiry.
   const bounded = timeLimit(ttl + 2 * grace, rounds);
   return {
     next: (context) => bounded.next(context),
@@ -85,41 +85,42 @@ function leaseOperations({ parameters, functions, legacyOperations }: WorkloadOp
   const { leases, ttl, renewals } = parameters as Values;
   const locks = functions.includes('lock');
   /** A lease that is never revoked, and is renewed until it ends, so that faults strike between its renewals. */
-  let kept: number | undefined;
+  let longLived: number | undefined;
   const granted: number[] = [];
   /** The leases that have requested the lock. Each requests it only once. */
   const contenders: number[] = [];
   let [requested, waiting] = [0, 0];
-  const amongLast = (random: RandomStream, all: readonly number[], count: number): number =>
-    all[all.length - 1 - random.int(Math.min(count, all.length))]!;
-  const on = (f: string, key: number): Draft => ({ f, key, value: null });
+  const pickRecent = (random: RandomStream, items: readonly number[], count: number): number =>
+    items[items.length - 1 - random.int(Math.min(count, items.length))]!;
+  const operationOn = (f: string, key: number): Draft => ({ f, key, value: null });
 
   const { next } = operations(({ random, concurrency }) => {
     if (granted.length === 0 || random.chance(0.15)) return { f: 'grant', key: ++requested, value: { ttl } };
-    if (kept !== undefined && random.chance(KEPT)) return on(random.chance(0.5) ? 'renew' : 'exists', kept);
-    const key = amongLast(random, granted, leases);
-    if (random.chance(renewals)) return on('renew', key);
+    if (longLived !== undefined && random.chance(LONG_LIVED_SHARE))
+      return operationOn(random.chance(0.5) ? 'renew' : 'exists', longLived);
+    const key = pickRecent(random, granted, leases);
+    if (random.chance(renewals)) return operationOn('renew', key);
     if (random.chance(0.25))
-      return on(
+      return operationOn(
         'revoke',
-        contenders.length > 0 && random.chance(0.5) ? amongLast(random, contenders, 4) : key,
+        contenders.length > 0 && random.chance(0.5) ? pickRecent(random, contenders, 4) : key,
       );
     // Waiting for the lock blocks a thread, so most threads stay free for the other operations.
     if (locks && waiting < concurrency / 3 && !contenders.includes(key) && random.chance(0.3)) {
       contenders.push(key);
-      return on('lock', key);
+      return operationOn('lock', key);
     }
     // Older leases are left alone, and expire.
-    return on('exists', random.chance(0.5) ? key : amongLast(random, granted, 16 * leases));
+    return operationOn('exists', random.chance(0.5) ? key : pickRecent(random, granted, 16 * leases));
   });
   return {
     next,
     observe({ type, f, key, value }) {
       if (f === 'grant' && type === 'ok') {
-        if (kept === undefined && granted.length > 0 && !legacyOperations) kept = key as number;
+        if (longLived === undefined && granted.length > 0 && !legacyOperations) longLived = key as number;
         else granted.push(key as number);
       }
-      if (f === 'exists' && type === 'ok' && key === kept && value === false) kept = undefined;
+      if (f === 'exists' && type === 'ok' && key === longLived && value === false) longLived = undefined;
       if (f === 'lock') waiting += type === 'invoke' ? 1 : -1;
     },
   };

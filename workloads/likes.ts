@@ -33,7 +33,7 @@ export const likes: Workload = {
   about: 'users like and unlike posts, and read the likes',
   parameters: PARAMETERS,
   generator({ parameters }) {
-    const { posts, users, 'max-updates': maxUpdates, reads } = typed(parameters);
+    const { posts, users, 'max-updates': maxUpdates, reads } = valuesOf(parameters);
     const keys = new ActiveKeys(posts, maxUpdates);
     return operations(({ random }) => {
       const slot = random.int(posts);
@@ -48,7 +48,7 @@ export const likes: Workload = {
     promisesLinearizability(guarantees) ? [linearizable({ model: 'set' }), stats()] : [stats()],
 };
 
-function typed(parameters: WorkloadOptions['parameters']): ParameterValues<typeof PARAMETERS> {
+function valuesOf(parameters: WorkloadOptions['parameters']): ParameterValues<typeof PARAMETERS> {
   return parameters as ParameterValues<typeof PARAMETERS>;
 }
 
@@ -58,18 +58,18 @@ function typed(parameters: WorkloadOptions['parameters']): ParameterValues<typeo
  */
 function readAllLikes({ nodes, concurrency, parameters }: WorkloadOptions): Generator {
   const posts = new Set<Key>();
-  const { users } = typed(parameters);
-  let asking: Generator | undefined;
+  const { users } = valuesOf(parameters);
+  let finalReads: Generator | undefined;
   return {
     next(context) {
-      asking ??= readEverywhere(
+      finalReads ??= readEverywhere(
         { nodes: nodes.slice(0, 1), concurrency },
         containsOperations([...posts], users),
       );
-      return asking.next(context);
+      return finalReads.next(context);
     },
     observe(event, context) {
-      if (asking !== undefined) asking.observe?.(event, context);
+      if (finalReads !== undefined) finalReads.observe?.(event, context);
       else if (event.key !== undefined) posts.add(event.key);
     },
   };

@@ -43,10 +43,10 @@ export const lock: Workload = {
   name: 'lock',
   about: 'clients acquire a lock with a lease, write to the resource that it guards, and release it',
   parameters: PARAMETERS,
-  // A holder keeps its lock from one burst to the next, so with few locks nearly every acquisition would fail.
+  // Use many locks. A holder keeps its lock from one burst to the next, so with few locks nearly every acquisition would fail.
   shapes: { locks: [12, 32], 'max-writes': [1, 3] },
   generator(options) {
-    const { locks, 'max-writes': maxWrites } = typed(options);
+    const { locks, 'max-writes': maxWrites } = valuesOf(options);
     const holdings = new Map<Thread, Holding>();
     let written = 0;
     const ops = operations(({ random }, thread) => {
@@ -73,14 +73,14 @@ export const lock: Workload = {
   },
   finale: acquireEach,
   checkers({ guarantees }) {
-    const out = [stats()];
-    if (guarantees.includes('fencing')) out.unshift(exclusive({ fencing: true }));
-    if (guarantees.includes('mutual-exclusion')) out.unshift(exclusive());
-    return out;
+    const checkers = [stats()];
+    if (guarantees.includes('fencing')) checkers.unshift(exclusive({ fencing: true }));
+    if (guarantees.includes('mutual-exclusion')) checkers.unshift(exclusive());
+    return checkers;
   },
 };
 
-function typed({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {
+function valuesOf({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {
   return parameters as ParameterValues<typeof PARAMETERS>;
 }
 
@@ -91,7 +91,7 @@ function keyOf(i: number): Key {
 /** Acquires each lock once more. All leases have expired by now. */
 function acquireEach(options: WorkloadOptions): Generator {
   const { nodes, concurrency } = options;
-  const keys = Array.from({ length: typed(options).locks }, (_, i) => keyOf(i));
+  const keys = Array.from({ length: valuesOf(options).locks }, (_, i) => keyOf(i));
   const acquisitions = keys.map((key) => ({ f: 'acquire', key, value: null }));
   return readEverywhere({ nodes: nodes.slice(0, 1), concurrency }, acquisitions);
 }

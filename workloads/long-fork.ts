@@ -57,7 +57,7 @@ export const longFork: Workload = {
   finale: readTouchedKeys,
   checkers: ({ guarantees }) => [
     ...(promisesSnapshots(guarantees) ? [forks()] : []),
-    // Lost and stale writes are not forks, but the system's model may forbid them.
+    // Also run the register checker: lost and stale writes are not forks, but the system's model may forbid them.
     rwRegister({ model: promisedModel(guarantees) }),
     stats(),
   ],

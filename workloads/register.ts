@@ -40,7 +40,7 @@ export const register: Workload = {
   parameters: PARAMETERS,
   shapes: { keys: [2, 4, 8, 16], skew: [0, 1, 2], reads: [0.5, 2, 8], writes: [0.25, 1], cas: [1, 4] },
   generator({ functions, parameters }) {
-    const { keys, skew } = typed(parameters);
+    const { keys, skew } = valuesOf(parameters);
     const draw = functionDrawer(functions, parameters);
     const recent = new RecentValues();
     let written = 0;
@@ -66,7 +66,7 @@ export const register: Workload = {
   afterHealing: ({ guarantees }) =>
     guarantees.includes('eventual') ? (op) => ({ ...op, key: laterKey(op.key) }) : undefined,
   finale(options) {
-    const used = Array.from({ length: typed(options.parameters).keys }, (_, i) => keyOf(i));
+    const used = Array.from({ length: valuesOf(options.parameters).keys }, (_, i) => keyOf(i));
     const keys = options.guarantees.includes('eventual') ? [...used, ...used.map(laterKey)] : used;
     return readEverywhere(
       options,
@@ -75,16 +75,18 @@ export const register: Workload = {
   },
   checkers(options) {
     const { guarantees, functions } = options;
-    const out = [stats()];
-    // Eventual consistency alone lets a session read older values again. A deleted value looks like one never written.
+    const checkers = [stats()];
+    // Eventual consistency does not include session guarantees, so they are only measured. Skip them if there are deletions,
+    // because a deleted value looks like one that was never written.
     if (isOnlyEventual(guarantees) && !functions.includes('delete'))
-      out.unshift(measured(sessionGuarantees()));
-    if (guarantees.includes('eventual')) out.unshift(...judgedInTime(options, 'convergence', convergence));
+      checkers.unshift(measured(sessionGuarantees()));
+    if (guarantees.includes('eventual'))
+      checkers.unshift(...judgedInTime(options, 'convergence', convergence));
     if (guarantees.includes('causal'))
-      out.unshift(sessionGuarantees(), causal({ level: 'causal-convergence' }));
-    if (guarantees.includes('regular')) out.unshift(regular());
-    if (promisesLinearizability(guarantees)) out.unshift(linearizable());
-    return out;
+      checkers.unshift(sessionGuarantees(), causal({ level: 'causal-convergence' }));
+    if (guarantees.includes('regular')) checkers.unshift(regular());
+    if (promisesLinearizability(guarantees)) checkers.unshift(linearizable());
+    return checkers;
   },
 };
 
@@ -92,7 +94,7 @@ function isOnlyEventual(guarantees: readonly Guarantee[]): boolean {
   return guarantees.includes('eventual') && !guarantees.some((g) => g === 'causal' || g === 'regular');
 }
 
-function typed(parameters: AnyParameterValues): ParameterValues<typeof PARAMETERS> {
+function valuesOf(parameters: AnyParameterValues): ParameterValues<typeof PARAMETERS> {
   return parameters as ParameterValues<typeof PARAMETERS>;
 }
 
@@ -110,22 +112,22 @@ function functionDrawer(
   served: readonly string[],
   parameters: AnyParameterValues,
 ): (random: RandomStream) => string {
-  const { reads, writes, cas, deletes } = typed(parameters);
+  const { reads, writes, cas, deletes } = valuesOf(parameters);
   const shares: (readonly [f: string, share: number])[] = [
     ['read', reads],
     ['write', writes],
     ['cas', cas],
     ['delete', deletes],
   ];
-  const drawn = shares.filter(([f, share]) => served.includes(f) && share > 0);
-  const total = drawn.reduce((sum, [, share]) => sum + share, 0);
+  const enabled = shares.filter(([f, share]) => served.includes(f) && share > 0);
+  const total = enabled.reduce((sum, [, share]) => sum + share, 0);
   if (total === 0)
     throw new UsageError(
       `workload register has no operations to generate; give one of ${served.join(', ')} a share above 0`,
     );
   return (random) => {
-    let left = random.float() * total;
-    const hit = drawn.find(([, share]) => (left -= share) < 0);
-    return (hit ?? drawn[0]!)[0];
+    let remaining = random.float() * total;
+    const chosen = enabled.find(([, share]) => (remaining -= share) < 0);
+    return (chosen ?? enabled[0]!)[0];
   };
 }

@@ -35,10 +35,10 @@ export const set: Workload = {
   checkers(options) {
     const { guarantees, parameters } = options;
     const { latencies } = parameters as ParameterValues<typeof PARAMETERS>;
-    const measured = latencies ? [spreading()] : [];
+    const latencyCheckers = latencies ? [spreading()] : [];
     const linearizable = promisesLinearizability(guarantees);
     if (guarantees.includes('eventual') && !linearizable)
-      return [...judgedInTime(options, 'convergence', convergence), ...measured, stats()];
-    return [setFull({ linearizable }), ...measured, stats()];
+      return [...judgedInTime(options, 'convergence', convergence), ...latencyCheckers, stats()];
+    return [setFull({ linearizable }), ...latencyCheckers, stats()];
   },
 };

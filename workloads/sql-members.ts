@@ -1,19 +1,20 @@
 import { LATEST, type MemberStep } from '../checkers/sql/steps.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 
+/** The values that predicates select by. Each member row belongs to one group. */
 const GROUPS = [0, 1];
 
 /**
  * Rows per insert. The first row of each group never changes, so a select's result shows whether it saw the insert. Otherwise the checker
  * could not distinguish a deleted row from one that is not inserted yet.
  */
-const BATCH = 12;
+const BATCH_SIZE = 12;
 
 /** Share of changes that delete their row. The others move it to the other group. */
-const DELETES = 0.4;
+const DELETE_SHARE = 0.4;
 
 /** Members per final read. */
-const KEYS_PER_READ = 20 * BATCH;
+const KEYS_PER_READ = 20 * BATCH_SIZE;
 
 /** Draws micro-operations on members, the rows that move into and out of predicates. Each row changes at most once. */
 export class MemberSource {
@@ -24,23 +25,25 @@ export class MemberSource {
 
   /** Returns the insert of the next batch if it is due. Inserts run one batch ahead, so they have usually committed when their rows are used. */
   insertion(): MemberStep | undefined {
-    if (this.inserted > this.first + BATCH) return undefined;
+    if (this.inserted > this.first + BATCH_SIZE) return undefined;
     const first = this.inserted;
-    this.inserted += BATCH;
-    return ['insert', first, Array.from({ length: BATCH }, (_, i) => groupOf(first + i))];
+    this.inserted += BATCH_SIZE;
+    return ['insert', first, Array.from({ length: BATCH_SIZE }, (_, i) => groupOf(first + i))];
   }
 
   select(random: RandomStream, path: string): MemberStep {
-    return ['select', [this.first, this.first + BATCH - 1, random.pick(GROUPS)], null, path];
+    return ['select', [this.first, this.first + BATCH_SIZE - 1, random.pick(GROUPS)], null, path];
   }
 
   change(random: RandomStream): MemberStep {
-    if (GROUPS.length + this.changed === BATCH) {
-      this.first += BATCH;
+    if (GROUPS.length + this.changed === BATCH_SIZE) {
+      this.first += BATCH_SIZE;
       this.changed = 0;
     }
     const key = this.first + GROUPS.length + this.changed++;
-    return random.chance(DELETES) ? ['delete', key, null, null] : ['update', key, groupOf(key + 1), null];
+    return random.chance(DELETE_SHARE)
+      ? ['delete', key, null, null]
+      : ['update', key, groupOf(key + 1), null];
   }
 }
 

@@ -54,21 +54,21 @@ const PARAMETERS = {
   upserts: { type: 'choices', of: UPSERTS, default: UPSERTS, about: 'ways to insert or update a row' },
 } as const satisfies Parameters;
 
-/** Access paths, weighted by repetition. A read without an index locks its whole table and aborts many writers. */
+/** Access paths, weighted by repetition. Reads without an index are rare, because they lock the whole table and abort many writers. */
 const PATHS = [...Array<string>(10).fill('primary-key'), ...Array<string>(9).fill('index'), 'no-index'];
 
 /** Share of rows that are retired after a few appends, so that many transactions race with an insert. */
-const SHORT_LIVED = 0.75;
+const SHORT_LIVED_SHARE = 0.75;
 const SHORT_LIFE = 4;
 
 /** How far a scan reaches to each side of its key. */
-const REACH = 3;
+const SCAN_RADIUS = 3;
 
 /** The number of recent keys that an audit scans. */
-const AUDITED = 24;
+const AUDITED_KEYS = 24;
 
-/** Share of the micro-operations in a transaction on members that use the lists instead. */
-const MIXED = 0.2;
+/** In a transaction on member rows (see `MemberSource`), this share of the micro-operations uses the list rows instead. */
+const LIST_STEP_SHARE = 0.2;
 
 /** Keys per final read. */
 const KEYS_PER_READ = 32;
@@ -84,12 +84,12 @@ export const sql: Workload = {
     'max-writes': [4, 32],
     'max-length': [2, 4, 8, 32],
     reads: [0.2, 0.5, 0.7],
-    // Two readers show a long fork only if each sees the rows of both writers.
+    // Audits help to find long forks, which need two readers that each see the rows of both writers.
     audits: [0.1, 0.4],
-    // A phantom needs concurrent transactions on members, so few runs have many of them.
+    // A phantom needs concurrent predicate transactions, so concentrate them in a few runs.
     predicates: [0, 0, 0, 0, 0.4],
   },
-  // Only this workload has secondary indexes and scans, on which maintenance acts.
+  // Weighted up, because only this workload has the secondary indexes and scans that maintenance operations affect.
   weight: 3,
   generator({ parameters }) {
     const draw = transactionSource(parameters);
@@ -119,14 +119,14 @@ export function transactionSource(parameters: AnyParameterValues): (random: Rand
       if (!random.chance(values.scans)) return ['r', row.key, null, random.pick(PATHS)];
       // Phantoms arise among the newest keys, whose rows are being inserted.
       const center = random.chance(0.5) ? row.key : nextKey - 1;
-      const low = Math.max(0, center - random.between(0, REACH));
-      return ['scan', [low, center + random.between(1, REACH)], null, random.pick(PATHS)];
+      const low = Math.max(0, center - random.between(0, SCAN_RADIUS));
+      return ['scan', [low, center + random.between(1, SCAN_RADIUS)], null, random.pick(PATHS)];
     }
     if (row.written === 0) {
       const maxWrites = values['max-writes'];
       row.lifetime = random.between(
         1,
-        random.chance(SHORT_LIVED) ? Math.min(SHORT_LIFE, maxWrites) : maxWrites,
+        random.chance(SHORT_LIVED_SHARE) ? Math.min(SHORT_LIFE, maxWrites) : maxWrites,
       );
     }
     row.written++;
@@ -140,13 +140,13 @@ export function transactionSource(parameters: AnyParameterValues): (random: Rand
   const members = new MemberSource();
 
   function drawMemberStep(random: RandomStream): Step {
-    if (random.chance(MIXED)) return drawStep(random);
+    if (random.chance(LIST_STEP_SHARE)) return drawStep(random);
     return random.chance(values.reads) ? members.select(random, random.pick(PATHS)) : members.change(random);
   }
 
   return (random) => {
     if (values.audits > 0 && random.chance(values.audits))
-      return [['scan', [Math.max(0, nextKey - AUDITED), nextKey], null, random.pick(PATHS)]];
+      return [['scan', [Math.max(0, nextKey - AUDITED_KEYS), nextKey], null, random.pick(PATHS)]];
     const usesMembers = values.predicates > 0 && random.chance(values.predicates);
     const insertion = usesMembers ? members.insertion() : undefined;
     if (insertion !== undefined) return [insertion];

@@ -40,19 +40,19 @@ export const text: Workload = {
     const { reads, length, crowd } = parameters as ParameterValues<typeof PARAMETERS>;
     let inserted = 0;
     /** The length of the text as a client last saw it, on any node. */
-    let seen = 0;
+    let seenLength = 0;
     const ops = operations(({ random }) => {
       if (random.chance(reads)) return { f: 'read', value: null };
-      const at = random.int((random.chance(crowd) ? BEGINNING : seen) + 1);
+      const at = random.int((random.chance(crowd) ? BEGINNING : seenLength) + 1);
       // Once the text has the wanted length, deletions are as likely as insertions.
-      if (random.chance(seen / (2 * length))) return { f: 'delete', value: { at } };
+      if (random.chance(seenLength / (2 * length))) return { f: 'delete', value: { at } };
       return { f: 'insert', value: { element: ++inserted, at } };
     });
     return {
       next: ops.next,
       observe({ process, type, value }) {
         if (process !== 'nemesis' && type === 'ok')
-          seen = (value as { state: readonly unknown[] }).state.length;
+          seenLength = (value as { state: readonly unknown[] }).state.length;
       },
     };
   },

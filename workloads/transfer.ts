@@ -29,7 +29,7 @@ export const transfer: Workload = {
   parameters: PARAMETERS,
   generator(options) {
     const { functions, nodes } = options;
-    const { accounts, 'max-amount': maxAmount, reads } = typed(options);
+    const { accounts, 'max-amount': maxAmount, reads } = valuesOf(options);
     const readable = functions.includes('read');
     let transfers = 0;
     const draw = (random: RandomStream): Draft => {
@@ -62,11 +62,11 @@ export const transfer: Workload = {
   },
 };
 
-function typed({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {
+function valuesOf({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {
   return parameters as ParameterValues<typeof PARAMETERS>;
 }
 
 function allAccounts(options: WorkloadOptions): string[] {
-  const numbers = Array.from({ length: typed(options).accounts }, (_, i) => i);
+  const numbers = Array.from({ length: valuesOf(options).accounts }, (_, i) => i);
   return options.nodes.flatMap((node) => numbers.map((i) => `${node}:${i}`));
 }

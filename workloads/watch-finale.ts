@@ -16,8 +16,8 @@ import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import { persistent, stepwise } from './shared/final-reads.ts';
 import type { WorkloadOptions } from './shared/workload.ts';
 
-/** The wait of a final poll. */
-const WAIT = 300 * MILLISECOND;
+/** How long each final poll waits for messages. */
+const POLL_WAIT = 300 * MILLISECOND;
 
 /** The open stream of a thread. */
 interface Stream {
@@ -53,9 +53,9 @@ export function catchingUp(
       stepwise(() => {
         const stream = feed.behind(thread);
         if (stream === undefined) return undefined;
-        // Only a request reveals a connection that a fault has broken.
+        // After two polls, request a progress notification, because only a request reveals a connection that a fault has broken.
         const progress = probes && ++stream.finalPolls > 2;
-        const value: PollRequest = { stream: stream.id, wait: WAIT, progress, drain: true };
+        const value: PollRequest = { stream: stream.id, wait: POLL_WAIT, progress, drain: true };
         return { f: 'poll', node: stream.node, value };
       }),
     );
@@ -71,11 +71,11 @@ export function catchingUp(
     });
   };
 
-  const ofThread = (thread: Thread): string[] => nodes.filter((_, i) => i % concurrency === thread);
+  const nodesOf = (thread: Thread): string[] => nodes.filter((_, i) => i % concurrency === thread);
   const finale = phases(
     eachThread(drain),
     reads,
-    eachThread((thread) => sequence(...ofThread(thread).map((node) => replay(thread, node)))),
+    eachThread((thread) => sequence(...nodesOf(thread).map((node) => replay(thread, node)))),
   );
   return {
     next: (context) => finale.next(context),
@@ -122,7 +122,7 @@ class Feed {
         reached: from === null ? created[i]! : from - 1,
       }));
       this.streams.set(thread, { id, node: invocation.node, watches, finalPolls: 0 });
-    } else if (f === 'poll') this.polled(thread, value as PollResult);
+    } else if (f === 'poll') this.onPoll(thread, value as PollResult);
     else
       for (const [key] of madeBy({
         f,
@@ -135,7 +135,7 @@ class Feed {
           this.changed.set(watched, Math.max(this.changed.get(watched) ?? 0, (value as Revised).revision));
   }
 
-  private polled(thread: Thread, { messages, closed }: PollResult): void {
+  private onPoll(thread: Thread, { messages, closed }: PollResult): void {
     for (const message of messages) {
       const watch = this.streams.get(thread)?.watches[message.watch ?? -1];
       if (watch === undefined) continue;

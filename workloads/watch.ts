@@ -61,7 +61,7 @@ export const watch: Workload = {
   name: 'watch',
   about: 'changes keys while watchers follow, resume and replay the change feed, some of them slowly',
   parameters: PARAMETERS,
-  // It checks reads, writes and revisions as well as the feed.
+  // Weighted up, because it checks reads, writes and revisions as well as the feed.
   weight: 3,
   shapes: {
     keys: [1, 3, 8],
@@ -99,7 +99,10 @@ export const watch: Workload = {
 
 /** The state of one watching thread. */
 interface Watcher {
-  /** Even-numbered watchers reconnect constantly, to any node. Odd-numbered ones keep their streams through faults, each on a different node. */
+  /**
+   * Even-numbered watchers reconnect constantly, to random nodes. Odd-numbered watchers keep their streams through faults,
+   * each on a different node.
+   */
   readonly number: number;
   /** Its open stream, with the number of polls before it opens another. */
   stream?:
@@ -111,36 +114,37 @@ interface Watcher {
 
 function watchOperations({ parameters, functions, legacyOperations }: WorkloadOptions): Generator {
   const values = parameters as Values;
-  /** Whether to use an optional function. */
-  const draws = (f: string, share: number, random: RandomStream): boolean =>
+  /** Returns true with probability `share`, if the system supports the optional function `f`. */
+  const usesOptional = (f: string, share: number, random: RandomStream): boolean =>
     !legacyOperations && functions.includes(f) && random.chance(share);
-  // Previous values and errors for future revisions are optional too, and come with `scan`.
-  const isDetailed = (share: number, random: RandomStream): boolean => draws('scan', share, random);
+  // Previous values and errors for future revisions are optional too. A system that supports `scan` must support them.
+  const usesExtension = (share: number, random: RandomStream): boolean => usesOptional('scan', share, random);
   /** The revision at which each key was last seen to be modified; 0 if it was absent. */
   const modified = new Map<unknown, number>();
   const watchers = new Map<number, Watcher>();
-  let [written, streams, newest] = [0, 0, 1];
+  let [written, streams, newestRevision] = [0, 0, 1];
   /** The oldest revision that is not known to be compacted. */
-  let oldest = 1;
+  let oldestRevision = 1;
   const drawKey = (random: RandomStream): string => keyOf(drawSkewed(random, values.keys, values.skew));
-  /** A number of revisions, small or large. */
-  const distance = (random: RandomStream): number => random.int(2 ** random.int(10));
-  const past = (random: RandomStream): number => Math.max(1, newest - distance(random));
+  /** Draws a number of revisions below 512, on a roughly logarithmic scale. */
+  const randomDistance = (random: RandomStream): number => random.int(2 ** random.int(10));
+  const pastRevision = (random: RandomStream): number => Math.max(1, newestRevision - randomDistance(random));
 
-  function write(random: RandomStream): Draft {
+  function writerOperation(random: RandomStream): Draft {
     const key = drawKey(random);
-    if (draws('compact', values.compactions, random)) return { f: 'compact', value: past(random) };
+    if (usesOptional('compact', values.compactions, random))
+      return { f: 'compact', value: pastRevision(random) };
     if (random.chance(values.reads)) return read(key, random);
-    if (draws('batch', values.batches, random)) return { f: 'batch', value: batch(key, random) };
+    if (usesOptional('batch', values.batches, random)) return { f: 'batch', value: batch(key, random) };
     if (random.chance(values.deletes)) return { f: 'delete', key, value: null };
     const { padding } = values;
     return { f: 'put', key, value: { value: ++written, ...(padding > 0 && { padding }) } };
   }
 
   function read(key: string, random: RandomStream): Draft {
-    let at = random.chance(0.25) ? past(random) : null;
-    if (isDetailed(0.05, random)) at = newest + distance(random);
-    if (!draws('scan', 0.25, random)) return { f: 'get', key, value: at };
+    let at = random.chance(0.25) ? pastRevision(random) : null;
+    if (usesExtension(0.05, random)) at = newestRevision + randomDistance(random);
+    if (!usesOptional('scan', 0.25, random)) return { f: 'get', key, value: at };
     return {
       f: 'scan',
       value: { at, ...(random.chance(0.5) && { limit: random.between(1, values.keys) }) },
@@ -153,11 +157,11 @@ function watchOperations({ parameters, functions, legacyOperations }: WorkloadOp
     return { writes, ...(random.chance(0.5) && { guard: [first, modified.get(first) ?? 0] }) };
   }
 
-  function follow(watcher: Watcher, { random, nodes, concurrency }: GeneratorContext): Draft {
+  function watcherOperation(watcher: Watcher, { random, nodes, concurrency }: GeneratorContext): Draft {
     const { stream, resume = null } = watcher;
     if (stream !== undefined && stream.pollsLeft-- > 0) {
       const wait = random.between(10, 200) * MILLISECOND;
-      // A gap shows only once the client has read past the backlog.
+      // Drain a slow stream in its last polls, because a gap shows only once the client has read past the backlog.
       const drain = stream.slow && stream.pollsLeft < 2;
       const progress = random.chance(values.progress);
       const value: PollRequest = { stream: stream.id, wait, progress, ...(drain && { drain }) };
@@ -166,19 +170,25 @@ function watchOperations({ parameters, functions, legacyOperations }: WorkloadOp
     const slow = random.chance(values.slow);
     // A slow stream is meant to fill the server's buffers, so it has many watches and lasts long, but ends within the run.
     const watches = Array.from({ length: slow ? values.watches : random.between(1, values.watches) }, () => ({
-      from: random.pick([null, resume, oldest, past(random), newest + 1 + distance(random)]),
+      from: random.pick([
+        null,
+        resume,
+        oldestRevision,
+        pastRevision(random),
+        newestRevision + 1 + randomDistance(random),
+      ]),
       key: random.chance(0.25) ? drawKey(random) : null,
     }));
     const isBrief = watcher.number % 2 === 0;
     const preferred = isBrief ? random.pick(nodes) : nodes[(watcher.number >> 1) % nodes.length];
     const node = concurrency === 1 ? undefined : preferred;
-    const [least, most] = slow ? [3, 5] : isBrief ? [1, 2] : [5, 9];
-    watcher.stream = { id: ++streams, node, slow, pollsLeft: 2 ** random.between(least, most) };
+    const [minExponent, maxExponent] = slow ? [3, 5] : isBrief ? [1, 2] : [5, 9];
+    watcher.stream = { id: ++streams, node, slow, pollsLeft: 2 ** random.between(minExponent, maxExponent) };
     const value: WatchRequest = {
       stream: streams,
       watches,
       slow,
-      ...(isDetailed(0.5, random) && { previous: true }),
+      ...(usesExtension(0.5, random) && { previous: true }),
     };
     return { f: 'watch', node, value };
   }
@@ -188,7 +198,7 @@ function watchOperations({ parameters, functions, legacyOperations }: WorkloadOp
     if (f !== 'watch' && f !== 'poll') {
       if (type !== 'ok' || f === 'compact') return;
       const { revision } = value as Revised;
-      newest = Math.max(newest, revision);
+      newestRevision = Math.max(newestRevision, revision);
       if (f === 'put' || f === 'delete') modified.set(key, f === 'put' ? revision : 0);
       return;
     }
@@ -199,7 +209,7 @@ function watchOperations({ parameters, functions, legacyOperations }: WorkloadOp
     const { messages, closed } = value as PollResult;
     for (const message of messages) {
       if ('events' in message) watcher.resume = (message.events.at(-1)?.[0] ?? 0) + 1;
-      else if ('compacted' in message) oldest = Math.max(oldest, message.compacted);
+      else if ('compacted' in message) oldestRevision = Math.max(oldestRevision, message.compacted);
     }
     if (closed) watcher.stream = undefined;
   }
@@ -208,9 +218,9 @@ function watchOperations({ parameters, functions, legacyOperations }: WorkloadOp
     const { concurrency, random } = context;
     const writers = Math.max(1, Math.floor((2 * concurrency) / 3));
     const isWatcher = concurrency === 1 ? random.chance(1 / 3) : (thread as number) >= writers;
-    if (!isWatcher) return write(random);
+    if (!isWatcher) return writerOperation(random);
     if (!watchers.has(thread as number)) watchers.set(thread as number, { number: watchers.size });
-    return follow(watchers.get(thread as number)!, context);
+    return watcherOperation(watchers.get(thread as number)!, context);
   });
   return { next, observe };
 }

@@ -5,9 +5,9 @@ import { MILLISECOND, type Nanos } from '../../src/core/world/nanos.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 
 /** The share of faults and repairs that wait for a burst. The others mostly hit an idle system. */
-const SHARE = 3 / 4;
+const DELAYED_SHARE = 3 / 4;
 
-/** The range of their offset from the start of the burst. */
+/** The range of a delayed fault's offset from the start of the burst. */
 const MIN_OFFSET: Nanos = MILLISECOND / 4;
 const MAX_OFFSET: Nanos = 32 * MILLISECOND;
 
@@ -22,7 +22,7 @@ export function duringBursts({ period }: Bursts, random: RandomStream, faults: G
       if (step.pending.until !== due) {
         due = step.pending.until;
         const offset = logScale(random, MIN_OFFSET, MAX_OFFSET) % period;
-        delayed = random.chance(SHARE) ? Math.ceil(due / period) * period + offset : due;
+        delayed = random.chance(DELAYED_SHARE) ? Math.ceil(due / period) * period + offset : due;
       }
       return { pending: { until: delayed } };
     },

@@ -52,8 +52,8 @@ export function episodic<const P extends Parameters & typeof PACE>(
     requirePace(values, name);
     const places = placesOf(options, name);
     if (places.length === 0) return definition.episodes(aimed(options), values);
-    const each = places.map((place) => definition.episodes(aimed({ ...options, ...place }), values));
-    return oneOf(each, options.random);
+    const sources = places.map((place) => definition.episodes(aimed({ ...options, ...place }), values));
+    return oneOf(sources, options.random);
   };
   return {
     name,

@@ -7,7 +7,7 @@ import type { AnyParameterValues, Parameter } from '../../src/core/world/paramet
 import type { RandomStream } from '../../src/core/world/random.ts';
 import { SITES_NEMESIS } from '../../src/core/world/sites.ts';
 
-/** The value of `on` for a fault that strikes at its drawn time. */
+/** The value of `on` for a fault that is injected at its scheduled time, without waiting for an event. */
 const TIME = 'time';
 
 /** The parameter `on`, which every nemesis takes. */
@@ -19,28 +19,28 @@ export const ON = {
 } as const satisfies Parameter;
 
 /** The events at which nemeses aim some of their faults unless `on` says otherwise. */
-const USUAL_EVENTS: Readonly<Record<string, readonly FaultEvent[]>> = {
+const DEFAULT_EVENTS: Readonly<Record<string, readonly FaultEvent[]>> = {
   kill: ['response', 'before-response', 'after-sync'],
   disk: ['response', 'response', 'before-sync', 'after-sync'],
 };
 
-/** The share of their episodes that those nemeses aim. */
-const USUAL_SHARE = 1 / 3;
+/** The fraction of episodes that are aimed at one of the `DEFAULT_EVENTS`. */
+const DEFAULT_AIMED_SHARE = 1 / 3;
 
 /** How long a fault waits for an event that the test has asked for. */
-const ASKED_WAIT: Nanos = 2 * SECOND;
+const REQUESTED_EVENT_TIMEOUT: Nanos = 2 * SECOND;
 
 export interface EventOptions {
   /** The name and the parameters of the nemesis. */
   readonly name: string;
   readonly parameters: AnyParameterValues;
-  /** Whether faults are aimed without the parameter `on`. */
+  /** Whether to use the `DEFAULT_EVENTS` if the parameter `on` is absent. */
   readonly byDefault: boolean;
-  /** A stream of its own, so that the nemesis draws the same faults. */
+  /** A separate random stream, so that aiming does not change which faults the nemesis draws. */
   readonly random: RandomStream;
 }
 
-/** The error for such parameters in real time. */
+/** The error message for a real-time run whose nemeses ask for events or sites. */
 export const NO_EVENTS = 'faults can be aimed at events (on) or sites only in virtual time';
 
 /** Whether a nemesis or its parameters ask for events or sites, which only virtual time has. */
@@ -50,8 +50,8 @@ export function asksForEvents(name: string, { aimedAt }: AnyParameterValues): bo
 
 /** Aims the first fault of each episode at an event. The other faults of the episode follow at the same moment. */
 export function aimedAtEvents(faults: Generator, options: EventOptions): Generator {
-  const draw = drawOf(options);
-  if (draw === undefined) return faults;
+  const chooseAim = aimChooser(options);
+  if (chooseAim === undefined) return faults;
   let isFirst = true;
   return {
     next(context) {
@@ -65,20 +65,25 @@ export function aimedAtEvents(faults: Generator, options: EventOptions): Generat
       if (!isFirst || Object.hasOwn(REPAIRS, op.f)) return step;
       isFirst = false;
       // The nemesis may have aimed the fault itself.
-      const aim = isAimed(op.value) ? undefined : draw();
+      const aim = isAimed(op.value) ? undefined : chooseAim();
       return aim === undefined ? step : { op: { ...op, value: { ...(op.value as object), ...aim } } };
     },
     observe: faults.observe?.bind(faults),
   };
 }
 
-function drawOf({ name, parameters, byDefault, random }: EventOptions): (() => Aim | undefined) | undefined {
-  const asked = parameters.aimedAt as readonly (FaultEvent | typeof TIME)[] | undefined;
-  if (asked !== undefined)
+function aimChooser({
+  name,
+  parameters,
+  byDefault,
+  random,
+}: EventOptions): (() => Aim | undefined) | undefined {
+  const requested = parameters.aimedAt as readonly (FaultEvent | typeof TIME)[] | undefined;
+  if (requested !== undefined)
     return () => {
-      const on = random.pick(asked);
-      return on === TIME ? undefined : { on, within: ASKED_WAIT };
+      const on = random.pick(requested);
+      return on === TIME ? undefined : { on, within: REQUESTED_EVENT_TIMEOUT };
     };
-  const usual = byDefault ? own(USUAL_EVENTS, name) : undefined;
-  return usual && (() => (random.chance(USUAL_SHARE) ? { on: random.pick(usual) } : undefined));
+  const defaults = byDefault ? own(DEFAULT_EVENTS, name) : undefined;
+  return defaults && (() => (random.chance(DEFAULT_AIMED_SHARE) ? { on: random.pick(defaults) } : undefined));
 }

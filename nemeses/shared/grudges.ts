@@ -1,7 +1,10 @@
 import type { Grudge, NodeId } from '../../src/core/faults/fault.ts';
 import { majority } from './targets.ts';
 
-/** Nodes receive nothing from outside their own component (Jepsen's complete grudge). */
+/**
+ * Partitions the network into these components (Jepsen's `complete-grudge`). A grudge maps each node to the senders that it
+ * ignores.
+ */
 export function split(components: readonly (readonly NodeId[])[]): Grudge {
   const all = components.flat();
   return grudgeOf(
@@ -17,13 +20,13 @@ export function halves(nodes: readonly NodeId[]): Grudge {
 }
 
 /** Separates one node from all others. */
-export function isolate(nodes: readonly NodeId[], alone: NodeId): Grudge {
-  return cutOff([alone], nodes);
+export function isolate(nodes: readonly NodeId[], node: NodeId): Grudge {
+  return cutOff([node], nodes);
 }
 
 /** Separates a group of nodes from all others. */
-export function cutOff(some: readonly NodeId[], nodes: readonly NodeId[]): Grudge {
-  return split([some, nodes.filter((node) => !some.includes(node))]);
+export function cutOff(group: readonly NodeId[], nodes: readonly NodeId[]): Grudge {
+  return split([group, nodes.filter((node) => !group.includes(node))]);
 }
 
 /** Splits the nodes into two halves, except for the first node, which stays connected to both. Needs at least 3 nodes. */
@@ -52,6 +55,6 @@ export function oneWay(receivers: readonly NodeId[], senders: readonly NodeId[])
   return Object.fromEntries(receivers.map((to) => [to, senders]));
 }
 
-function grudgeOf(nodes: readonly NodeId[], refuses: (to: NodeId, from: NodeId) => boolean): Grudge {
-  return Object.fromEntries(nodes.map((to) => [to, nodes.filter((from) => refuses(to, from))]));
+function grudgeOf(nodes: readonly NodeId[], drops: (to: NodeId, from: NodeId) => boolean): Grudge {
+  return Object.fromEntries(nodes.map((to) => [to, nodes.filter((from) => drops(to, from))]));
 }

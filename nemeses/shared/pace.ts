@@ -37,7 +37,7 @@ export function requirePace(
   nemesis: string,
 ): void {
   if (pace.interval + pace.duration < MILLISECOND) {
-    const each = `interval=${formatDuration(pace.interval)}, duration=${formatDuration(pace.duration)}`;
-    throw new UsageError(`nemesis ${nemesis}: ${each} is too short; together they must be at least 1ms`);
+    const settings = `interval=${formatDuration(pace.interval)}, duration=${formatDuration(pace.duration)}`;
+    throw new UsageError(`nemesis ${nemesis}: ${settings} is too short; together they must be at least 1ms`);
   }
 }

@@ -28,15 +28,15 @@ export function placesOf({ nodes, parameters, clients }: NemesisOptions, nemesis
   const ends = clients === true ? [...nodes, CLIENTS] : nodes;
   return String(links)
     .split('+')
-    .flatMap((link) => between(link, ends, `${where}: between`));
+    .flatMap((link) => linkPlaces(link, ends, `${where}: between`));
 }
 
-/** Resolves `one/other` to links. If the names are roles, returns a link for each pair of their hosts. */
-function between(link: string, ends: readonly NodeId[], where: string): Place[] {
-  const [one = '', other = '', ...more] = link.split('/');
-  if (one === '' || other === '' || more.length > 0)
+/** Resolves a link such as `api/db`. If the names are roles, returns a link for each pair of their hosts. */
+function linkPlaces(link: string, ends: readonly NodeId[], where: string): Place[] {
+  const [leftName = '', rightName = '', ...extra] = link.split('/');
+  if (leftName === '' || rightName === '' || extra.length > 0)
     throw new UsageError(`${where}: ${inQuotes(link)} is not a link; write two hosts, as in api/db`);
-  const [left, right] = [hostsCalled(one, ends, where), hostsCalled(other, ends, where)];
+  const [left, right] = [hostsCalled(leftName, ends, where), hostsCalled(rightName, ends, where)];
   const links = left.flatMap((a) =>
     right.filter((b) => b !== a).map((b): Place => ({ nodes: [a, b], aim: [a === CLIENTS ? b : a] })),
   );
@@ -50,11 +50,11 @@ function between(link: string, ends: readonly NodeId[], where: string): Place[] 
  */
 export function hostsCalled(name: string, hosts: readonly NodeId[], where: string): NodeId[] {
   if (hosts.includes(name)) return [name];
-  const [before = '', ...after] = name.split('*');
-  const isRole = (host: string) => host.startsWith(name) && /^[-_]?\d+$/.test(host.slice(name.length));
-  const fits = (host: string) =>
-    host.startsWith(before) && host.slice(before.length).endsWith(after.join('*'));
-  const found = name === '' ? [] : hosts.filter(after.length === 0 ? isRole : fits);
+  const [prefix = '', ...suffixParts] = name.split('*');
+  const hasRole = (host: string) => host.startsWith(name) && /^[-_]?\d+$/.test(host.slice(name.length));
+  const matchesPattern = (host: string) =>
+    host.startsWith(prefix) && host.slice(prefix.length).endsWith(suffixParts.join('*'));
+  const found = name === '' ? [] : hosts.filter(suffixParts.length === 0 ? hasRole : matchesPattern);
   if (found.length > 0) return found;
   throw new UsageError(
     `${where}: unknown host ${inQuotes(name)}${didYouMean(name, hosts)}; there ${hosts.length === 1 ? 'is' : 'are'} ${hosts.join(', ')}`,

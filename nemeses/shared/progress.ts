@@ -6,7 +6,7 @@ import type { Script } from './script.ts';
 const READS: ReadonlySet<string> = new Set(['read', 'get', 'exists', 'contains', 'watch', 'poll']);
 
 /** How often a waiting nemesis checks the count. */
-const POLL: Nanos = 20 * MILLISECOND;
+const POLL_INTERVAL: Nanos = 20 * MILLISECOND;
 
 /** Wraps a workload, and counts the changes that the system has acknowledged. */
 export function countingChanges(workload: Generator): {
@@ -29,6 +29,6 @@ export function countingChanges(workload: Generator): {
 /** Waits until this many more changes are acknowledged, or until `timeout`. */
 export function* untilAcknowledged(acknowledged: () => number, changes: number, timeout: Nanos): Script {
   const goal = acknowledged() + changes;
-  for (let waited = 0; acknowledged() < goal && waited < timeout; waited += POLL)
-    yield { wait: Math.min(POLL, timeout - waited) };
+  for (let waited = 0; acknowledged() < goal && waited < timeout; waited += POLL_INTERVAL)
+    yield { wait: Math.min(POLL_INTERVAL, timeout - waited) };
 }

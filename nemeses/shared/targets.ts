@@ -44,15 +44,15 @@ export function drawTargets(
 export function feasible(
   choices: readonly string[],
   nodes: number,
-  needs: (choice: string) => number,
+  minNodes: (choice: string) => number,
   where: string,
 ): string[] {
-  const out = choices.filter((choice) => needs(choice) <= nodes);
-  if (out.length > 0) return out;
+  const possible = choices.filter((choice) => minNodes(choice) <= nodes);
+  if (possible.length > 0) return possible;
   if (choices.length === 0) throw new UsageError(`${where} is empty; name at least one`);
-  const least = Math.min(...choices.map(needs));
+  const minimum = Math.min(...choices.map(minNodes));
   const have = nodes === 1 ? 'there is 1' : `there are ${nodes}`;
-  throw new UsageError(`${where}=${choices.join('+')} needs at least ${least} nodes and ${have}`);
+  throw new UsageError(`${where}=${choices.join('+')} needs at least ${minimum} nodes and ${have}`);
 }
 
 /** The minimum cluster size for which a target selects any node. */

@@ -6,8 +6,8 @@ const REPLICA =
   '`update` identifies the update as `NODE:NUMBER`, and `saw` counts the updates of each node that the replica had delivered.';
 
 /** An update of a replicated object. */
-function update(about: string, more: Partial<Operation>): Operation {
-  return { returns: 'Update', about, ...more };
+function update(about: string, fields: Partial<Operation>): Operation {
+  return { returns: 'Update', about, ...fields };
 }
 
 /** The contract of a replicated object whose `read` returns a state of this shape. */

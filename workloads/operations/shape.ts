@@ -11,15 +11,16 @@ const BASIC: Readonly<Record<string, Matcher>> = {
 };
 
 /**
- * Compiles a shape, which is written like a TypeScript type: `{ token: number, lease?: number }`, `[offset: number, value: any][]`,
- * `{ [account]: number }`, `"commit" | null`. Objects may have further fields. `named` has the shapes that it refers to by name.
+ * Compiles a shape into a predicate. A shape is written like a TypeScript type: `{ token: number, lease?: number }`,
+ * `[offset: number, value: any][]`, `{ [account]: number }`, `"commit" | null`. Objects may have extra fields. `named`
+ * defines the shapes that can be referred to by name.
  */
 export function matcherOf(shape: string, named: Readonly<Record<string, string>> = {}): Matcher {
   const tokens = shape.match(/"[^"]*"|\[\]|\w+|\S/g) ?? [];
-  let at = 0;
-  const accept = (token: string) => tokens[at] === token && ++at > 0;
+  let position = 0;
+  const accept = (token: string) => tokens[position] === token && ++position > 0;
   const expect = (token: string) => {
-    if (!accept(token)) throw new Error(`expected ${token} at token ${at} of ${shape}`);
+    if (!accept(token)) throw new Error(`expected ${token} at token ${position} of ${shape}`);
   };
 
   function union(): Matcher {
@@ -36,17 +37,17 @@ export function matcherOf(shape: string, named: Readonly<Record<string, string>>
 
   /** Parses `name?: shape, ...` up to the closing token. In a tuple, the names may be omitted. */
   function members(close: string): { readonly name: string; readonly matches: Matcher }[] {
-    const all = [];
+    const parsed = [];
     do {
-      const hasName = tokens[at + 1] === ':' || tokens[at + 1] === '?';
-      const name = hasName ? tokens[at++]! : '';
+      const hasName = tokens[position + 1] === ':' || tokens[position + 1] === '?';
+      const name = hasName ? tokens[position++]! : '';
       const isOptional = hasName && accept('?');
       if (hasName) expect(':');
       const inner = union();
-      all.push({ name, matches: (value: unknown) => (value === undefined ? isOptional : inner(value)) });
+      parsed.push({ name, matches: (value: unknown) => (value === undefined ? isOptional : inner(value)) });
     } while (accept(','));
     expect(close);
-    return all;
+    return parsed;
   }
 
   function primary(): Matcher {
@@ -60,7 +61,7 @@ export function matcherOf(shape: string, named: Readonly<Record<string, string>>
       return (value) => Array.isArray(value) && items.every(({ matches }, i) => matches(value[i]));
     }
     if (accept('{')) return object();
-    const token = tokens[at++] ?? '';
+    const token = tokens[position++] ?? '';
     if (token.startsWith('"')) return (value) => value === token.slice(1, -1);
     if (Object.hasOwn(named, token)) return matcherOf(named[token]!, named);
     if (!Object.hasOwn(BASIC, token)) throw new Error(`unknown name "${token}" in ${shape}`);
@@ -72,7 +73,7 @@ export function matcherOf(shape: string, named: Readonly<Record<string, string>>
       const fields = members('}');
       return (value) => isObject(value) && fields.every(({ name, matches }) => matches(value[name]));
     }
-    at++;
+    position++;
     for (const token of [']', ':']) expect(token);
     const entry = union();
     expect('}');
@@ -81,7 +82,7 @@ export function matcherOf(shape: string, named: Readonly<Record<string, string>>
   }
 
   const matcher = union();
-  if (at < tokens.length) throw new Error(`unexpected ${tokens[at]} in ${shape}`);
+  if (position < tokens.length) throw new Error(`unexpected ${tokens[position]} in ${shape}`);
   return matcher;
 }
 

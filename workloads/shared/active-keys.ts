@@ -21,10 +21,10 @@ export class ActiveKeys {
 
   /** Returns the key in a slot, and its next unique value: 1, 2, 3 ... */
   write(slot: number): readonly [key: Key, value: number] {
-    const used = this.slots[slot]!;
-    used.written++;
-    if (used.written === this.maxWrites) this.slots[slot] = this.newKey();
-    return [used.key, used.written];
+    const entry = this.slots[slot]!;
+    entry.written++;
+    if (entry.written === this.maxWrites) this.slots[slot] = this.newKey();
+    return [entry.key, entry.written];
   }
 
   private newKey(): { key: Key; written: number } {
@@ -53,8 +53,8 @@ export function readTouchedKeys(options: WorkloadOptions): Generator {
 }
 
 function transactionsReading(keys: readonly Key[]): Draft[] {
-  const out = [];
+  const drafts = [];
   for (let i = 0; i < keys.length; i += KEYS_PER_READ)
-    out.push({ f: 'txn', value: keys.slice(i, i + KEYS_PER_READ).map((key) => ['r', key, null]) });
-  return out;
+    drafts.push({ f: 'txn', value: keys.slice(i, i + KEYS_PER_READ).map((key) => ['r', key, null]) });
+  return drafts;
 }

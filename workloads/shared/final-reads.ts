@@ -9,7 +9,7 @@ import { untilOk } from '../../src/core/generator/until-ok.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import type { WorkloadOptions } from './workload.ts';
 
-/** A healed and settled system should respond at once, but one that needs an election may take a few tries. */
+/** Attempts per final read. A healed system should respond at once, but it may need an election first. */
 const TRIES = 5;
 const RETRY_DELAY = 500 * MILLISECOND;
 /** Time limit for the final reads. */
@@ -20,14 +20,17 @@ export function persistent(operation: Draft): Generator {
   return untilOk(limit(TRIES, delay(RETRY_DELAY, repeat(operation))));
 }
 
-/** A generator for one thread. Calls `following` for each operation only after the previous one has completed, until it returns undefined. */
-export function stepwise(following: () => Draft | undefined): Generator {
+/**
+ * A generator for one thread. It calls `nextDraft` only after the previous operation has completed, and ends when that
+ * returns undefined.
+ */
+export function stepwise(nextDraft: () => Draft | undefined): Generator {
   let current: Generator | undefined;
   return {
     next(context) {
       if (context.free.length === 0) return WAIT;
       if (current === undefined) {
-        const draft = following();
+        const draft = nextDraft();
         if (draft === undefined) return 'done';
         current = once(draft);
       }
@@ -43,10 +46,10 @@ export function readEverywhere(
   { nodes, concurrency }: Pick<WorkloadOptions, 'nodes' | 'concurrency'>,
   reads: readonly Draft[],
 ): Generator {
-  const all = reads.flatMap((read) => nodes.map((node) => ({ ...read, node })));
-  const ofThread = (thread: unknown) => all.filter((_, i) => i % concurrency === thread);
+  const nodeReads = reads.flatMap((read) => nodes.map((node) => ({ ...read, node })));
+  const readsOf = (thread: unknown) => nodeReads.filter((_, i) => i % concurrency === thread);
   return timeLimit(
     FINALE_BOUND,
-    eachThread((thread) => sequence(...ofThread(thread).map(persistent))),
+    eachThread((thread) => sequence(...readsOf(thread).map(persistent))),
   );
 }

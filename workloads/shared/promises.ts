@@ -39,8 +39,8 @@ export function deadlineFor(
 export function judgedInTime(
   options: Pick<WorkloadOptions, 'inTime'>,
   property: LivenessProperty,
-  checkerBy: (deadline: Deadline) => Checker,
+  makeChecker: (deadline: Deadline) => Checker,
 ): readonly Checker[] {
   const deadline = deadlineFor(options, property) ?? AT_ONCE;
-  return apart(checkerBy(deadline), property, deadline);
+  return apart(makeChecker(deadline), property, deadline);
 }

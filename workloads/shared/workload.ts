@@ -24,9 +24,9 @@ export interface Workload {
   readonly name: string;
   readonly about: string;
   readonly parameters: Parameters;
-  /** Values of its parameters from which the general campaign draws. */
+  /** Candidate values for each parameter. The general campaign draws from them. */
   readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;
-  /** Its number of runs in the general campaign, relative to other workloads. Default: 1. */
+  /** This workload's relative share of the general campaign's runs. Default: 1. */
   readonly weight?: number;
   /** An endless, unpaced generator of operations. The caller sets the rate and the time limit. */
   generator(options: WorkloadOptions): Generator;

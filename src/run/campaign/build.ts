@@ -5,20 +5,20 @@ import { VERSION } from '../../version.ts';
 import { isPath } from '../user-files/user-module.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const PARTS = ['src', 'checkers', 'histories', 'nemeses', 'workloads'];
+const SOURCE_DIRECTORIES = ['src', 'checkers', 'histories', 'nemeses', 'workloads'];
 
-let known: string | undefined;
+let cachedId: string | undefined;
 
 /**
- * The version of Momus and a hash over its code: `0.1.0+5f3a2b1c`. Two processes with equal builds have the same results for the same run;
- * a changed system or checker makes another build of the same version.
+ * Returns the build ID: Momus's version and a hash of its code, such as `0.1.0+5f3a2b1c`. Processes with the same build ID
+ * give the same results for a run. Editing a system or a checker changes the ID, even if the version stays the same.
  */
 export function build(): string {
-  known ??= `${VERSION}+${hashOfCode()}`;
-  return known;
+  cachedId ??= `${VERSION}+${hashOfCode()}`;
+  return cachedId;
 }
 
-/** The build together with a hash over the files of users' systems, so that a changed file makes another build. */
+/** Returns the build ID, extended with a hash of the users' system files so that editing one of them changes it. */
 export function buildWith(systems: Iterable<string>): string {
   const files = [...new Set(systems)].filter((system) => isPath(system) && existsSync(system)).sort();
   if (files.length === 0) return build();
@@ -29,11 +29,13 @@ export function buildWith(systems: Iterable<string>): string {
 
 function hashOfCode(): string {
   const hash = createHash('sha256');
-  for (const part of PARTS) {
-    const files = readdirSync(ROOT + part, { recursive: true, encoding: 'utf8' });
+  for (const directory of SOURCE_DIRECTORIES) {
+    const files = readdirSync(ROOT + directory, { recursive: true, encoding: 'utf8' });
     for (const file of files.sort())
       if (file.endsWith('.js'))
-        hash.update(`${part}/${file.replaceAll('\\', '/')}\n`).update(readFileSync(`${ROOT}${part}/${file}`));
+        hash
+          .update(`${directory}/${file.replaceAll('\\', '/')}\n`)
+          .update(readFileSync(`${ROOT}${directory}/${file}`));
   }
   return hash.digest('hex').slice(0, 8);
 }

@@ -4,16 +4,19 @@ import type { Registry } from '../../core/spec/registry.ts';
 import { resolveSpec } from '../../core/spec/resolve.ts';
 import { worldsOf } from '../../core/world/system.ts';
 
-/** Numbers of seeds for each cell. */
+/** How many seeds each cell of the built-in campaign gets. */
 export interface CellSeeds {
-  /** Seeds of each cell with a correct system, which must pass under all of them. */
+  /** For a correct system, which must pass under every seed. */
   readonly right: number;
-  /** Seeds of each cell with a seeded bug, which must be found within them. */
+  /** For a system with a seeded bug, which at least one seed must find. */
   readonly bug: number;
 }
 
-/** A campaign over all simulated systems: with each seeded bug, which must be found, and correct with each workload, which must pass. */
-export function builtInCampaign(registry: Registry, { right, bug: sought }: CellSeeds): Campaign {
+/**
+ * Builds a campaign over all simulated systems. Each correct system must pass each of its workloads, and each seeded bug
+ * must be found.
+ */
+export function builtInCampaign(registry: Registry, { right, bug: bugSeeds }: CellSeeds): Campaign {
   const simulated = Object.values(registry.systems).filter((system) => worldsOf(system)[0] === 'sim');
   const cells = simulated.flatMap(({ name: system, bugs, serves }): Cell[] => [
     ...Object.keys(serves).map((workload) => ({
@@ -22,7 +25,7 @@ export function builtInCampaign(registry: Registry, { right, bug: sought }: Cell
     })),
     ...Object.keys(bugs).map((bug) => ({
       resolved: resolveSpec({ system, bugs: [bug], seed: 1 }, registry),
-      seeds: seedRange(1, sought),
+      seeds: seedRange(1, bugSeeds),
       cellFailures: 1,
     })),
   ]);

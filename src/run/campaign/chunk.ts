@@ -8,62 +8,65 @@ import type { Logs } from '../../store/run-folder.ts';
 import type { Seen } from '../explore/seen.ts';
 import type { Cause } from './findings/causes.ts';
 
-/** A share of the runs of a cell (a test of the campaign without its seed), which one thread performs one after another, here or on another machine. Plain JSON data. */
+/**
+ * A batch of runs that one thread performs in sequence, locally or on another machine. All belong to one cell, which is a
+ * test of the campaign without its seed. Plain JSON data.
+ */
 export interface Chunk {
   /** The cell's id. */
   readonly cell: string;
-  /** Its own seed doesn't matter. */
+  /** The test. Its own seed is ignored. */
   readonly spec: TestSpec;
   readonly seeds: readonly Seed[];
-  /** Whether to leave out the seeds after the first that isn't valid. */
+  /** Whether to skip the remaining seeds after the first violation. */
   readonly untilInvalid: boolean;
   /** Set if a snapshot is unlikely to save time. */
   readonly skipsSnapshots?: boolean | undefined;
-  /** The number of the run, from 1 on, where the test is explored. */
+  /** The trial number, counting from 1, if the cell is explored. */
   readonly trial?: number | undefined;
 }
 
 /** A run as a line of the campaign's index. */
 export interface RunLine extends Evidence {
-  /** The cell's id. Together with the seed, or the trial where there is one, it identifies the run. */
+  /** The cell's ID. Together with the trial number (or else the seed), it identifies the run. */
   readonly cell: string;
   readonly seed: Seed;
   readonly trial?: number | undefined;
   readonly valid: Validity | 'crashed';
-  /** Absent where the run crashed, like the counts. */
+  /** Absent if the run crashed. */
   readonly fingerprint?: string | undefined;
   readonly operations: number;
   readonly faults: number;
-  /** Events of the simulator, by which the cost of a replay is known. */
+  /** The number of simulator events, which indicates the cost of a replay. */
   readonly events: number;
-  /** Virtual time. */
+  /** The run's duration in virtual time. */
   readonly nanos: number;
-  /** Kinds of anomaly, reasons for an unknown verdict, or the error of a crash; absent where the run is valid. */
+  /** The anomaly kinds, the reasons for an unknown verdict, or the error of a crash. Absent if the run is valid. */
   readonly kinds?: readonly string[] | undefined;
   /** The symptoms of an invalid run, by which it is grouped into findings. The campaign adds them; a worker does not. */
   readonly causes?: readonly Cause[] | undefined;
-  /** Whether the run crashed through a mistake of the user's, which the error names. */
+  /** Set if the run crashed because of a user error. */
   readonly mistake?: true | undefined;
-  /** Its id in the store, where it was kept whole. */
+  /** The run's ID in the store, if it was stored. */
   readonly run?: string | undefined;
-  /** Coverage of a trial, as far as it can still lead to new ones. */
+  /** The rare coverage features of a trial, from which later trials can branch. */
   readonly seen?: Seen | undefined;
 }
 
-/** Whether a run is faster to replay than another. The answer must not depend on which ended first. */
+/** Whether `a` is cheaper to replay than `b`. Ties are broken by name, so that the result does not depend on completion order. */
 export function isSmaller(a: RunLine, b: RunLine): boolean {
   if (a.events !== b.events) return a.events < b.events;
   return `${a.cell} ${a.seed} ${a.trial}` < `${b.cell} ${b.seed} ${b.trial}`;
 }
 
-/** A run on its way back to the campaign that asked for it. Plain JSON data. */
+/** A run's result, as an executor returns it to the campaign. Plain JSON data. */
 export interface RunReport {
   readonly line: RunLine;
-  /** The whole run, where it is not valid. */
+  /** The outcome and history, if the run did not pass. */
   readonly whole?: WholeRun | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
-  /** Real time that it took, ms. */
+  /** The real duration, in ms. */
   readonly took: number;
 }
 
@@ -76,13 +79,13 @@ export interface WholeRun {
 
 /** Performs chunks, on this machine or on others. */
 export interface Executor {
-  /** The threads at work, in words: `2 cores`. */
+  /** Describes the executor's resources for display, such as `2 cores`. */
   readonly where: string;
-  /** Chunks that may be under way at once. */
+  /** The maximum number of concurrent chunks. */
   capacity(): number;
-  /** Performs a chunk; gives fewer reports than seeds when it is stopped. */
+  /** Performs a chunk. Returns fewer reports than seeds if it is stopped. */
   perform(chunk: Chunk): Promise<readonly RunReport[]>;
-  /** Ends everything under way. */
+  /** Stops all active chunks. */
   stop(): Promise<void>;
   close(): Promise<void>;
 }

@@ -1,28 +1,31 @@
 import type { Cause } from './causes.ts';
 import type { Finding } from './findings.ts';
 
-/** Decides when a running campaign announces a finding: once, and as soon as it is unlikely to merge with an earlier or a known one. */
+/**
+ * Decides when a running campaign announces a finding: once, and as soon as it is unlikely to merge with an earlier or known
+ * finding.
+ */
 export class Announcer {
-  private readonly hasKnown: boolean;
+  private readonly hasKnownFindings: boolean;
   private readonly ids = new Set<string>();
   private readonly symptoms = new Set<string>();
 
-  constructor(hasKnown: boolean) {
-    this.hasKnown = hasKnown;
+  constructor(hasKnownFindings: boolean) {
+    this.hasKnownFindings = hasKnownFindings;
   }
 
-  /** Whether to announce a finding that a run has just shown. `pending`: its cause, if that waits for a reduction. */
+  /** Whether to announce a finding that a run has just shown. `pending` is the finding's cause, if that still awaits reduction. */
   onSeen(finding: Finding, pending: Cause | undefined): boolean {
     if (pending !== undefined) {
       const symptom = `${pending.subject} ${pending.symptom}`;
-      const mayMerge = this.hasKnown || this.symptoms.has(symptom);
+      const mayMerge = this.hasKnownFindings || this.symptoms.has(symptom);
       this.symptoms.add(symptom);
       if (mayMerge) return false;
     }
     return this.isFirst(finding);
   }
 
-  /** Whether to announce the finding to which the reduction of this cause has led. */
+  /** Whether to announce the finding that resulted from reducing this cause. */
   onReduced(causeId: string, finding: Finding): boolean {
     const wasAnnounced = this.ids.has(causeId);
     return this.isFirst(finding) && !wasAnnounced;
