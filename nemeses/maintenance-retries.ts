@@ -43,8 +43,11 @@ export class Retries {
 
   /** `timeout` is the longest time to wait for an operation. */
   *episode(node: NodeId, randomOperation: string, timeout: Nanos): Script {
-    const { random, failed } = this;
-    const operation = failed !== undefined && random.chance(REPEAT_PROBABILITY) ? failed : randomOperation;
+    const { random, retriedOperation } = this;
+    const operation =
+      retriedOperation !== undefined && random.chance(REPEAT_PROBABILITY)
+        ? retriedOperation
+        : randomOperation;
     this.retriedOperation = undefined;
     yield { kind: 'disk/eio', node, probability: 1, share: logScale(random, ...FAILING_FILES) / 1000 };
     const firstResult = yield* this.run(node, operation, timeout);

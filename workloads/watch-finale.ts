@@ -39,7 +39,7 @@ interface CatchUpOptions {
  * The finale of the `watch` workload. It polls the open streams until they have delivered the last change, performs the final reads, and then
  * replays the remaining history on every node. A stream that does not catch up is polled for long enough to prove a stall.
  */
-export function catchingUp(
+export function watchFinale(
   { nodes, concurrency }: WorkloadOptions,
   reads: Generator,
   { stall, probes }: CatchUpOptions,

@@ -19,7 +19,7 @@ import type { RandomStream } from '../src/core/world/random.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
-import { catchingUp } from './watch-finale.ts';
+import { watchFinale } from './watch-finale.ts';
 
 const PARAMETERS = {
   keys: { type: 'integer', default: 4, min: 1, max: 1_000, about: 'keys that are changed and watched' },
@@ -80,7 +80,7 @@ export const watch: Workload = {
     const gets = Array.from({ length: keys }, (_, i) => ({ f: 'get', key: keyOf(i), value: null }));
     const scans = options.functions.includes('scan') && !options.legacyOperations;
     const reads = readEverywhere(options, scans ? [...gets, { f: 'scan', value: { at: null } }] : gets);
-    if (!options.legacyOperations) return catchingUp(options, reads, { stall, probes: progress > 0 });
+    if (!options.legacyOperations) return watchFinale(options, reads, { stall, probes: progress > 0 });
     const replay = sequence(
       once({ f: 'watch', value: { stream: 0, watches: [{ from: 1, key: null }] } }),
       once({ f: 'poll', value: { stream: 0, wait: 300 * MILLISECOND, progress: false } }),

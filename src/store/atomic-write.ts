@@ -6,7 +6,7 @@ export function writeAtomically(path: string, content: string): void {
   const temporary = `${path}.tmp`;
   try {
     writeFileSync(temporary, content);
-    renamePatiently(temporary, path);
+    renameWithRetries(temporary, path);
   } catch (error) {
     removeFile(temporary);
     throw error;
@@ -17,7 +17,7 @@ export function writeAtomically(path: string, content: string): void {
 const RETRY_DELAYS = [5, 20, 75, 200, 700];
 
 /** Renames a file or directory. On Windows it retries for a second, since a rename fails while a virus scanner or other process has the file open. */
-export function renamePatiently(
+export function renameWithRetries(
   from: string,
   to: string,
   platform = process.platform,

@@ -16,7 +16,7 @@ import type { TestSpec } from '../core/spec/test-spec.ts';
 import type { DataTrail } from '../core/world/data-trail.ts';
 import { isSimulated } from '../core/world/world.ts';
 import { COMMIT, VERSION } from '../version.ts';
-import { renamePatiently, writeAtomically } from './atomic-write.ts';
+import { renameWithRetries, writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
 import { makeFolders } from './make-folders.ts';
 import { textIn } from './plain-file.ts';
@@ -153,7 +153,7 @@ function moveInto(
     if (typeof history === 'string') writeFileSync(file, history);
     else writeHistory(file, history);
     writeOutcome(draft, id, outcome);
-    renamePatiently(draft, path);
+    renameWithRetries(draft, path);
     return true;
   } catch (error) {
     removeTree(draft);
@@ -193,7 +193,7 @@ function replaceLogs(from: string, to: string): void {
   for (const name of readdirSync(from)) {
     if (name === SPEC_FILE || name === HISTORY_FILE) continue;
     removeTree(join(to, name));
-    renamePatiently(join(from, name), join(to, name));
+    renameWithRetries(join(from, name), join(to, name));
   }
 }
 

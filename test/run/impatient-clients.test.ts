@@ -5,7 +5,7 @@ import { HistoryBuilder } from '../../histories/builder.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
-import { withoutImpatience } from '../../src/run/judging/impatient-clients.ts';
+import { withoutShortTimeouts } from '../../src/run/judging/impatient-clients.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
 
@@ -38,7 +38,7 @@ test('what is refused is no matter of patience', () => {
     ...{ checker: 'progress', property: 'liveness', valid: false, counts: {}, vacuous: [] },
     anomalies: [{ kind: 'no-progress', message: '', ops: [1] }],
   };
-  expect(withoutImpatience(verdict, builder.build(), 0)).toEqual(verdict);
+  expect(withoutShortTimeouts(verdict, builder.build(), 0)).toEqual(verdict);
 });
 
 test('a single node is its own quorum', async () => {

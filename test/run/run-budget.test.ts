@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
-import { otherRuns, performOthersWithin } from '../../src/run/pool/other-runs.ts';
+import { otherRuns, performExtraRunsWithin } from '../../src/run/pool/other-runs.ts';
 import { RunBudget } from '../../src/run/pool/run-budget.ts';
 import type { RunPool } from '../../src/run/pool/run-pool.ts';
 import type { SeedRuns } from '../../src/run/pool/run-task.ts';
@@ -13,7 +13,7 @@ async function seedsWithin(cost: number, stopsAfter = Number.POSITIVE_INFINITY) 
     seeds.flatMap((seed) => (done < stopsAfter && ++done > 0 ? [{ state: 'judged', seed }] : []));
   const pool = { threads: 2, run } as unknown as RunPool;
   const faults = [{ at: 1, kind: 'process/kill', node: 'n1' }] as const;
-  const results = await performOthersWithin(
+  const results = await performExtraRunsWithin(
     (runs) => otherRuns({ seed: 0 } as TestSpec, faults, runs),
     { most: 100, budget: new RunBudget(60_000, () => done * cost) },
     pool,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
-import { renamePatiently } from '../../src/store/atomic-write.ts';
+import { renameWithRetries } from '../../src/store/atomic-write.ts';
 import { runId } from '../../src/store/run-id.ts';
 
 test.each([
@@ -24,7 +24,7 @@ function failing(times: number, code: string) {
 
 test('on Windows a file that another process has open is renamed once it is free', () => {
   const { calls, rename } = failing(2, 'EPERM');
-  renamePatiently('a', 'b', 'win32', rename);
+  renameWithRetries('a', 'b', 'win32', rename);
   expect(calls).toHaveLength(3);
 });
 
@@ -32,5 +32,5 @@ test.each([
   ['win32', 'ENOSPC'],
   ['darwin', 'EPERM'],
 ] as const)('on %s a rename that fails with %s is not tried again', (platform, code) => {
-  expect(() => renamePatiently('a', 'b', platform, failing(1, code).rename)).toThrow(code);
+  expect(() => renameWithRetries('a', 'b', platform, failing(1, code).rename)).toThrow(code);
 });

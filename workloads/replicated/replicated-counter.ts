@@ -4,7 +4,7 @@ import { operations } from '../../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import { readEverywhere } from '../shared/final-reads.ts';
 import type { Workload } from '../shared/workload.ts';
-import { READS, strongEventually } from './replicated.ts';
+import { READS, strongEventualCheckers } from './replicated.ts';
 
 const PARAMETERS = {
   reads: READS,
@@ -27,5 +27,5 @@ export const replicatedCounter: Workload = {
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
-  checkers: (options) => [...strongEventually(options), sums(), stats()],
+  checkers: (options) => [...strongEventualCheckers(options), sums(), stats()],
 };

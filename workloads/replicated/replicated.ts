@@ -18,6 +18,6 @@ export function keysOf(count: number): Key[] {
 }
 
 /** Checks strong eventual consistency: replicas with the same updates have the same state, and every update is delivered in time. */
-export function strongEventually(options: WorkloadOptions): readonly Checker[] {
+export function strongEventualCheckers(options: WorkloadOptions): readonly Checker[] {
   return judgedInTime(options, 'delivery', strongEventual);
 }

@@ -13,7 +13,7 @@ import { searchInPool } from '../../run/crash-points/in-pool.ts';
 import { USUAL_LIMIT } from '../../run/crash-points/search.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUsage } from '../../run/perform/describe-error.ts';
-import { otherRuns, performOthers } from '../../run/pool/other-runs.ts';
+import { otherRuns, performExtraRuns } from '../../run/pool/other-runs.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
@@ -109,11 +109,11 @@ async function perform(
     };
   const kept = { store: store.folder, keep: 'failures' } as const;
   const own = { spec, seeds: [spec.seed] };
-  const [result] = await performOthers([own], pool, kept);
+  const [result] = await performExtraRuns([own], pool, kept);
   const passesNow = past.anomalies.length > 0 && result?.state === 'judged' && result.outcome.valid === true;
   if (!passesNow || runs === 0 || !isSimulated(spec.world))
     return { result: result && acrossRuns([result])[0] };
-  const all = acrossRuns(await performOthers([own, ...otherRuns(spec, past.faults, runs)], pool, kept));
+  const all = acrossRuns(await performExtraRuns([own, ...otherRuns(spec, past.faults, runs)], pool, kept));
   // Runs that the user stopped have no verdict.
   const ended = all.filter(({ state }) => state !== 'stopped');
   const again = ended.find(({ seed }) => seed === spec.seed);

@@ -13,18 +13,18 @@ let cachedId: string | undefined;
  * Returns the build ID: Momus's version and a hash of its code, such as `0.1.0+5f3a2b1c`. Processes with the same build ID
  * give the same results for a run. Editing a system or a checker changes the ID, even if the version stays the same.
  */
-export function build(): string {
+export function buildId(): string {
   cachedId ??= `${VERSION}+${hashOfCode()}`;
   return cachedId;
 }
 
 /** Returns the build ID, extended with a hash of the users' system files so that editing one of them changes it. */
-export function buildWith(systems: Iterable<string>): string {
+export function buildIdWith(systems: Iterable<string>): string {
   const files = [...new Set(systems)].filter((system) => isPath(system) && existsSync(system)).sort();
-  if (files.length === 0) return build();
+  if (files.length === 0) return buildId();
   const hash = createHash('sha256');
   for (const file of files) hash.update(`${file}\n`).update(readFileSync(file));
-  return `${build()}.${hash.digest('hex').slice(0, 8)}`;
+  return `${buildId()}.${hash.digest('hex').slice(0, 8)}`;
 }
 
 function hashOfCode(): string {

@@ -3,14 +3,14 @@ import type { RunPool } from '../pool/run-pool.ts';
 import type { Chunk, Executor, RunReport } from './chunk.ts';
 import { reportsOf } from './run-report.ts';
 
-/** Chunks that wait for each thread while it performs one, so that no thread is ever idle. */
-const READY = 1;
+/** Extra chunks queued per thread, so that no thread is ever idle. */
+const QUEUED_PER_THREAD = 1;
 
 /** Performs chunks on the worker threads of a pool. */
 export function localExecutor(pool: RunPool): Executor {
   return {
     where: counted(pool.threads, 'core'),
-    capacity: () => pool.threads * (1 + READY),
+    capacity: () => pool.threads * (1 + QUEUED_PER_THREAD),
     perform: (chunk) => performChunk(chunk, pool),
     stop: () => pool.stop(),
     close: () => pool.close(),

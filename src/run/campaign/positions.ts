@@ -1,7 +1,4 @@
-/**
- * A set of positions in a seed plan: whole numbers from 0 on. Most are consecutive, so they are kept as a sorted list of ranges, with both ends
- * included.
- */
+/** A set of indexes into a list of seeds. Most are consecutive, so they are stored as sorted, inclusive ranges. */
 export class Positions {
   private readonly ranges: [from: number, to: number][] = [];
 
@@ -38,7 +35,7 @@ export class Positions {
     this.ranges.splice(at, 1, ...left, ...right);
   }
 
-  /** The least number from `from` on that is in none of the sets. */
+  /** Returns the smallest number at or above `from` that is in none of the sets. */
   static firstOutside(sets: readonly Positions[], from = 0): number {
     let position = from;
     for (let moved = true; moved; ) {

@@ -8,7 +8,7 @@ import { CampaignFolder } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { historyOf } from '../shrink/shrink-run.ts';
-import { buildWith } from './build.ts';
+import { buildIdWith } from './build.ts';
 import type { Chunk, Executor, RunLine, RunReport, WholeRun } from './chunk.ts';
 import { Announcer } from './findings/announcer.ts';
 import { causesOf, subjectOf, systemOf } from './findings/causes.ts';
@@ -20,11 +20,11 @@ import { withAllKinds } from './run-report.ts';
 import { SiteTables } from './site-tables.ts';
 import { Tally } from './tally.ts';
 
-/** A line of the index: a run with the time of its end, ms since the campaign began. */
+/** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
 type IndexLine = RunLine & { readonly at: number };
 
-/** How often the time limit is checked while no run ends, ms. */
-const CHECK_TIME_EVERY = 200;
+/** How often the time limit is checked between run completions, in ms. */
+const TIME_CHECK_INTERVAL = 200;
 
 /** Reasons why a campaign is over. */
 export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted';
@@ -35,17 +35,17 @@ export interface CampaignListener {
 }
 
 /**
- * A campaign under way. A run counts once everything about it is on disk, so whatever ends this process, the next one goes on with the runs
- * that are missing.
+ * A running campaign. A run counts only once it is fully on disk, so however this process ends, the next process can resume
+ * with the missing runs.
  */
 export class CampaignRun {
   readonly campaign: Campaign;
   readonly tally: Tally;
   /** By cell id. */
   readonly cells: ReadonlyMap<string, Cell>;
-  /** Number of runs taken over from an earlier process, which was interrupted. */
+  /** The number of runs taken over from an interrupted process. */
   readonly resumed: number;
-  /** The build of an earlier process, where it differs from this one, so that its runs no longer count. */
+  /** The build ID of the interrupted process, if it differs from this build. Its runs were then discarded. */
   readonly otherBuild: string | undefined;
   /** The entries of the known-findings file; undefined if there is none. */
   readonly known: readonly KnownFinding[] | undefined;
@@ -58,11 +58,11 @@ export class CampaignRun {
   private readonly folder: CampaignFolder;
   private readonly store: Store;
   private readonly began = performance.now();
-  /** Real time of the earlier processes whose runs count, ms. */
-  private earlier = 0;
-  private readonly underWay = new Set<Chunk>();
+  /** The real time that earlier processes spent on the resumed runs, in ms. */
+  private earlierElapsed = 0;
+  private readonly activeChunks = new Set<Chunk>();
   private ending: Ending | undefined;
-  /** The error that ended it early. Results that arrive after it are dropped, since they may be wrong for the same reason. */
+  /** The error that ended the campaign early. Later results are dropped, since they may be wrong for the same reason. */
   private failure: { readonly error: unknown } | undefined;
 
   /** Opens the campaign in the store. Throws a `UsageError` when another process runs it. */
@@ -79,14 +79,14 @@ export class CampaignRun {
     );
     this.reducer = new ReductionQueue(this.tally.findings, store);
     this.sites = new SiteTables(store.folder);
-    // With a fixed set of runs, each run must depend on its seed alone.
+    // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
     this.planner = new Planner(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
-    this.build = buildWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
+    this.build = buildIdWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
     this.folder = new CampaignFolder(store.folder, campaign.name);
     this.folder.open();
     try {
       this.otherBuild = this.resume(fresh);
-      this.record(false);
+      this.writeRecord(false);
     } catch (error) {
       this.folder.close();
       throw error;
@@ -94,22 +94,22 @@ export class CampaignRun {
     this.resumed = this.tally.total.runs;
   }
 
-  /** Counts the runs of an interrupted process, or clears them; returns its build where that is the reason. */
+  /** Restores the runs of an interrupted process, or clears them. Returns that process's build ID if it differs from this build. */
   private resume(fresh: boolean): string | undefined {
     const last = this.folder.record();
     const interrupted = last !== undefined && !last.ended && !fresh;
     if (interrupted && last.build === this.build) {
       for (const [id, reduction] of Object.entries(last.reductions ?? {}))
         this.tally.findings.addReduction(id, reduction as Reduction);
-      this.folder.read((line) => this.recall(line as IndexLine));
+      this.folder.read((line) => this.restoreLine(line as IndexLine));
     } else this.folder.clear();
     return interrupted && last.build !== this.build ? last.build : undefined;
   }
 
-  /** Expected number of runs in the end; infinite where seeds have no end, and where tests may end at a failure. */
+  /** The expected total number of runs. Infinite if the seeds are endless or tests may end at a failure, unless runs are limited. */
   get total(): number {
-    const left = this.planner.mayEndEarly ? Number.POSITIVE_INFINITY : this.planner.left;
-    const all = this.tally.total.runs + left;
+    const remaining = this.planner.mayEndEarly ? Number.POSITIVE_INFINITY : this.planner.left;
+    const all = this.tally.total.runs + remaining;
     return Math.min(all, this.campaign.stop.runs ?? Number.POSITIVE_INFINITY);
   }
 
@@ -138,9 +138,9 @@ export class CampaignRun {
     return this.planner.testsDone;
   }
 
-  /** Real time of the campaign, ms; interruptions are left out. */
+  /** The campaign's real running time in ms, excluding interruptions. */
   get elapsed(): number {
-    return this.earlier + this.elapsedNow;
+    return this.earlierElapsed + this.elapsedNow;
   }
 
   /** Real time of this process alone, ms. */
@@ -149,15 +149,15 @@ export class CampaignRun {
   }
 
   /**
-   * Performs the runs that are left, and returns why the campaign is over. Rejects with errors of the executor or the store, once nothing is
-   * under way any more; the campaign can go on from there.
+   * Performs the remaining runs, and returns why the campaign ended. After an executor or store error, it waits for the
+   * active work to end and then rejects. The campaign can be resumed afterwards.
    */
   async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
-    let clock: NodeJS.Timeout | undefined;
+    let timer: NodeJS.Timeout | undefined;
     try {
       await new Promise<void>((resolve, reject) => {
         let active = 0;
-        const handOut = () => {
+        const dispatch = () => {
           for (
             let work = this.nextWork(executor, listener);
             work !== undefined;
@@ -168,35 +168,35 @@ export class CampaignRun {
               .catch((error) => this.fail(error, executor))
               .then(() => {
                 active--;
-                handOut();
+                dispatch();
               })
               .catch(reject);
           }
           if (active === 0) resolve();
         };
         if (this.campaign.stop.time !== undefined)
-          clock = setInterval(() => this.isOverdue && handOut(), CHECK_TIME_EVERY);
-        handOut();
+          timer = setInterval(() => this.isOverdue && dispatch(), TIME_CHECK_INTERVAL);
+        dispatch();
       });
-      if (this.failure !== undefined) throw this.stoppedBy(this.failure.error);
+      if (this.failure !== undefined) throw this.explainStop(this.failure.error);
       const ending = this.ending ?? 'seeds';
       this.sites.save();
       if (ending !== 'interrupted') this.end();
       return ending;
     } finally {
-      clearInterval(clock);
+      clearInterval(timer);
       this.ending ??= 'interrupted';
       this.folder.close();
     }
   }
 
-  /** Hands out no more runs. */
+  /** Stops dispatching runs. */
   interrupt(): void {
     this.ending = 'interrupted';
     this.isStopped = true;
   }
 
-  /** Hands out no more runs, and ends those under way. */
+  /** Stops dispatching runs, and stops the active runs. */
   private async fail(error: unknown, executor: Executor): Promise<void> {
     if (this.failure !== undefined) return;
     this.failure = { error };
@@ -204,8 +204,8 @@ export class CampaignRun {
     await executor.stop();
   }
 
-  /** The error as the user should see it: a store that can't be written is theirs to mend, and nothing is lost by it. */
-  private stoppedBy(error: unknown): unknown {
+  /** Turns a store error into a message that explains how to resume. Returns other errors unchanged. */
+  private explainStop(error: unknown): unknown {
     if (!(error instanceof StoreError)) return error;
     const done = `campaign ${this.campaign.name} stopped after ${counted(this.tally.total.runs, 'run')}`;
     return new UsageError(`${done}: ${error.problem}; fix that, then run the same command to resume`, {
@@ -215,9 +215,9 @@ export class CampaignRun {
 
   private end(): void {
     try {
-      this.record(true);
+      this.writeRecord(true);
     } catch (error) {
-      throw this.stoppedBy(error);
+      throw this.explainStop(error);
     }
   }
 
@@ -229,7 +229,7 @@ export class CampaignRun {
 
   /** Starts the next piece of work, if there is any for now. */
   private nextWork(executor: Executor, listener: CampaignListener): Promise<void> | undefined {
-    this.ending ??= this.reached();
+    this.ending ??= this.reachedStopRule();
     if (this.isStopped) return undefined;
     if (this.isOverdue) {
       this.isStopped = true;
@@ -240,7 +240,7 @@ export class CampaignRun {
     if (this.isOpenEnded && this.reducer.isDue(runs, false)) return this.reduce(executor, listener);
     const chunk = this.nextChunk(executor);
     if (chunk !== undefined) return this.performChunk(chunk, executor, listener);
-    return this.underWay.size === 0 && this.reducer.isDue(runs, true)
+    return this.activeChunks.size === 0 && this.reducer.isDue(runs, true)
       ? this.reduce(executor, listener)
       : undefined;
   }
@@ -250,21 +250,21 @@ export class CampaignRun {
     if (reduced === undefined) return;
     this.tally.findings.addReduction(...reduced);
     this.folder.ensureOwn();
-    this.record(false);
+    this.writeRecord(false);
     const finding = this.tally.findings.of(reduced[0]);
     if (finding !== undefined && this.announcer.onReduced(reduced[0], finding)) onFinding?.(finding);
   }
 
   private nextChunk(executor: Executor): Chunk | undefined {
     const capacity = executor.capacity();
-    // A reduction makes one trial after another, and each would wait behind the chunks that are ready.
+    // Use fewer slots during a reduction. Its trials are sequential, and each would otherwise wait behind the queued chunks.
     const slots = this.reducer.isBusy ? Math.floor(capacity / 2) - 1 : capacity;
-    if (this.ending !== undefined || this.underWay.size >= slots) return undefined;
-    let most = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
-    most -= this.tally.total.runs;
-    for (const { seeds } of this.underWay) most -= seeds.length;
-    const chunk = most > 0 ? this.planner.next(most, capacity) : undefined;
-    if (chunk !== undefined) this.underWay.add(chunk);
+    if (this.ending !== undefined || this.activeChunks.size >= slots) return undefined;
+    let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
+    maxRuns -= this.tally.total.runs;
+    for (const { seeds } of this.activeChunks) maxRuns -= seeds.length;
+    const chunk = maxRuns > 0 ? this.planner.next(maxRuns, capacity) : undefined;
+    if (chunk !== undefined) this.activeChunks.add(chunk);
     return chunk;
   }
 
@@ -272,20 +272,20 @@ export class CampaignRun {
     try {
       const reports = await executor.perform(chunk);
       if (this.failure !== undefined) return;
-      for (const finding of this.takeIn(reports, chunk)) {
+      for (const finding of this.storeReports(reports, chunk)) {
         const pending = finding.fastest.causes?.find(({ id }) => id === finding.id && this.reducer.has(id));
         if (this.announcer.onSeen(finding, pending)) onFinding?.(finding);
       }
       if (reports.length === 0 && !this.isStopped)
         throw new Error(`nothing came back of ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {
-      this.underWay.delete(chunk);
+      this.activeChunks.delete(chunk);
       this.planner.giveBack(chunk);
     }
   }
 
-  /** Puts runs on disk, those that failed first, and counts those that are new. */
-  private takeIn(reports: readonly RunReport[], chunk: Chunk): Finding[] {
+  /** Stores and counts the runs that are new. Failing runs are written before their index lines. Returns the new findings. */
+  private storeReports(reports: readonly RunReport[], chunk: Chunk): Finding[] {
     this.folder.ensureOwn();
     const at = Math.round(this.elapsed);
     const lines: IndexLine[] = [];
@@ -310,7 +310,7 @@ export class CampaignRun {
     return causes.length === 0 ? line : { ...line, causes };
   }
 
-  /** Seeded bugs are expected to fail, so they are not reduced. */
+  /** Queues a run for reduction, unless the campaign expects failures (seeded bugs). */
   private offer(line: RunLine, whole?: WholeRun): void {
     if (this.campaign.expect === 'valid') this.reducer.offer(line, this.cells.get(line.cell)!, whole);
   }
@@ -319,7 +319,7 @@ export class CampaignRun {
     return this.planner.note(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 
-  /** Stores a run that is kept whole; returns its id, or undefined where its line is enough. */
+  /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */
   private keep({ line, whole }: RunReport, { spec }: Chunk): string | undefined {
     const changed = isChanged(spec);
     if (whole !== undefined)
@@ -327,7 +327,7 @@ export class CampaignRun {
         trial: changed ? line.trial : undefined,
         logs: whole.logs,
       });
-    // The seed alone doesn't repeat a run that is steered.
+    // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec) : undefined;
   }
 
@@ -336,26 +336,26 @@ export class CampaignRun {
   }
 
   /** Counts a run of an earlier process. */
-  private recall(line: IndexLine): void {
+  private restoreLine(line: IndexLine): void {
     if (this.note(line) !== undefined) {
       this.count(line);
       this.offer(line);
     }
-    this.earlier = Math.max(this.earlier, line.at);
+    this.earlierElapsed = Math.max(this.earlierElapsed, line.at);
   }
 
-  /** The stop rule that holds by now. */
-  private reached(): Ending | undefined {
+  /** Returns the stop condition that has been reached, if any. */
+  private reachedStopRule(): Ending | undefined {
     const { failures, distinct, runs } = this.campaign.stop;
     if (failures !== undefined && this.tally.failed >= failures) return 'failures';
-    const differing = () =>
+    const newFindings = () =>
       this.tally.findings.all.filter(({ valid, status }) => valid !== 'unknown' && status !== 'known');
-    if (distinct !== undefined && differing().length >= distinct) return 'distinct';
+    if (distinct !== undefined && newFindings().length >= distinct) return 'distinct';
     if (runs !== undefined && this.tally.total.runs >= runs) return 'runs';
     return this.isOverdue ? 'time' : undefined;
   }
 
-  private record(ended: boolean): void {
+  private writeRecord(ended: boolean): void {
     const cells = [...this.cells].map(([id, cell]) => [id, plainCell(cell)] as const);
     this.folder.write({
       name: this.campaign.name,

@@ -7,17 +7,17 @@ import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import type { Chunk, RunLine, RunReport } from './chunk.ts';
 import { violationsOf } from './findings/symptoms.ts';
 
-/** The test of a run. */
+/** Identifies the cell and trial that a run belongs to. */
 type Origin = Pick<Chunk, 'cell' | 'trial'>;
 
 /**
- * Reports of runs that are over; runs that were stopped have none. Throws a `StoreError` where a disk failed, since that says nothing about
- * the run.
+ * Converts run results to reports, skipping stopped runs. Throws a `StoreError` if a run crashed on a disk error, which says
+ * nothing about the system under test.
  */
 export function reportsOf(chunk: Origin, results: readonly RunResult[]): RunReport[] {
   return results.flatMap((result) => {
     if (result.state === 'stopped') return [];
-    if (result.state === 'judged') return [judged(chunk, result)];
+    if (result.state === 'judged') return [judgedReport(chunk, result)];
     const { seed, error, blame } = result;
     if (blame === 'disk') throw new StoreError(`the disk of ${hostname()} failed a run: ${error}`);
     const mistake = blame === 'user' ? ({ mistake: true } as const) : {};
@@ -25,13 +25,13 @@ export function reportsOf(chunk: Origin, results: readonly RunResult[]): RunRepo
   });
 }
 
-/** The line of a run that crashed, and so has no verdict. */
+/** Builds the index line of a run that crashed without a verdict. */
 export function crashLine({ cell, trial }: Origin, seed: RunLine['seed'], error: string): RunLine {
   const kinds = [error.split('\n')[0]!];
   return { cell, seed, trial, valid: 'crashed', operations: 0, faults: 0, events: 0, nanos: 0, kinds };
 }
 
-function judged(
+function judgedReport(
   { cell, trial }: Origin,
   { seed, outcome, history, logs, took, seen, sites }: JudgedRun,
 ): RunReport {
@@ -60,18 +60,18 @@ function judged(
   };
 }
 
-/** The line of a run with every kind of anomaly that it shows, so that a frequent bug does not hide a rare one. */
+/** Returns a run's line with all of its anomaly kinds, so that a frequent bug does not hide a rare bug. */
 export function withAllKinds({ line, whole }: RunReport): RunLine {
   if (line.valid !== false || whole === undefined) return line;
   const kinds = whole.outcome.verdicts.flatMap(violationsOf).map(({ kind }) => kind);
   return kinds.length === 0 ? line : { ...line, kinds: [...new Set(kinds)] };
 }
 
-/** The codes of the unknown verdicts, by their reasons. */
+/** Maps the reason of each unknown verdict to its stable code. */
 function reasonCodes(verdicts: readonly Verdict[]): Record<string, string> {
   const unknown = verdicts.filter(({ valid }) => valid === 'unknown');
   return Object.fromEntries(
-    unknown.map((one) => [`unknown: ${one.reason ?? one.checker}`, reasonCodeOf(one)]),
+    unknown.map((verdict) => [`unknown: ${verdict.reason ?? verdict.checker}`, reasonCodeOf(verdict)]),
   );
 }
 

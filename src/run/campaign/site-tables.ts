@@ -13,16 +13,16 @@ import { SiteFile } from '../../store/site-file.ts';
 /** A site is forgotten after this many campaigns that have not reached it, as after a new build of the server. */
 const MAX_IDLE = 10;
 
-/** A program that invents file names could have sites without end. Further ones are not tracked. */
+/** Maximum number of sites tracked. A program that generates file names could otherwise have unlimited sites. */
 const MAX_SITES = 5_000;
 
 /** A site is rare if at most this share of the runs reach it. */
 const RARE_SHARE = 1 / 3;
 
 /** How often tables are written while a campaign runs, ms. */
-const SAVE_EVERY = 10_000;
+const SAVE_INTERVAL = 10_000;
 
-/** The coverage of the sites that a campaign has reached. Trials include those of earlier campaigns. */
+/** How well a campaign has covered the fault sites that it reached. `trials` includes earlier campaigns. */
 export interface SiteCoverage {
   readonly reached: number;
   /** The number of sites at which a kill or a power loss has struck. */
@@ -30,7 +30,7 @@ export interface SiteCoverage {
   readonly trials: number;
   /** The names of the sites without such a crash. */
   readonly untried: readonly string[];
-  /** The time of the campaign at which it last reached a site that was in no table, ms; 0 if it never did. */
+  /** When the campaign last discovered a new site, in ms since its start. 0 if it never did. */
   readonly lastNew: number;
   /** The file that holds the table. */
   readonly file: string;
@@ -43,7 +43,7 @@ interface Table {
   isChanged: boolean;
 }
 
-/** The trials at each fault site, for each program of a campaign. They persist in the store, so that the next campaign continues. */
+/** Counts the faults tried at each site, for each program of a campaign. The counts persist in the store for later campaigns. */
 export class SiteTables {
   private readonly store: string;
   private readonly tables = new Map<string, Table>();
@@ -53,12 +53,13 @@ export class SiteTables {
     this.store = store;
   }
 
-  /** Adds the trials so far to the spec of a run, if it may inject faults at sites. */
+  /** Adds the trial counts to a spec as `triedSites`, if its run may inject faults at sites. */
   inform(spec: TestSpec): TestSpec {
     if (!isFunctionTest(spec) && !spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return spec;
     const tried = [...this.tableOf(spec).sites];
     const mostRuns = Math.max(...tried.map(([, { runs }]) => runs));
-    // Only the differences matter, and each count must fit into one digit.
+    // Scale each count down to one digit, since only relative sizes matter. A site is encoded as one digit per fault kind,
+    // followed by `r` if it is rare.
     const scale = Math.max(1, median(tried.map(([, { trials }]) => Math.max(...trials))) / 4);
     const digitOf = (count: number) => Math.min(9, Math.ceil(count / scale));
     const triedSites: TriedSites = Object.fromEntries(
@@ -70,7 +71,7 @@ export class SiteTables {
     return tried.length === 0 ? spec : { ...spec, triedSites };
   }
 
-  /** Adds the sites of a run that has ended at this time of the campaign, ms. */
+  /** Records the sites that a run visited. `at` is when the run ended, in ms since the campaign began. */
   add(spec: TestSpec, visits: SiteVisits, at: number): void {
     const table = this.tableOf(spec);
     for (const [name, trials] of Object.entries(visits)) {
@@ -85,7 +86,7 @@ export class SiteTables {
       for (const i of site.trials.keys()) site.trials[i]! += trials[i] ?? 0;
     }
     table.isChanged = true;
-    if (at - this.savedAt < SAVE_EVERY) return;
+    if (at - this.savedAt < SAVE_INTERVAL) return;
     this.savedAt = at;
     this.save();
   }
@@ -104,9 +105,9 @@ export class SiteTables {
     }
   }
 
-  /** Undefined if no run of this program has watched its sites. */
+  /** Summarizes the site coverage of a program. Returns undefined if none of its runs has watched sites. */
   coverageOf(spec: TestSpec): SiteCoverage | undefined {
-    const table = this.tables.get(nameOf(spec));
+    const table = this.tables.get(tableName(spec));
     const reached = [...(table?.sites ?? [])].filter(([, { idle }]) => idle === 0);
     if (table === undefined || reached.length === 0) return undefined;
     const untried = reached.filter(
@@ -128,7 +129,7 @@ export class SiteTables {
   }
 
   private tableOf(spec: TestSpec): Table {
-    const name = nameOf(spec);
+    const name = tableName(spec);
     let table = this.tables.get(name);
     if (table === undefined) {
       const file = new SiteFile(this.store, name);
@@ -146,14 +147,14 @@ export class SiteTables {
   }
 }
 
-/** All workloads and variants of a server share a table. Each version, seeded bug and function test has its own. */
-function nameOf(spec: TestSpec): string {
+/** Names a spec's table. All workloads and variants of a server share one. Each version, seeded bug and function test has its own. */
+function tableName(spec: TestSpec): string {
   const { system, systemParameters, bugs, workload } = spec;
-  const own = [systemParameters.version || [], bugs, isFunctionTest(spec) ? workload : []].flat();
+  const qualifiers = [systemParameters.version || [], bugs, isFunctionTest(spec) ? workload : []].flat();
   const name = basename(system).replace(/[^\w.-]+/g, '-');
-  return own.length === 0
+  return qualifiers.length === 0
     ? name
-    : `${name}-${createHash('sha256').update(JSON.stringify(own)).digest('hex').slice(0, 6)}`;
+    : `${name}-${createHash('sha256').update(JSON.stringify(qualifiers)).digest('hex').slice(0, 6)}`;
 }
 
 function median(values: readonly number[]): number {

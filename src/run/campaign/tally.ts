@@ -4,7 +4,7 @@ import type { RunLine } from './chunk.ts';
 import { type Finding, Findings, plainCauses } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 
-/** Numbers of runs, by their ends. */
+/** Numbers of runs, by result. */
 export interface Counts {
   runs: number;
   valid: number;
@@ -19,18 +19,18 @@ export interface CellCounts extends Counts {
   readonly blindSpots: BlindSpots<RunLine>;
 }
 
-/** Results of a campaign so far. They grow with cells and kinds of failures, and not with runs. */
+/** The results of a campaign so far. Memory grows with the number of cells and failure kinds, but not with the number of runs. */
 export class Tally {
   readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0 };
   /** By cell id. */
   readonly cells = new Map<string, CellCounts>();
-  /** Blind spots of single runs, aggregated over all cells. Unreached states belong to their cells. */
+  /** Blind spots of single runs, aggregated over all cells. Unreached goals are tracked per cell instead. */
   readonly blindSpots = new BlindSpots<RunLine>();
   readonly findings: Findings;
   private readonly specs: ReadonlyMap<string, TestSpec>;
   private readonly isGeneral: boolean;
 
-  /** `specs` by cell id. */
+  /** `specs` maps each cell ID to its test. */
   constructor(specs: ReadonlyMap<string, TestSpec>, isGeneral = false, known?: readonly KnownFinding[]) {
     this.isGeneral = isGeneral;
     this.specs = specs;
@@ -63,7 +63,7 @@ export class Tally {
   }
 }
 
-/** The kind of an error message: its numbers vary from run to run. */
+/** Masks the numbers in an error message, which vary from run to run. Anomaly kinds have no spaces, and stay unchanged. */
 function withoutNumbers(kind: string): string {
   return kind.includes(' ') ? kind.replace(/\d+/g, '#') : kind;
 }

@@ -12,13 +12,16 @@ import { verdictOf } from './verdict.ts';
 
 export interface PoolSearchOptions {
   readonly pool: RunPool;
-  /** Folder of the store. */
+  /** The store's directory. */
   readonly store: string;
   readonly limit: number;
   onPlan?(states: number): void;
 }
 
-/** Searches the crash points of a test. Returns the run that failed, which is stored, or else one that passed, with the verdict of the search. */
+/**
+ * Searches the crash points of a test. Returns the failing run (which is stored) or else a passing run, with the search's
+ * verdict added.
+ */
 export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOptions): Promise<RunResult> {
   const { pool, store } = options;
   const run = async (spec: TestSpec, keep: 'brought' | 'all', isTrial = false): Promise<RunResult> => {
@@ -49,17 +52,18 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
     },
   });
   const { failure, passed } = search;
-  const shown = failure === undefined ? passed! : await run(failure.spec, 'all');
-  if (shown.state !== 'judged') return shown;
+  const reported = failure === undefined ? passed! : await run(failure.spec, 'all');
+  if (reported.state !== 'judged') return reported;
   const history = failure?.trial?.history;
-  const { outcome, judged } = shown;
+  const { outcome, judged } = reported;
   const verdict = verdictOf(search, history === undefined ? undefined : historyOf({ history }));
-  const doubts = failure?.trial?.outcome.verdicts.filter(({ checker }) => checker === SNAPSHOT_CHECKER) ?? [];
-  const verdicts = withStrictVerdict([...outcome.verdicts, ...doubts, verdict], outcome.spec);
+  const snapshotVerdicts =
+    failure?.trial?.outcome.verdicts.filter(({ checker }) => checker === SNAPSHOT_CHECKER) ?? [];
+  const verdicts = withStrictVerdict([...outcome.verdicts, ...snapshotVerdicts, verdict], outcome.spec);
   const { crashes, output, injected, findings } = judged;
   return {
-    ...shown,
-    // A pass is that of the whole search, and only the search repeats it.
+    ...reported,
+    // On a pass, report the original spec: the pass describes the whole search, not the last trial.
     outcome: {
       ...outcome,
       ...(failure === undefined && { spec: resolved.spec }),

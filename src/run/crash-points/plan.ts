@@ -6,16 +6,16 @@ import { filePattern } from '../../core/world/sites.ts';
 /** How long a host stays down after a scripted crash. */
 const DOWNTIME: Nanos = 100 * MILLISECOND;
 
-/** A search of at most this many states keeps the order of time, and so names the earliest state that fails. */
+/** A search of at most this many states runs in time order, so that it reports the earliest failing state. */
 const SHORT_SEARCH = 100;
 
-/** Points after an acknowledgement that a longer search tries early. */
+/** How many points just after an acknowledgement a longer search tries early. */
 const PROMISING_POINTS = 8;
 
 /** A site with less than this share of all points is rare. */
 const RARE_SHARE = 1 / 20;
 
-/** A run that has listed its crash points. */
+/** A survey: a run that listed its crash points without crashing at them. */
 export interface Surveyed {
   readonly spec: TestSpec;
   readonly points: readonly CrashPoint[];
@@ -23,7 +23,7 @@ export interface Surveyed {
 
 /** One disk state at one crash point. */
 export interface CrashState {
-  /** Equal for states with equal disks and equal acknowledgements. */
+  /** Identifies the state. States with the same disk content and the same acknowledged operations have the same key. */
   readonly key: string;
   /** The spec of the survey that listed it. */
   readonly base: TestSpec;
@@ -32,12 +32,12 @@ export interface CrashState {
 
 export interface PlannedPoint {
   readonly point: CrashPoint;
-  /** Equal for the points that precede one call of `losePower()`. */
+  /** Identifies the round, which consists of all points that precede one call of `losePower()`. */
   readonly round: string;
   readonly states: readonly CrashState[];
 }
 
-/** The crash points of several surveys. Surveys with the same steps, on different file systems, share their points. */
+/** Merges the crash points of several surveys. Surveys on different file systems share their points if they took the same steps. */
 export function mergedPoints(surveys: readonly Surveyed[]): PlannedPoint[] {
   const stepsOf = ({ points }: Surveyed) =>
     JSON.stringify(points.map(({ host, time, when, progress }) => [host, time, when, progress]));
@@ -65,18 +65,21 @@ export function countStates(points: readonly PlannedPoint[]): number {
   return new Set(points.flatMap(({ states }) => states.map(({ key }) => key))).size;
 }
 
-/** Chooses points with at most `limit` distinct states, in their order: the ends of each round, then each site in turn. */
+/**
+ * Chooses points with at most `limit` distinct states, and returns them in time order. It prefers the ends of rounds, and
+ * then takes points from each site in turn.
+ */
 export function withinLimit(points: readonly PlannedPoint[], limit: number): PlannedPoint[] {
   if (countStates(points) <= limit) return [...points];
   const chosen = new Map<PlannedPoint, PlannedPoint>();
   const keys = new Set<string>();
-  for (const planned of new Set([...points.filter(isEnd).reverse(), ...rarestFirst(sitesOf(points))])) {
+  for (const planned of new Set([...points.filter(isRoundEnd).reverse(), ...rarestFirst(sitesOf(points))])) {
     const states = planned.states.filter(({ key }) => keys.has(key) || (keys.size < limit && keys.add(key)));
-    const isWhole = states.length === planned.states.length;
+    const hasAllStates = states.length === planned.states.length;
     if (states.length > 0)
       chosen.set(
         planned,
-        isWhole ? planned : { ...planned, point: { ...planned.point, isBounded: true }, states },
+        hasAllStates ? planned : { ...planned, point: { ...planned.point, isBounded: true }, states },
       );
     if (keys.size === limit) break;
   }
@@ -84,14 +87,14 @@ export function withinLimit(points: readonly PlannedPoint[], limit: number): Pla
 }
 
 /**
- * The points that a long search tries ahead of their turn, because lost data shows there most often: the calls of `losePower()`, the latest first,
- * a few points just after an acknowledgement, and then one point of each rare site.
+ * Returns the points that a long search tries first, because they expose lost data most often: the calls of `losePower()`
+ * (latest first), a few points just after an acknowledgement, and one point of each rare site.
  */
 export function mostPromising(points: readonly PlannedPoint[]): PlannedPoint[] {
   if (countStates(points) <= SHORT_SEARCH) return [];
   const isPowerLoss = ({ point }: PlannedPoint) => 'powerLoss' in point.address;
   const acknowledged = points.filter((planned) => !planned.point.usesDisk && !isPowerLoss(planned));
-  const sample = new Set(spread(acknowledged).slice(0, PROMISING_POINTS));
+  const sample = new Set(evenlyOrdered(acknowledged).slice(0, PROMISING_POINTS));
   const rare = sitesOf(points).flatMap((site) => (site.length < RARE_SHARE * points.length ? site[0]! : []));
   const early = [
     ...points.filter(isPowerLoss).reverse(),
@@ -115,20 +118,23 @@ function sitesOf(points: readonly PlannedPoint[]): PlannedPoint[][] {
   return [...sites.values()].sort((a, b) => a.length - b.length);
 }
 
-/** One point of each site, then a second one of each, and so on. The points of a site are spread over the run. */
+/** Orders points round-robin over their sites. The points of each site are spread evenly over the run. */
 function rarestFirst(sites: readonly (readonly PlannedPoint[])[]): PlannedPoint[] {
   return sites
-    .flatMap((site) => spread(site).map((planned, turn) => ({ planned, turn })))
+    .flatMap((site) => evenlyOrdered(site).map((planned, turn) => ({ planned, turn })))
     .sort((a, b) => a.turn - b.turn)
     .map(({ planned }) => planned);
 }
 
-function isEnd({ point }: PlannedPoint): boolean {
+function isRoundEnd({ point }: PlannedPoint): boolean {
   return point.round > 0 && point.stage !== 'partial';
 }
 
-/** The items in an order whose every prefix covers the list evenly. Its stride is irrational, so it does not keep hitting the same step of a loop. */
-function spread<T>(items: readonly T[]): T[] {
+/**
+ * Reorders items so that every prefix samples the list evenly. The irrational stride avoids hitting the same step of a loop
+ * repeatedly.
+ */
+function evenlyOrdered<T>(items: readonly T[]): T[] {
   const GOLDEN = 0.618033988749895;
   return items
     .map((item, i) => ({ item, rank: (i * GOLDEN) % 1 }))
@@ -136,7 +142,7 @@ function spread<T>(items: readonly T[]): T[] {
     .map(({ item }) => item);
 }
 
-/** The spec of a survey, as an ordinary run. */
+/** Turns a survey's spec into the spec of an ordinary run. */
 export function withoutSurvey({ crash: { survey: _, ...crash } = {}, ...spec }: TestSpec): TestSpec {
   return spec.written ? { ...spec, crash } : spec;
 }

@@ -15,7 +15,7 @@ import {
   withoutSurvey,
 } from './plan.ts';
 
-/** The number of crash states that a search tries unless the test names another. */
+/** The default limit on the number of crash states that a search tries. */
 export const USUAL_LIMIT = 1_000;
 
 /** A run of the search. */
@@ -26,34 +26,38 @@ export interface Trial {
 }
 
 export interface SearchOptions<T extends Trial> {
-  /** Performs and judges a run. Undefined: it has no verdict, which ends the search. */
+  /** Performs and judges a run. Resolves to undefined if the run has no verdict, which ends the search. */
   perform(spec: TestSpec): Promise<T | undefined>;
-  /** Repeats a run from time zero that continued from a snapshot, before the search reports it. */
+  /** Repeats from time zero a run that continued from a snapshot. Called before the search reports that run. */
   confirm?(spec: TestSpec, trial: T): Promise<T | undefined>;
   readonly limit: number;
-  /** Whether the seed would draw the file system, unless the spec names one. The search then tries each. */
+  /** Whether the file system is normally chosen by the seed. If so, the search tries each file system, unless the spec names one. */
   readonly drawsFileSystem: boolean;
-  /** The number of runs to keep under way. It does not change the result. */
+  /** The number of concurrent runs. It does not change the result. */
   readonly parallel?: number | undefined;
   /** Called with the number of states that the search is going to try. */
   onPlan?(states: number): void;
 }
 
 /**
- * The result of a crash state. `interrupted`: the test ended before its checks. `premature`: the checks failed, but they had not passed at any earlier
- * crash point either, so they may expect work that the crash prevented.
+ * The result of a crash state.
+ * - `recovered`: the test passed.
+ * - `interrupted`: the test ended before its checks.
+ * - `premature`: the checks failed, but they have not passed at any earlier crash point either, so they may expect work that
+ * the crash prevented.
+ * - `undecided`: the verdict was unknown.
  */
 export type StateResult = 'recovered' | 'interrupted' | 'premature' | 'undecided';
 
 export interface SearchResult<T extends Trial> {
   readonly points: readonly CrashPoint[];
-  /** The number of distinct crash states, and of those that have each result. */
+  /** The number of distinct crash states. `results` counts the tried states by result. */
   readonly states: number;
   readonly results: Readonly<Record<StateResult, number>>;
   readonly limit: number;
-  /** Whether the survey left out steps. */
+  /** Whether the survey was truncated because the test has too many steps. */
   readonly isCut: boolean;
-  /** The run to store and show: the first that is invalid or has no verdict, or else the first that is undecided. */
+  /** The run to store and show: the first that is invalid or has no verdict, or else the first undecided run. */
   readonly failure?:
     | { readonly spec: TestSpec; readonly trial?: T | undefined; readonly point?: CrashPoint }
     | undefined;
@@ -71,7 +75,10 @@ export function searchCrashPoints<T extends Trial>(
   return new Search(options).run(spec);
 }
 
-/** How a run with an early crash treated the test's calls to the host. A pass shows what the checks expect only for runs of the same kind. */
+/**
+ * What an early crash did to the test's calls to the crashed host: nothing, made a call throw, or skipped a call. A passing
+ * run is a baseline for later crash points only if their calls were treated compatibly (see `hasRecoveredBefore`).
+ */
 type Calls = 'unaffected' | 'thrown' | 'skipped';
 
 interface Task {
@@ -82,11 +89,11 @@ interface Task {
 class Search<T extends Trial> {
   private readonly options: SearchOptions<T>;
   private readonly results = new Map<string, StateResult>();
-  /** Runs that were begun ahead of their turn. */
-  private readonly ahead = new Map<string, Promise<T | undefined>>();
-  /** For each round and kind of run, the position of the earliest crash point that has recovered in all its states. */
+  /** Runs that were started but not yet evaluated, including speculative runs for later states. */
+  private readonly started = new Map<string, Promise<T | undefined>>();
+  /** For each round and kind of `Calls`, the position of the earliest crash point that recovered in all its states. */
   private readonly recovered = new Map<`${string}/${Calls}`, number>();
-  /** The position of each chosen point in the order of time. */
+  /** The position of each chosen point, in time order. */
   private readonly positions = new Map<PlannedPoint, number>();
   private readonly callsOf = new Map<string, Calls>();
   /** The calls of `run` and `start` whose error the test does not catch. */
@@ -94,10 +101,10 @@ class Search<T extends Trial> {
   private readonly reached: Record<string, boolean> = {};
   private failure: SearchResult<T>['failure'];
   private undecided: SearchResult<T>['failure'];
-  /** A survey that did not pass. */
-  private unsound: SearchResult<T>['failure'];
+  /** A survey in which the unmodified test did not pass. */
+  private failedSurvey: SearchResult<T>['failure'];
   private passed: T | undefined;
-  private isCut = false;
+  private isTruncated = false;
 
   constructor(options: SearchOptions<T>) {
     this.options = options;
@@ -106,17 +113,18 @@ class Search<T extends Trial> {
   async run(spec: TestSpec): Promise<SearchResult<T>> {
     const { limit, onPlan } = this.options;
     const all = mergedPoints(await this.surveys(spec));
-    // A test that fails as it is written needs no search, only the name of a state.
-    const wanted = this.unsound === undefined ? all : all.filter(({ point }) => 'powerLoss' in point.address);
-    const chosen = this.failure === undefined ? withinLimit(wanted, limit) : [];
+    // If the unmodified test already fails, try only its own `losePower()` calls, to identify the failing disk state.
+    const candidates =
+      this.failedSurvey === undefined ? all : all.filter(({ point }) => 'powerLoss' in point.address);
+    const chosen = this.failure === undefined ? withinLimit(candidates, limit) : [];
     onPlan?.(countStates(chosen));
     for (const [i, planned] of chosen.entries()) this.positions.set(planned, i);
     await this.tryAll([...mostPromising(chosen), ...chosen]);
-    await Promise.allSettled(this.ahead.values());
+    await Promise.allSettled(this.started.values());
     const results = { recovered: 0, interrupted: 0, premature: 0, undecided: 0 };
     for (const result of this.results.values()) results[result]++;
-    const { isCut, passed, reached } = this;
-    const failure = this.failure ?? this.unsound ?? this.undecided;
+    const { isTruncated: isCut, passed, reached } = this;
+    const failure = this.failure ?? this.failedSurvey ?? this.undecided;
     const points = all.map(({ point }) => point);
     return { points, states: countStates(all), results, limit, isCut, failure, passed, reached };
   }
@@ -130,7 +138,7 @@ class Search<T extends Trial> {
     for (const fileSystem of isDrawn ? FILE_SYSTEMS : [undefined]) {
       const survey = { ...(fileSystem && { fileSystem }), crash: { survey: true } };
       let trial = await perform({ ...base, ...survey });
-      // The crash takes the place of all faults that `faults(...)` would draw.
+      // Repeat the survey without faults, because the crash replaces all faults that `faults(...)` would draw.
       if (trial?.crash?.hasNemesis && base.script?.faults.length !== 0) {
         base = withoutFaults(base);
         trial = await perform({ ...base, ...survey });
@@ -141,9 +149,9 @@ class Search<T extends Trial> {
         return [];
       }
       if (trial.outcome.valid === true) this.passed = trial;
-      else if (this.unsound?.trial?.outcome.valid !== false)
-        this.unsound = { spec: withoutSurvey(spec), trial };
-      this.isCut ||= trial.crash.isCut;
+      else if (this.failedSurvey?.trial?.outcome.valid !== false)
+        this.failedSurvey = { spec: withoutSurvey(spec), trial };
+      this.isTruncated ||= trial.crash.isCut;
       surveys.push({ spec, points: trial.crash.points });
     }
     return surveys;
@@ -158,7 +166,7 @@ class Search<T extends Trial> {
       for (const state of states) {
         next++;
         if (this.results.get(state.key) === 'recovered') continue;
-        // The test ends at the same place whatever the disk holds.
+        // After one interrupted state, skip the point's other states: the test would end at the same place whatever the disk holds.
         const result: StateResult | undefined = isInterrupted
           ? 'interrupted'
           : await this.tryOne(
@@ -185,7 +193,7 @@ class Search<T extends Trial> {
     const running = this.begin(task);
     this.beginAhead(task, following);
     let trial = await running;
-    this.ahead.delete(this.idOf(task));
+    this.started.delete(this.idOf(task));
     let result = this.classify(task, trial, skips);
     const isReported = result === 'failed' || (result === 'undecided' && this.undecided === undefined);
     if (isReported && trial?.isFromSnapshot && this.options.confirm !== undefined) {
@@ -202,7 +210,10 @@ class Search<T extends Trial> {
     return this.tryOne(task, following);
   }
 
-  /** The result of a run; a pass is also recorded. `uncaught`: the test did not catch the error of a call to the crashed host. */
+  /**
+   * Classifies a run, and records it if it passed. `uncaught` means that the test did not catch the error of a call to the
+   * crashed host.
+   */
   private classify(task: Task, trial: T | undefined, skips: boolean): StateResult | 'failed' | 'uncaught' {
     const { point } = task.planned;
     if (trial?.crash === undefined) return 'failed';
@@ -225,9 +236,10 @@ class Search<T extends Trial> {
     }
     const mustHold = (point.stage === 'complete' && !hitCall) || this.hasRecoveredBefore(task.planned, calls);
     if (valid === 'unknown') return mustHold ? 'undecided' : 'premature';
-    // Checkers and invariants know which operations were interrupted, and no test expects a program to crash.
-    const isOwnCheck = !restartFailed && failed.every((checker) => checker === 'failures');
-    return mustHold || (!isOwnCheck && point.stage !== 'first') ? 'failed' : 'premature';
+    // Only the test's own assertions can be premature. Checkers and invariants allow for interrupted operations, and no test
+    // expects a program to crash.
+    const onlyAssertionsFailed = !restartFailed && failed.every((checker) => checker === 'failures');
+    return mustHold || (!onlyAssertionsFailed && point.stage !== 'first') ? 'failed' : 'premature';
   }
 
   private hasRecoveredBefore(planned: PlannedPoint, calls: Calls): boolean {
@@ -247,9 +259,9 @@ class Search<T extends Trial> {
   private begin(task: Task): Promise<T | undefined> {
     const id = this.idOf(task);
     const running =
-      this.ahead.get(id) ?? this.options.perform(specOf(task.planned.point, task.state, this.skips(task)));
-    this.ahead.set(id, running);
-    // An error surfaces when the run has its turn.
+      this.started.get(id) ?? this.options.perform(specOf(task.planned.point, task.state, this.skips(task)));
+    this.started.set(id, running);
+    // Suppress the unhandled rejection. The error is thrown when `tryOne` awaits this run.
     running.catch(() => {});
     return running;
   }

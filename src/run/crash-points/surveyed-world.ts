@@ -3,7 +3,10 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import type { World } from '../../core/world/world.ts';
 
-/** The world of a spec test that lists the crash points of all nodes while the workload runs; the same world if the spec is no survey. */
+/**
+ * Wraps a spec test's world to list the crash points of all nodes during the workload. Returns it unchanged unless the spec
+ * is a survey.
+ */
 export function surveyedWorld(
   world: World,
   { crash, timeLimit }: TestSpec,

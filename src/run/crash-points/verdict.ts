@@ -12,10 +12,10 @@ import type { SearchResult, Trial } from './search.ts';
 /** The checker's name in the verdict of a search. */
 export const CRASH_POINTS = 'crash-points';
 
-/** Files and ranges that a sentence names. */
+/** Maximum number of files or ranges that a message lists. */
 const MAX_NAMED = 3;
 
-/** The verdict of a search, which joins those of the run that it shows. `history`: that of its failure. */
+/** Builds the verdict of a search, which is added to the verdicts of the reported run. `history` is the failing run's history. */
 export function verdictOf(search: SearchResult<Trial>, history?: History): Verdict {
   const { points, states, results, failure, reached } = search;
   const counts = { points: points.length, states, ...results };
@@ -32,10 +32,10 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
     const fileSystem = spec.fileSystem === undefined ? '' : ` (${spec.fileSystem})`;
     const where = `${point.host} loses power ${point.when}, at ${formatTime(point.time)}${fileSystem}`;
     const state = `${where}${history === undefined ? '' : `; ${lossIn(history)}`}`;
-    const before = `${grouped(results.recovered)} of ${counted(states, 'crash state')} recovered`;
+    const progressNote = `${grouped(results.recovered)} of ${counted(states, 'crash state')} recovered`;
     return valid === false
-      ? verdict({ valid, notes: [`a crash state does not recover: ${state}`, `${before} before it`] })
-      : verdict({ valid, reason: `a crash state has no verdict: ${state}`, notes: [before] });
+      ? verdict({ valid, notes: [`a crash state does not recover: ${state}`, `${progressNote} before it`] })
+      : verdict({ valid, reason: `a crash state has no verdict: ${state}`, notes: [progressNote] });
   }
   if (points.length === 0)
     return verdict({
@@ -51,12 +51,13 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
   const vacuous = gapsOf(search);
   if (results.recovered === 0)
     return verdict({ valid: 'unknown', reason: `no crash state was checked: ${vacuous.join('; ')}` });
-  const some = `${grouped(results.recovered)} of ${counted(states, 'crash state')} recover`;
-  const all = states === 1 ? 'the only crash state recovers' : `all ${grouped(states)} crash states recover`;
+  const partialSummary = `${grouped(results.recovered)} of ${counted(states, 'crash state')} recover`;
+  const fullSummary =
+    states === 1 ? 'the only crash state recovers' : `all ${grouped(states)} crash states recover`;
   const where = `${counted(points.length, 'crash point')} on ${hostsOf(points)}`;
   return verdict({
     valid: true,
-    notes: [`${vacuous.length === 0 ? all : some} (${where})`],
+    notes: [`${vacuous.length === 0 ? fullSummary : partialSummary} (${where})`],
     ...listing(vacuous.map((gap) => blindSpot('untried-crash-points', gap))),
     reached,
   });
@@ -67,14 +68,14 @@ function gapsOf({ points, states, results, limit, isCut }: SearchResult<Trial>):
   const { recovered, interrupted, premature } = results;
   const untried = states - recovered - interrupted - premature;
   const bounded = points.filter(({ isBounded }) => isBounded).length;
-  const were = (n: number) => `${counted(n, 'crash state')} ${n === 1 ? 'was' : 'were'}`;
+  const statesWere = (n: number) => `${counted(n, 'crash state')} ${n === 1 ? 'was' : 'were'}`;
   return [
     untried > 0 &&
-      `${were(untried)} not tried: the limit is ${grouped(limit)}; raise it, or shorten the test`,
+      `${statesWere(untried)} not tried: the limit is ${grouped(limit)}; raise it, or shorten the test`,
     interrupted > 0 &&
-      `${were(interrupted)} not checked: the crash interrupted an operation, and the test ended there; catch the error, or use record(...)`,
+      `${statesWere(interrupted)} not checked: the crash interrupted an operation, and the test ended there; catch the error, or use record(...)`,
     premature > 0 &&
-      `${were(premature)} not checked: the test fails at every crash point up to there, so it may expect work that the crash prevented; assert only on acknowledged operations`,
+      `${statesWere(premature)} not checked: the test fails at every crash point up to there, so it may expect work that the crash prevented; assert only on acknowledged operations`,
     bounded > 0 &&
       `at ${counted(bounded, 'crash point')} the disk allows too many states to try them all; a sample was tried`,
     isCut && 'the test has too many crash points to list; the later ones were left out',

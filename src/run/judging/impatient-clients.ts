@@ -6,7 +6,7 @@ import { formatDuration, type Nanos, SECOND } from '../../core/world/nanos.ts';
 const MIN_TIMEOUT: Nanos = SECOND;
 
 /** Drops liveness anomalies that involve a client timeout below `MIN_TIMEOUT`, since a response might still have arrived. */
-export function withoutImpatience(verdict: Verdict, history: History, timeout: Nanos): Verdict {
+export function withoutShortTimeouts(verdict: Verdict, history: History, timeout: Nanos): Verdict {
   if (timeout >= MIN_TIMEOUT || verdict.valid !== false || verdict.property !== 'liveness') return verdict;
   const hasTimedOut = (event: number) => event >= 0 && history.error(event) === 'timeout';
   const involvesTimeout = ({ ops }: Anomaly) =>

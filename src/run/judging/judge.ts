@@ -29,9 +29,9 @@ import type { SiteVisits } from '../../core/world/sites.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { evidence, finalOperations } from './evidence.ts';
-import { withoutImpatience } from './impatient-clients.ts';
+import { withoutShortTimeouts } from './impatient-clients.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
-import { withoutMisreadResults } from './wrong-results.ts';
+import { withResultShapeCheck } from './wrong-results.ts';
 
 /** Results of a run that is not yet judged. */
 export interface Performed {
@@ -122,7 +122,7 @@ export function outcomeOf(
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
   const checkerVerdicts = isPath(spec.system)
-    ? withoutMisreadResults(checked, workload.checkers(workloadOptions).length, spec.workload, history)
+    ? withResultShapeCheck(checked, workload.checkers(workloadOptions).length, spec.workload, history)
     : checked;
   const allVerdicts = withHints(
     [...checkerVerdicts, ...tracingLimits(counts, resolved.spec.switches), ...ledger],
@@ -132,7 +132,7 @@ export function outcomeOf(
   const isCutShort = endedBy !== undefined && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
     withHints(allVerdicts, isCutShort ? [CRASH_LOOP] : []).map((verdict) =>
-      withoutImpatience(verdict, history, resolved.spec.timeout),
+      withoutShortTimeouts(verdict, history, resolved.spec.timeout),
     ),
     resolved.spec,
   );

@@ -42,7 +42,7 @@ function resultsOf(f: string, history: History): unknown[] {
  * If the client's results have the wrong shape, replaces the failures of the workload's checkers with one `unknown` verdict.
  * The first `checkerCount` verdicts belong to the workload.
  */
-export function withoutMisreadResults(
+export function withResultShapeCheck(
   verdicts: readonly Verdict[],
   checkerCount: number,
   workload: string,

@@ -8,7 +8,7 @@ import type { Logs } from '../../store/run-folder.ts';
 const MAX_LOG_BYTES = 2 ** 20;
 
 /** A temporary directory for server logs that are returned with a run's result, for a campaign that may be on another machine. */
-export class BroughtLogs {
+export class ReturnedLogs {
   readonly folder = mkdtempSync(join(tmpdir(), 'momus-logs-'));
 
   read(): Logs {

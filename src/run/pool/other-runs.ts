@@ -30,7 +30,7 @@ export function otherRuns(
 }
 
 /** Runs the tests concurrently. Returns fewer results if the pool is stopped. */
-export async function performOthers(
+export async function performExtraRuns(
   tests: readonly SeededTest[],
   pool: RunPool,
   storage: Pick<SeedRuns, 'store' | 'keep'>,
@@ -55,14 +55,14 @@ const MIN_RUNS = 2;
  * Performs as many extra runs as fit the budget. The runs come in growing rounds, and each round improves the estimate of
  * their cost. `onPlan` receives the expected total number of runs.
  */
-export async function performOthersWithin(
+export async function performExtraRunsWithin(
   testsFor: (runs: number) => readonly SeededTest[],
   { most, budget }: RunLimit,
   pool: RunPool,
   storage: Pick<SeedRuns, 'store' | 'keep'>,
   onPlan: (runs: number) => void,
 ): Promise<RunResult[]> {
-  if (budget === undefined) return performOthers(testsFor(most), pool, storage);
+  if (budget === undefined) return performExtraRuns(testsFor(most), pool, storage);
   const results: RunResult[][] = [];
   let done = 0;
   for (let planned = most; done < planned; ) {
@@ -71,7 +71,7 @@ export async function performOthersWithin(
       testsFor(next).map(async ({ spec, seeds }, i) => {
         const testResults = (results[i] ??= []);
         testResults.push(
-          ...(await performOthers([{ spec, seeds: seeds.slice(testResults.length) }], pool, storage)),
+          ...(await performExtraRuns([{ spec, seeds: seeds.slice(testResults.length) }], pool, storage)),
         );
       }),
     );

@@ -15,7 +15,7 @@ import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
-import { BroughtLogs } from './brought-logs.ts';
+import { ReturnedLogs } from './brought-logs.ts';
 import { Recorder } from './recorder.ts';
 import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './run-task.ts';
 
@@ -36,7 +36,7 @@ export async function recordRun(
   const keep = repeatable || task.keep === 'brought' ? task.keep : 'all';
   const recorder = new Recorder(store, isMutant ? 'brought' : keep);
   const began = performance.now();
-  let logs: BroughtLogs | undefined;
+  let logs: ReturnedLogs | undefined;
   try {
     const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec));
     recorder.begin(resolved.spec);
@@ -47,7 +47,7 @@ export async function recordRun(
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true);
     const wantsLogs = task.bringsLogs === true && resolved.kind === 'system' && resolved.servers;
-    if (wantsLogs && snapshots === undefined) logs = new BroughtLogs();
+    if (wantsLogs && snapshots === undefined) logs = new ReturnedLogs();
     const folder = logs?.folder ?? recorder.path;
     const performed = await performTest(resolved, { ...watch.listeners, folder, snapshots }).finally(
       watch.end,

@@ -73,12 +73,12 @@ export function withoutVerdict(checker: string, events: number, end: ThreadEnd):
   const reason =
     end.how === 'died'
       ? `the checker ${checker} gave no verdict: ${end.error.message}`
-      : `it ran out of memory while checking the ${counted(events, 'event')}; ${moreMemory()}`;
+      : `it ran out of memory while checking the ${counted(events, 'event')}; ${memoryAdvice()}`;
   return { checker, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
 }
 
 /** Returns advice for a run that ran out of memory. */
-export function moreMemory(): string {
+export function memoryAdvice(): string {
   return `give node more than ${heapLimitMb()} MB: NODE_OPTIONS=--max-old-space-size=${4 * heapLimitMb()}`;
 }
 

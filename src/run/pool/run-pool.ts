@@ -12,7 +12,7 @@ import { describeBusy, describeHang, type Hang } from '../../core/watchdog/hang.
 import { watchThread } from '../../core/watchdog/standstill.ts';
 import { whereIsWorker } from '../../core/watchdog/where.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { moreMemory } from './run-in-thread.ts';
+import { memoryAdvice } from './run-in-thread.ts';
 import {
   type CrashedRun,
   HEARTBEAT,
@@ -256,7 +256,7 @@ function causeOfDeath(
     ? ` after ${counted(Atomics.load(signs, HEARTBEAT) - 1, 'event')},`
     : '';
   return {
-    error: `out of memory${after} before the run finished; ${moreMemory()}`,
+    error: `out of memory${after} before the run finished; ${memoryAdvice()}`,
     blame: 'machine',
   };
 }

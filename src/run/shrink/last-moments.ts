@@ -1,6 +1,6 @@
 import type { ScriptedOperation } from '../../core/spec/script.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
-import { broughtForward, endedAt, SHORT_GAP } from './less-time.ts';
+import { endedAt, SHORT_GAP, shiftedEarlier } from './less-time.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 import { MARGIN, seedsLike, type Violation } from './shrink.ts';
 
@@ -25,7 +25,7 @@ export interface Bounds {
  * period. A different node may be the leader at the earlier time, so further variants rotate the nodes. An excerpt costs a
  * fraction of the whole test, and if one fails, all later trials are just as cheap.
  */
-export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bounds): ScriptedSpec[] {
+export function excerptsOf(spec: ScriptedSpec, violation: Violation, bounds: Bounds): ScriptedSpec[] {
   const { operations: counterexample, complete } = violation;
   const { readyAt, from: first } = bounds;
   // An excerpt must overlap the fault phase.
@@ -37,7 +37,7 @@ export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bo
       operations: operations.filter(isInside),
       faults: spec.script.faults.filter(isInside),
     };
-    return broughtForward(endedAt({ ...spec, script }, until, readyAt), from, Math.max(0, from - readyAt));
+    return shiftedEarlier(endedAt({ ...spec, script }, until, readyAt), from, Math.max(0, from - readyAt));
   };
   const { operations } = spec.script;
   const counterexampleOnly = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);

@@ -35,7 +35,7 @@ export function withoutRecovery(spec: ScriptedSpec): ScriptedSpec[] {
 }
 
 /** Variants of the test with less settling time before the final reads. */
-export function settledLess(spec: ScriptedSpec): ScriptedSpec[] {
+export function withShorterSettle(spec: ScriptedSpec): ScriptedSpec[] {
   return [0, SECOND].filter((settle) => settle < spec.settle).map((settle) => ({ ...spec, settle }));
 }
 
@@ -51,7 +51,7 @@ export function longGaps({ script: { operations, faults } }: ScriptedSpec): Nano
 }
 
 /** Moves all operations and faults at or after `from` earlier by `by`. */
-export function broughtForward(spec: ScriptedSpec, from: Nanos, by: Nanos): ScriptedSpec {
+export function shiftedEarlier(spec: ScriptedSpec, from: Nanos, by: Nanos): ScriptedSpec {
   const moved = <T extends { readonly at: Nanos }>(move: T): T =>
     move.at >= from ? { ...move, at: move.at - by } : move;
   const { operations, faults } = spec.script;

@@ -6,10 +6,10 @@ import { firstFailing, likeFirst, MAX_EVENTS, type ShrinkRunOptions } from './sh
 import {
   type FunctionSpec,
   sooner,
-  sparingOneMore,
-  waitingLess,
+  withEarlierHeal,
   withFaults,
-  withLess,
+  withOneHostSpared,
+  withSmallerParameter,
 } from './smaller-function-test.ts';
 import { withoutPace } from './without-pace.ts';
 
@@ -56,18 +56,20 @@ export async function shrinkFunctionTest(
     await minimize(from.script.faults, (lists) => attempt(lists.map((subset) => withFaults(from, subset))));
   };
   const fewerHosts = async () => {
-    while ((await attempt(sparingOneMore(best.spec))) >= 0);
+    while ((await attempt(withOneHostSpared(best.spec))) >= 0);
   };
   const smallerParameters = async () => {
     for (const name of Object.keys(best.spec.systemParameters))
       while (
         (await attempt(
-          withLess(best.spec, name).flatMap((smaller) => withSeeds(smaller, SEEDS_FOR_PARAMETERS)),
+          withSmallerParameter(best.spec, name).flatMap((smaller) =>
+            withSeeds(smaller, SEEDS_FOR_PARAMETERS),
+          ),
         )) >= 0
       );
   };
   const lessTime = async () => {
-    await attempt(waitingLess(best.spec));
+    await attempt(withEarlierHeal(best.spec));
     for (let i = 0; i < best.spec.script.faults.length; i++)
       while ((await attempt(sooner(best.spec, i))) >= 0);
   };

@@ -11,7 +11,7 @@ import { relevantFaults } from '../../report/relevant-faults.ts';
 import { scriptOf } from '../perform/script-of.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
-import { lastMoments } from './last-moments.ts';
+import { excerptsOf } from './last-moments.ts';
 import { endedAt, startOf } from './less-time.ts';
 import type { FirstThatShows } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
@@ -187,7 +187,7 @@ function slowStartingPoints(
   const active = spans.filter(({ end }) => end >= begin && Number.isFinite(end));
   const from = Math.min(begin, violation.complete, ...active.map((span) => span.begin));
   const [first, ...others] = steadied(endedAt(recorded, violation.complete + STEADY_MARGIN, readyAt));
-  return [[...lastMoments(first!, violation, { readyAt, from }), first!], others];
+  return [[...excerptsOf(first!, violation, { readyAt, from }), first!], others];
 }
 
 /**

@@ -3,14 +3,14 @@ import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { withoutLastNode } from './fewer-nodes.ts';
 import {
-  broughtForward,
   endedAt,
   endedEarly,
   longGaps,
   SHORT_GAP,
-  settledLess,
+  shiftedEarlier,
   startOf,
   withoutRecovery,
+  withShorterSettle,
 } from './less-time.ts';
 import { type FirstThatShows, minimize, withoutRepeats } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
@@ -75,7 +75,7 @@ export async function shrink(
       await attempt(shortcuts(short, violation, seeds));
     else if (spec.timeLimit - short.timeLimit > SHORT_GAP) await attempt([short]);
     await attempt(withoutRecovery(spec));
-    await attempt(settledLess(spec));
+    await attempt(withShorterSettle(spec));
   }
   onStep('the counterexample', spec);
   await minimizePart('faults');
@@ -113,7 +113,7 @@ export async function shrink(
   async function lessTime(): Promise<void> {
     await attempt([endedEarly(spec, start)]);
     await attempt(withoutRecovery(spec));
-    await attempt(settledLess(spec));
+    await attempt(withShorterSettle(spec));
     // Closing a gap shifts the later gaps, so a slow test closes the last gap first.
     for (const end of isSlow ? longGaps(spec).sort((a, b) => b - a) : longGaps(spec)) {
       const before = [...spec.script.operations, ...spec.script.faults]
@@ -121,7 +121,7 @@ export async function shrink(
         .filter((at) => at < end);
       const gap = end - Math.max(start, ...before);
       if (gap <= (isSlow ? SHORT_GAP : 0)) continue;
-      await attempt([0.95, 0.75, 0.5].map((part) => broughtForward(spec, end, Math.floor(gap * part))));
+      await attempt([0.95, 0.75, 0.5].map((part) => shiftedEarlier(spec, end, Math.floor(gap * part))));
     }
   }
 }

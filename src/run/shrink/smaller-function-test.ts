@@ -11,7 +11,7 @@ export function withFaults(spec: FunctionSpec, faults: readonly ScriptedFault[])
 }
 
 /** For each host that a fault affects, a variant whose faults spare that host. */
-export function sparingOneMore(spec: FunctionSpec): FunctionSpec[] {
+export function withOneHostSpared(spec: FunctionSpec): FunctionSpec[] {
   const { faults } = spec.script;
   const affected = new Set(faults.flatMap(hostsOf));
   return [...affected].sort().map((host) =>
@@ -29,7 +29,7 @@ function hostsOf(fault: ScriptedFault): string[] {
 }
 
 /** Tests with smaller values of this parameter, the smallest first. */
-export function withLess(spec: FunctionSpec, parameter: string): FunctionSpec[] {
+export function withSmallerParameter(spec: FunctionSpec, parameter: string): FunctionSpec[] {
   const current = spec.systemParameters[parameter] as number;
   const smaller = new Set([1, 2, 3, 5, Math.ceil(current / 4), Math.ceil(current / 2), current - 1]);
   return [...smaller]
@@ -42,7 +42,7 @@ export function withLess(spec: FunctionSpec, parameter: string): FunctionSpec[] 
 const AFTERMATHS: readonly Nanos[] = [MILLISECOND, 100 * MILLISECOND, SECOND];
 
 /** Variants that heal sooner after the last fault. */
-export function waitingLess(spec: FunctionSpec): FunctionSpec[] {
+export function withEarlierHeal(spec: FunctionSpec): FunctionSpec[] {
   const { faults, until = Number.POSITIVE_INFINITY } = spec.script;
   const last = Math.max(0, ...faults.map(({ at }) => at));
   return AFTERMATHS.map((aftermath) => Math.ceil((last + aftermath) / MILLISECOND) * MILLISECOND)

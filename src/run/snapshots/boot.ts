@@ -7,24 +7,30 @@ import type { World } from '../../core/world/world.ts';
 const SEEDS_PER_BOOT = 16;
 
 /**
- * The seed from which traced servers draw their randomness until they are ready. The seeds `7/1`, `7/2` ... that `momus shrink` derives
- * boot like `7`. For a system with `slowStart`, the seeds 1 to 16 boot like 1, the seeds 17 to 32 like 17, and `week-2` like `week`.
+ * Returns the seed that traced servers use until they are ready. Runs with the same boot seed can share a snapshot of the
+ * boot.
+ *
+ * The seeds `7/1`, `7/2` ... that `momus shrink` derives boot like `7`. For a system with `slowStart`, the seeds 1 to 16
+ * boot like 1, the seeds 17 to 32 like 17, and `week-2` like `week`.
  */
 export function bootSeedOf({
   spec,
   system,
   servers,
 }: Pick<SystemTest, 'spec' | 'system' | 'servers'>): string {
-  const own = String(spec.seed);
-  if (!servers || spec.world !== 'virtual' || semanticsOf(spec).separateBoots) return own;
-  const seed = own.replace(/(?<=.)(\/\d+)+$/, '');
+  const runSeed = String(spec.seed);
+  if (!servers || spec.world !== 'virtual' || semanticsOf(spec).separateBoots) return runSeed;
+  const seed = runSeed.replace(/(?<=.)(\/\d+)+$/, '');
   const [, prefix, digits] = /^(|.+-)([1-9]\d{0,14})$/.exec(seed) ?? [];
   if (system.slowStart !== true || prefix === undefined) return seed;
   const first = Number(digits) - ((Number(digits) - 1) % SEEDS_PER_BOOT);
   return first === 1 && prefix !== '' ? prefix.slice(0, -1) : `${prefix}${first}`;
 }
 
-/** The random streams of a world that boots under one seed and continues under another. A snapshot can exchange the second seed and the branches. */
+/**
+ * The randomness of a world that boots under one seed and continues under another. A run that resumes a snapshot can replace
+ * the second seed and the branches.
+ */
 export class Boot extends BranchPoints {
   /** The root stream of the world. */
   readonly random: RandomStream;
@@ -37,15 +43,15 @@ export class Boot extends BranchPoints {
   private readonly bootSeed: string;
   private seed: Seed;
   /** The branch points of the streams outside the world. */
-  private others: BranchPoints | null;
+  private testBranches: BranchPoints | null;
   private suffix = '';
-  private readonly streams: (() => void)[] = [];
+  private readonly reseedListeners: (() => void)[] = [];
 
-  constructor(bootSeed: string, seed: Seed, others: BranchPoints | null) {
-    super(undefined, others?.moments ?? []);
+  constructor(bootSeed: string, seed: Seed, testBranches: BranchPoints | null) {
+    super(undefined, testBranches?.moments ?? []);
     this.bootSeed = bootSeed;
     this.seed = seed;
-    this.others = others;
+    this.testBranches = testBranches;
     this.random = new RandomStream(`${bootSeed}/world`, this);
   }
 
@@ -60,10 +66,10 @@ export class Boot extends BranchPoints {
     return { ...world, start };
   }
 
-  /** Continues as another run, which is identical so far. */
-  continueAs(seed: Seed, others: BranchPoints | null): void {
+  /** Switches to the seed and branches of another run, which must be identical to this run so far. */
+  continueAs(seed: Seed, testBranches: BranchPoints | null): void {
     this.seed = seed;
-    this.others = others;
+    this.testBranches = testBranches;
   }
 
   override pathOf(path: string): string {
@@ -71,17 +77,17 @@ export class Boot extends BranchPoints {
   }
 
   override onReached(listener: () => void): void {
-    this.streams.push(listener);
+    this.reseedListeners.push(listener);
   }
 
   override reach(): void {
-    const { seed } = this.others!.moments[this.passed++]!;
-    this.others!.reach();
+    const { seed } = this.testBranches!.moments[this.passed++]!;
+    this.testBranches!.reach();
     this.reseed(`#${seed}`);
   }
 
   private reseed(suffix: string): void {
     this.suffix += suffix;
-    for (const reseed of this.streams) reseed();
+    for (const reseed of this.reseedListeners) reseed();
   }
 }

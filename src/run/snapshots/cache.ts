@@ -13,37 +13,40 @@ const EINTR = 4;
 /** The most snapshots that a worker process keeps. */
 const SLOTS = 10;
 
-/** Time between two looks at a copy, ms, and the number of looks without a heartbeat after which it has hung. */
-const LOOK_EVERY = 500;
-const MAX_SILENT_LOOKS = 60;
+/** The polling interval for a copy's reports (ms), and the number of polls without a heartbeat after which it counts as hung. */
+const POLL_INTERVAL = 500;
+const MAX_SILENT_POLLS = 60;
 
-/** The snapshots of a worker process. All their processes are its children, and die with it. */
+/**
+ * The snapshots of a worker process (see README.md for holders, copies and templates). Their processes are its children, and
+ * die with it.
+ */
 export class SnapshotCache {
   readonly channel = new Channel(SLOTS);
   /** The least recently used snapshot comes first. */
   private snapshots: Held[] = [];
-  /** The processes of these snapshots that have not been reaped, so that their IDs are still theirs. */
+  /** The PIDs of snapshot processes that have not been reaped. Only these are safe to signal, since other PIDs may be reused. */
   private readonly children = new Set<number>();
 
   constructor() {
     checkedCall('prctl', PR_SET_CHILD_SUBREAPER, 1);
   }
 
-  /** The latest snapshot with this key that fits. The key determines its type. */
+  /** Returns the latest snapshot with this key for which `fits` is true. The key determines the snapshot's type. */
   find<S extends Held>(key: string, fits: (snapshot: S) => boolean): S | undefined {
-    const candidates = this.snapshots.filter((one): one is S => one.key === key);
+    const candidates = this.snapshots.filter((entry): entry is S => entry.key === key);
     const found = candidates.sort((a, b) => b.time - a.time).find(fits);
-    if (found !== undefined) this.snapshots = [...this.snapshots.filter((one) => one !== found), found];
+    if (found !== undefined) this.snapshots = [...this.snapshots.filter((entry) => entry !== found), found];
     return found;
   }
 
   /** Returns this many unused slots, and evicts snapshots to get them. */
   freeSlots(count: number): number[] {
     while (this.snapshots.length > SLOTS - count) {
-      // A snapshot of a boot serves every run of its world, so it goes last.
+      // Evict the current world's boot snapshot last, because every run of that world can use it.
       const { key } = this.snapshots.at(-1)!;
       this.remove(
-        this.snapshots.slice(0, -1).find((one) => !one.isBase || one.key !== key) ?? this.snapshots[0]!,
+        this.snapshots.slice(0, -1).find((entry) => !entry.isBase || entry.key !== key) ?? this.snapshots[0]!,
       );
     }
     const used = new Set(this.snapshots.map(({ slot }) => slot));
@@ -63,21 +66,24 @@ export class SnapshotCache {
     this.reap();
   }
 
-  /** Performs a job in a copy of a snapshot, and blocks until that has ended. The channel then has the result (`done`) or a report (`broken`). */
+  /**
+   * Performs a job in a copy of a snapshot, and blocks until the copy ends. The channel then holds the result (`done`) or an
+   * assertion report (`broken`).
+   */
   perform(snapshot: Held, job: unknown): Exclude<State, 'alive'> | 'died' | 'hung' {
     invariant(this.snapshots.includes(snapshot), 'only a cached snapshot is restored');
     this.channel.put(job);
     this.channel.wake(snapshot.slot);
     let copy: number | undefined;
-    for (let silent = 0; silent < MAX_SILENT_LOOKS; ) {
+    for (let silent = 0; silent < MAX_SILENT_POLLS; ) {
       const isGone = !this.children.has(copy ?? snapshot.holder);
       const began = performance.now();
-      const report = this.channel.nextReport(isGone ? 0 : LOOK_EVERY);
+      const report = this.channel.nextReport(isGone ? 0 : POLL_INTERVAL);
       THREAD.signs[EVENTS]!++;
       if (report === null) {
         if (isGone) return 'died';
-        // The signal for a child's end cuts a wait short.
-        silent += Math.min(1, (performance.now() - began) / LOOK_EVERY);
+        // Count only the time actually waited, because SIGCHLD interrupts the poll.
+        silent += Math.min(1, (performance.now() - began) / POLL_INTERVAL);
         this.reap();
         continue;
       }
@@ -94,10 +100,11 @@ export class SnapshotCache {
   }
 
   remove(snapshot: Held): void {
-    this.snapshots = this.snapshots.filter((one) => one !== snapshot);
+    this.snapshots = this.snapshots.filter((entry) => entry !== snapshot);
     this.end(processesOf(snapshot));
     const { folder } = snapshot;
-    if (folder !== undefined && !this.snapshots.some((one) => one.folder === folder)) removeRunFolder(folder);
+    if (folder !== undefined && !this.snapshots.some((entry) => entry.folder === folder))
+      removeRunFolder(folder);
   }
 
   clear(): void {
@@ -115,7 +122,7 @@ export class SnapshotCache {
     for (const pid of alive) while (systemCall('wait4', pid) === -EINTR);
   }
 
-  /** Removes the zombies of traced processes, and notices processes of snapshots that have died. */
+  /** Reaps exited children: traced processes, and snapshot processes that died unexpectedly. */
   private reap(): void {
     for (;;) {
       const pid = systemCall('wait4', -1, 0, WNOHANG);

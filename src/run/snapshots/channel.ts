@@ -34,8 +34,9 @@ interface Pipe {
 }
 
 /**
- * Connects a worker process with its forks. Each snapshot waits on the pipe of its slot, and all forks report through one more pipe. Pipes
- * carry a few bytes at once and the data goes through a file, so a fork that dies cannot leave half a message. Only one fork runs at a time.
+ * Connects a worker process with its forks. Each snapshot waits on the pipe of its slot, and all forks share one pipe for
+ * reports. The pipes carry only a few bytes, and payloads go through a file, so a dying fork cannot leave half a message.
+ * Only one fork runs at a time.
  */
 export class Channel {
   /** The ID of the worker process. */
@@ -49,7 +50,7 @@ export class Channel {
     this.slots = Array.from({ length: slots }, newPipe);
   }
 
-  /** As `forkNode`. Only the worker process keeps its ends of the pipes, so forks notice when it is gone. */
+  /** Forks like `forkNode`. The child closes the worker's ends of the pipes, so that it notices when the worker is gone. */
   fork(orphans = false): number {
     const pid = forkNode(this.isInFork ? [] : TO_PARENT, orphans);
     if (pid !== 0 || this.isInFork) return pid;

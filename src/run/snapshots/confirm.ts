@@ -4,15 +4,16 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 
 type Judged = Pick<Outcome, 'valid' | 'verdicts' | 'fingerprint'>;
 
-/** The name of the verdict on a run that differs from the run that continued from a snapshot. */
+/** The checker name for the verdict that reports a mismatch between a run from a snapshot and its repetition from time zero. */
 export const SNAPSHOT_CHECKER = 'snapshot';
 
 const ADVICE =
   'Either the run is not deterministic, or the snapshot was restored incorrectly. Run the seed with --verify-determinism, and repeat the test with MOMUS_SNAPSHOTS=off';
 
 /**
- * The outcome of a run from time zero that repeats a run from a snapshot. If the two differ, it gains an unknown verdict, since a
- * violation in the first may be real. The ledger is not part of the fingerprint, so the results are compared as well.
+ * Compares a run from time zero with the same run from a snapshot, and returns the former's outcome. If they differ, it adds
+ * an unknown verdict, since a violation in the snapshot run may be real. Validity is compared as well as fingerprints,
+ * because the fingerprint does not cover the programs' assertions.
  */
 export function confirmedOutcome<T extends Judged>(fromZero: T, fromSnapshot: Judged): T {
   const isSameHistory = fromZero.fingerprint === fromSnapshot.fingerprint;

@@ -18,7 +18,7 @@ const MADV_DOFORK = 11;
 const O_CLOEXEC = 0o2000000;
 const END_OF_MEMORY = 0x7fff_ffff_f000;
 
-/** How often to wait a millisecond for the other threads to block. */
+/** Maximum number of 1 ms waits for the other threads to block. */
 const MAX_WAITS = 5_000;
 
 /** The layout of glibc's `pthread_cond_t` up to version 2.40, on x86-64. Later versions do not wait for their waiters. */
@@ -30,9 +30,10 @@ export function exitNow(code: number): never {
 }
 
 /**
- * Forks this process, which must run with `--single-threaded`. Returns the child's ID, or 0 in the child. `silenced`: descriptors that the
- * child's event loop must not read; they never become readable there. `orphans`: the child forks once more and exits, so that
- * a subreaper adopts the process in which this function returns 0.
+ * Forks this process, which must run with `--single-threaded`. Returns the child's PID, or 0 in the child.
+ *
+ * The descriptors in `silenced` never become readable in the child, so that its event loop does not read them. With
+ * `orphans`, it double-forks, so that a subreaper adopts the process in which this function returns 0.
  */
 export function forkNode(silenced: readonly number[], orphans: boolean): number {
   const ranges = ordinaryRanges();
@@ -50,12 +51,15 @@ export function forkNode(silenced: readonly number[], orphans: boolean): number 
     checkedCall('close', silent);
     if (renewLoop(defaultLoop()) === 0) return 0;
   } catch {
-    // The caller's error handling belongs to the parent.
+    // Exit instead of throwing, because the caller's error handling must run only in the parent.
   }
   return exitNow(1);
 }
 
-/** The start and end of each address range between the pages of the vDSO and of libuv's io_uring, at which `madvise` would stop. */
+/**
+ * Returns the address space as flat [start, end] pairs, excluding the vDSO and libuv's io_uring pages, at which `madvise`
+ * would stop.
+ */
 function ordinaryRanges(): number[] {
   const special = readFileSync('/proc/self/maps', 'latin1').matchAll(
     /^(\w+)-(\w+) .*\[(?:vvar\w*|vdso|io_uring)\]$/gm,
@@ -66,10 +70,10 @@ function ordinaryRanges(): number[] {
 
 /** Waits until every other thread blocks in a system call, so that none holds a lock. Returns the futexes on which they wait. */
 function waitForOtherThreads(): number[] {
-  const own = String(checkedCall('gettid'));
+  const ownTid = String(checkedCall('gettid'));
   for (let waits = 0; waits < MAX_WAITS; waits++) {
     const calls = readdirSync('/proc/self/task')
-      .filter((tid) => tid !== own)
+      .filter((tid) => tid !== ownTid)
       .map((tid) => readFileSync(`/proc/self/task/${tid}/syscall`, 'latin1').split(' ').map(Number));
     if (calls.every(([call]) => call! >= 0))
       return calls.filter(([call]) => call === CALL.futex).map(([, address]) => address!);
@@ -79,8 +83,9 @@ function waitForOtherThreads(): number[] {
 }
 
 /**
- * Node.js 20 signals V8's idle threads at each major garbage collection, even with `--single-threaded`. The child lacks these threads, and
- * glibc would eventually wait for them forever. So each condition variable that counts exactly these waiters is reset.
+ * Resets the condition variables on which the parent's other threads were waiting. Node.js 20 signals V8's idle threads at
+ * each major garbage collection, even with `--single-threaded`. The child lacks these threads, so glibc would eventually
+ * wait for them forever.
  */
 function resetConditions(futexes: readonly number[]): void {
   const pid = checkedCall('getpid');
@@ -91,8 +96,8 @@ function resetConditions(futexes: readonly number[]): void {
     // The lowest three bits are flags.
     const counter = readMemory(pid, address + CONDITION.waiters, 4).readUInt32LE(0);
     if (counter >>> 3 !== waiters) continue;
-    const unused = Buffer.alloc(CONDITION.bytes);
-    unused.writeUInt32LE(counter & 3, CONDITION.waiters);
-    writeMemory(pid, address, unused);
+    const fresh = Buffer.alloc(CONDITION.bytes);
+    fresh.writeUInt32LE(counter & 3, CONDITION.waiters);
+    writeMemory(pid, address, fresh);
   }
 }

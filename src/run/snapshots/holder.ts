@@ -13,18 +13,18 @@ import type { Place } from './held.ts';
 const PR_SET_PDEATHSIG = 1;
 
 /** Time between two heartbeats of a copy, ms. */
-const HEARTBEAT = 1_000;
+const HEARTBEAT_INTERVAL = 1_000;
 
-/** How often a new copy waits a millisecond for its adoption. */
+/** Maximum number of 1 ms waits until the worker process has adopted a new copy. */
 const MAX_WAITS = 10_000;
 
 /** No snapshot is taken with less free memory than this, in bytes. */
 const MIN_FREE_MEMORY = 2 ** 30;
 
 export interface SnapshotListener<Job> {
-  /** The snapshot is about to be taken. An error from now on may be the snapshot's fault. */
+  /** Called just before the snapshot is taken. Any later error may be caused by the snapshot. */
   onBegin(): void;
-  /** Called in the run that has taken it. */
+  /** Called in the original run after the snapshot is taken. */
   onTaken(place: Place): void;
   /** Called in each copy, which continues with this job. */
   onCopy(job: Job): void;
@@ -37,7 +37,7 @@ export function takeSnapshot<Job>(
   traced: TracedRun | undefined,
   listener: SnapshotListener<Job>,
 ): void {
-  const frozen = freemem() < MIN_FREE_MEMORY ? null : traced && read(traced);
+  const frozen = freemem() < MIN_FREE_MEMORY ? null : traced && captureRun(traced);
   if (frozen === null) return;
   listener.onBegin();
   const events = traced?.sim.events;
@@ -60,8 +60,8 @@ export function takeSnapshot<Job>(
   }
 }
 
-/** Reads the state of a run; null at a moment that cannot be restored. */
-function read(traced: TracedRun): FrozenRun | null {
+/** Captures the state of the traced processes. Returns null if this moment cannot be restored. */
+function captureRun(traced: TracedRun): FrozenRun | null {
   try {
     return new FrozenRun(traced);
   } catch {
@@ -70,8 +70,8 @@ function read(traced: TracedRun): FrozenRun | null {
 }
 
 /**
- * The life of the process that holds a snapshot: it forks a copy for each request. This function returns only in the copies, with the files
- * restored. The worker process adopts each copy, so that its CPU time counts as that of the command.
+ * The main loop of the holder, which forks a copy for each request. It returns only in the copies, with their files
+ * restored. The worker process adopts each copy, so that the copy's CPU time is attributed to the command.
  */
 function holdSnapshot(frozen: FrozenRun | undefined, channel: Channel, slot: number): void {
   try {
@@ -110,10 +110,10 @@ function beginCopy(frozen: FrozenRun | undefined, channel: Channel): void {
   );
   let events = THREAD.signs[EVENTS];
   setInterval(() => {
-    // A copy that waits for a thread of the worker process waits forever, although its event loop turns.
+    // Send a heartbeat only if the simulation progressed. A copy that waits for a thread lost in the fork still has a live event loop.
     if (events !== THREAD.signs[EVENTS]) channel.report('alive');
     events = THREAD.signs[EVENTS];
-  }, HEARTBEAT);
+  }, HEARTBEAT_INTERVAL);
   try {
     frozen?.restoreFiles();
   } catch {

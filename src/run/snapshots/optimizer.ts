@@ -1,17 +1,18 @@
 import { setFlagsFromString } from 'node:v8';
 
 /** The time for which a copy runs without V8's optimizing compiler, in ms. */
-const DELAY = 2_000;
+const OPTIMIZER_DELAY = 2_000;
 
 let timer: NodeJS.Timeout | undefined;
 
 /**
- * Most copies exit before newly optimized code has paid for its compilation. Code that the snapshot has optimized stays in use. Newer
- * versions of V8 have other compiler tiers, and are left alone.
+ * Disables V8's optimizing compiler for the start of a copy, because most copies exit before optimization pays off. Code
+ * that was optimized before the snapshot stays in use. Applies only to Node.js 20, since newer V8 versions have other
+ * compiler tiers.
  */
 export function delayOptimizer(): void {
   if (!process.versions.node.startsWith('20.')) return;
   setFlagsFromString('--no-opt');
   clearTimeout(timer);
-  timer = setTimeout(() => setFlagsFromString('--opt'), DELAY);
+  timer = setTimeout(() => setFlagsFromString('--opt'), OPTIMIZER_DELAY);
 }

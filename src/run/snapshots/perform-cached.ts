@@ -19,10 +19,10 @@ import {
 } from './snapshot.ts';
 import { withCache } from './with-cache.ts';
 
-/** The snapshots that one run takes after its boot, at equal distances. */
-const STEPS = 4;
+/** The number of evenly spaced snapshots that a run takes after its boot. */
+const SNAPSHOTS_PER_RUN = 4;
 
-/** The branch points of an exploration that a worker process remembers. */
+/** Maximum number of recent branch points that a worker process remembers. */
 const MAX_BRANCH_POINTS = 64;
 
 interface RunListeners {
@@ -33,7 +33,7 @@ interface RunListeners {
 export interface CachedTask {
   readonly spec: TestSpec;
   readonly use: SnapshotUse;
-  /** They are called when the run is over, so that they receive nothing from a run that has to be repeated. */
+  /** The listeners are called only after the run ends, so that they receive nothing from an attempt that has to be repeated. */
   readonly listeners: RunListeners;
   resolve(spec: TestSpec): SystemTest;
   /** Performs the spec from time zero. */
@@ -48,33 +48,33 @@ interface CachedRun {
   readonly prefix: Prefix;
 }
 
-let previous: Prefix | undefined;
-let branchPoints: readonly string[] = [];
+let previousPrefix: Prefix | undefined;
+let recentBranchPoints: readonly string[] = [];
 
 /** Performs a spec from the latest snapshot that fits, and leaves snapshots for similar specs. Returns null if it must run without snapshots. */
 export async function performCached(task: CachedTask): Promise<SpecResult | null> {
   const { spec, use } = task;
   const resolved = task.resolve(spec);
   const revisited = use === 'branch' ? revisitedMoments(spec) : [];
-  // Most branch points are entered only once.
+  // An exploration's branch takes a boot snapshot only if the boot is slow, because most branch points are used only once.
   const takesBoot = use !== 'branch' || resolved.system.slowStart === true;
   const run = await withCache<Snapshot, Job, CachedRun>({
     key: worldKeyOf(resolved),
     fits: (snapshot) => typeof use !== 'object' && canResume(resolved, snapshot),
     jobFrom(snapshot, freeSlots) {
       const from = snapshot?.time ?? 0;
-      const wanted = !logsPlan(task)
+      const candidates = !logsPlan(task)
         ? revisited
         : typeof use === 'object'
           ? use.at
           : momentsFor(resolved, from);
-      const moments = wanted.filter((moment) => moment >= from);
+      const moments = candidates.filter((moment) => moment >= from);
       return { spec, moments, slots: freeSlots(moments.length + (snapshot || !takesBoot ? 0 : 1)) };
     },
     start: (job, channel) => start(task, job, channel, takesBoot),
   });
   if (run === null) return null;
-  previous = run.prefix;
+  previousPrefix = run.prefix;
   for (const event of run.events) task.listeners.onEvent?.(event);
   for (const happening of run.happenings) task.listeners.onHappening?.(happening);
   return run.result;
@@ -83,27 +83,30 @@ export async function performCached(task: CachedTask): Promise<SpecResult | null
 /** The moment just before the last branch point of a spec, if a recent run has branched there too. */
 function revisitedMoments(spec: TestSpec): Nanos[] {
   const point = branchPointOf(spec);
-  if (branchPoints.includes(point)) return [spec.steering!.branches.at(-1)!.at - 1];
-  branchPoints = [...branchPoints, point].slice(-MAX_BRANCH_POINTS);
+  if (recentBranchPoints.includes(point)) return [spec.steering!.branches.at(-1)!.at - 1];
+  recentBranchPoints = [...recentBranchPoints, point].slice(-MAX_BRANCH_POINTS);
   return [];
 }
 
-/** The plan of a steered run also reacts to coverage, which a log of its calls cannot replay. */
+/** Whether to log the plan's calls. A steered plan is not logged, because it also reacts to coverage, which the log cannot replay. */
 function logsPlan({ use, spec }: CachedTask): boolean {
   return use !== 'boot' && use !== 'branch' && (spec.steering === undefined || spec.script !== undefined);
 }
 
 /**
- * The moments at which snapshots are likely to pay. The runs of a search are variations of one run, so the part that this one shares with
- * its predecessor, or that precedes its branch point, is probably shared with the next ones too.
+ * Chooses evenly spaced snapshot times. The runs of a search are variations of one run, so later runs probably share the
+ * part before this run's branch point, or else the part that it has in common with the previous run.
  */
 function momentsFor(resolved: SystemTest, from: Nanos): Nanos[] {
   const branch = firstBranchOf(resolved.spec);
   const end = Number.isFinite(branch)
     ? branch
-    : previous?.calls[agreedCalls(resolved, previous)]?.context.time;
+    : previousPrefix?.calls[agreedCalls(resolved, previousPrefix)]?.context.time;
   if (end === undefined || end <= from) return [];
-  return Array.from({ length: STEPS }, (_, i) => end - Math.round(((end - from) * (STEPS - 1 - i)) / STEPS));
+  return Array.from(
+    { length: SNAPSHOTS_PER_RUN },
+    (_, i) => end - Math.round(((end - from) * (SNAPSHOTS_PER_RUN - 1 - i)) / SNAPSHOTS_PER_RUN),
+  );
 }
 
 function start(task: CachedTask, job: Job, channel: Channel, takesBoot: boolean) {

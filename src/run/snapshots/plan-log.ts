@@ -16,15 +16,15 @@ export interface PlanCall {
   readonly event?: Op;
 }
 
-/** A plan, with its generator once the run has called that. */
+/** A plan and its generator, which is undefined until the run first needs it. */
 export interface RunningPlan {
   readonly plan: TestPlan;
   generator: Generator | undefined;
 }
 
 /**
- * Builds the plan of a test and repeats the calls of another run on it. The world sees a plan only through its steps, so two runs are
- * identical for as long as these are. `agreed` is the number of calls before the first different step.
+ * Builds a test's plan and replays another run's logged calls on it. The world sees a plan only through its steps, so two
+ * runs are identical as long as their steps are. `agreed` is the number of calls before the first differing step.
  */
 export function replayPlan(
   resolved: SystemTest,
@@ -33,27 +33,27 @@ export function replayPlan(
   world: World,
   cues?: Cues,
 ): RunningPlan & { readonly agreed: number } {
-  let past: { readonly time: number; readonly primaries: readonly NodeId[] } | null = {
+  let replayedState: { readonly time: number; readonly primaries: readonly NodeId[] } | null = {
     time: 0,
     primaries: [],
   };
-  const now = () => past?.time ?? world.now();
-  const primaries = () => past?.primaries ?? world.primaries();
+  const now = () => replayedState?.time ?? world.now();
+  const primaries = () => replayedState?.primaries ?? world.primaries();
   const plan = planFor(resolved, { ...world, now, primaries }, random, cues);
-  // Only a steered plan wakes the interpreter, and its calls are never logged.
+  // No `wake` callback is needed: only steered plans use it, and their calls are never logged.
   const generator = calls.length === 0 ? undefined : generatorOf(plan, () => {});
-  const different = calls.findIndex((call) => {
-    past = { time: call.context.time, primaries: call.primaries };
+  const firstMismatch = calls.findIndex((call) => {
+    replayedState = { time: call.context.time, primaries: call.primaries };
     const context = { ...call.context, random: plan.random };
     if (call.event === undefined) return textOf(generator!.next(context)) !== call.step;
     generator!.observe?.(call.event, context);
     return false;
   });
-  past = null;
-  return { plan, generator, agreed: different < 0 ? calls.length : different };
+  replayedState = null;
+  return { plan, generator, agreed: firstMismatch < 0 ? calls.length : firstMismatch };
 }
 
-/** Drives a run by a plan that can be exchanged, and logs the calls. */
+/** Wraps a run's plan to log its calls, and to allow replacing the plan when a snapshot is resumed. */
 export class PlanLog {
   readonly calls: PlanCall[] = [];
   current: RunningPlan;

@@ -17,13 +17,13 @@ import { delayOptimizer } from './optimizer.ts';
 import { PlanLog, replayPlan } from './plan-log.ts';
 import { branchPointOf, firstBranchOf, type Prefix, type Snapshot, worldKeyOf } from './snapshot.ts';
 
-/** The simulator events that a snapshot must save, compared with the previous one. Taking it costs about as much. */
+/** A snapshot must save at least this many simulator events over the previous snapshot, because taking it costs about as much. */
 const MIN_EVENTS = 2_500;
 
 /** A run to perform, with the snapshots that it may take. Plain data. */
 export interface Job {
   readonly spec: TestSpec;
-  /** The virtual times of snapshots, besides the one after the boot. */
+  /** The virtual times at which to take snapshots, in addition to the boot snapshot. */
   readonly moments: readonly Nanos[];
   /** The unused slots of the channel. */
   readonly slots: readonly number[];
@@ -38,7 +38,7 @@ export interface ResumableOptions {
   resolve(spec: TestSpec): SystemTest;
 }
 
-/** A run that leaves snapshots behind. In each copy of a snapshot, this object continues with another job. */
+/** A run of traced servers that takes snapshots. In each copy of a snapshot, this object continues with a different job. */
 export class ResumableRun implements Resumable {
   readonly events: Op[] = [];
   /** The snapshots that the current job has taken. */
@@ -87,7 +87,8 @@ export class ResumableRun implements Resumable {
     const { sim } = this.traced!;
     for (const at of this.job.moments.filter((moment) => moment > sim.now))
       sim.halts.add(at, () => {
-        // Events of this very time may have happened, unless a branch point that is still to come precedes them.
+        // Events at the current time may already have happened, so the snapshot's time is one tick later. The exception is a
+        // branch point at this time, which precedes those events.
         const time = sim.now === firstBranchOf(this.job.spec) ? sim.now : sim.now + 1;
         const { spec } = this.job;
         const seed = String(spec.seed);
@@ -124,7 +125,7 @@ export class ResumableRun implements Resumable {
         },
         onCopy: (job) => {
           delayOptimizer();
-          // A copy reports no happenings, so only coverage needs the packets.
+          // A copy does not report happenings, so stop listening to packets unless coverage needs them.
           const { connections } = traced.sim.network;
           if (this.parts.cues === undefined && connections instanceof Lan) connections.listener = null;
           const resolved = this.options.resolve(job.spec);
@@ -146,7 +147,7 @@ export class ResumableRun implements Resumable {
     );
   }
 
-  /** Turns the run into that of another job, which is identical so far. */
+  /** Switches this run to the plan and seed of another job, whose run must be identical so far. */
   private resume(job: Job): void {
     const { parts, log } = this;
     const { sim } = this.traced!;

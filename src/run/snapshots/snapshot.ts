@@ -25,7 +25,7 @@ export interface Prefix {
 export interface Snapshot extends Prefix, Held {
   /** The time from which its run collects coverage. */
   readonly coverageStart: Nanos;
-  /** Set if its plan cannot be exchanged. It then fits only the specs with this `branchPointOf`. */
+  /** Set if the snapshot's plan cannot be replaced. The snapshot then fits only specs with this `branchPointOf`. */
   readonly branchPoint?: string;
 }
 
@@ -35,13 +35,16 @@ export function branchPointOf({ steering, ...spec }: TestSpec): string {
   return JSON.stringify([spec, rest, branches.slice(0, -1), branches.at(-1)?.at]);
 }
 
-/** Identifies everything in a test that affects its world directly. The settings left out here affect it only through the plan, or by ending the run. */
+/**
+ * Returns a key for the settings that affect a test's world directly. The omitted settings affect it only through the plan,
+ * or by ending the run.
+ */
 export function worldKeyOf(resolved: SystemTest): string {
   const { seed, script, branch, steering, timeLimit, recovery, settle, failFast, ...others } = resolved.spec;
   const { rate, burst, workloadParameters, nemeses, beyondModel, triedSites, ...rest } = others;
   const faults = faultKindsOf(resolved);
   const pollsLeaders = nemeses.length > 0;
-  // The versions of an upgrade are checked when the world is made.
+  // Include the nemeses of an upgrade test, because their versions are checked when the world is created.
   const upgrades = faults.has('maintenance/upgrade') && nemeses;
   // A script switches the steerer off.
   const steered = steering && script === undefined;
@@ -54,7 +57,7 @@ export function firstBranchOf({ branch, steering }: TestSpec): Nanos {
   return Math.min(branch?.at ?? Number.POSITIVE_INFINITY, ...(steering?.branches ?? []).map(({ at }) => at));
 }
 
-/** Whether a test has the same run as the snapshot up to its moment. */
+/** Whether a test's run is identical to the snapshot's run up to the time of the snapshot. */
 export function canResume(resolved: SystemTest, snapshot: Snapshot): boolean {
   if (snapshot.branchPoint !== undefined) return snapshot.branchPoint === branchPointOf(resolved.spec);
   const coverageStart = coverageStartOf(resolved.spec.steering);
@@ -69,8 +72,8 @@ export function agreedCalls(resolved: SystemTest, { key, seed, nodes, calls }: P
   const { spec } = resolved;
   if (key !== worldKeyOf(resolved) || (seed !== null && seed !== String(spec.seed))) return -1;
   if (calls.length === 0) return 0;
-  // This nemesis reacts to sites, which the log of a plan does not hold.
+  // The `sites` nemesis reacts to visited sites, which the plan log does not record, so it cannot be replayed.
   if (spec.script === undefined && spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return -1;
-  // During a replay, a plan reads nothing else of its world.
+  // A stub world is enough, because a replayed plan reads only its nodes.
   return replayPlan(resolved, randomOf(spec.seed), calls, { nodes } as World).agreed;
 }

@@ -9,19 +9,22 @@ function hasSnapshots(): boolean {
   return process.env.MOMUS_SNAPSHOTS !== 'off' && process.platform === 'linux' && process.arch === 'x64';
 }
 
-/** A command that searches calls this before it loads the test, so that it needs only one kind of worker process. */
+/**
+ * Makes new worker processes able to fork. A searching command calls this before it loads the test, so that it can reuse
+ * that process.
+ */
 export function expectSearch(): void {
   if (hasSnapshots()) preferForkingProcesses();
 }
 
-/** The snapshots that pay for a run; undefined if there are none. `isTrial`: it is one of the many similar runs of a search. */
+/** Decides how a run uses snapshots. Returns undefined if it should not. `isTrial` marks one of the many similar runs of a search. */
 export function snapshotUseOf(resolved: ResolvedSpec, isTrial: boolean): SnapshotUse | undefined {
   const { spec } = resolved;
   if (!hasSnapshots() || spec.sabotage !== undefined || !isSimulated(spec.world)) return undefined;
-  const ofSearch = isTrial ? 'search' : spec.steering?.branches.length ? 'branch' : undefined;
-  if (resolved.kind === 'function') return ofSearch;
+  const searchUse = isTrial ? 'search' : spec.steering?.branches.length ? 'branch' : undefined;
+  if (resolved.kind === 'function') return searchUse;
   if (!resolved.servers || spec.world !== 'virtual') return undefined;
   if (spec.crash?.survey) return 'none';
   const sharesBoot = resolved.system.slowStart === true && !semanticsOf(spec).separateBoots;
-  return ofSearch ?? (sharesBoot ? 'boot' : undefined);
+  return searchUse ?? (sharesBoot ? 'boot' : undefined);
 }

@@ -22,20 +22,20 @@ export interface TakingRun {
   readonly keptFolder: string | undefined;
 }
 
-/** A run of one kind of test. `Job` and `Result` are plain data. */
+/** Adapts one kind of test to `withCache`. `Job` and `Result` must be plain data. */
 export interface CacheUser<S extends Held, Job, Result> {
   readonly key: string;
   fits(snapshot: S): boolean;
   /** The job for a run from this snapshot, or from time zero. */
   jobFrom(snapshot: S | undefined, freeSlots: (count: number) => number[]): Job;
-  /** Starts a run at time zero. In a copy, `result` is that of the copy's job. */
+  /** Starts a run at time zero. In a copy, `result` resolves to the result of the copy's job. */
   start(job: Job, channel: Channel): { readonly run: TakingRun; readonly result: Promise<Result> };
 }
 
-/** A completed run, or one that has thrown before it took any snapshot. */
+/** A completed run, or a run that threw before it took any snapshot. */
 type End<Result> = { readonly result: Result; readonly taken: readonly Held[] } | { readonly error: unknown };
 
-/** A copy has met one of the documented limitations of snapshots. */
+/** Thrown when a copy hits one of the limitations listed in README.md. This is expected, and is not reported as a fallback. */
 class AbandonedCopy extends Error {}
 
 let cache: SnapshotCache | undefined;
@@ -51,7 +51,7 @@ export async function withCache<S extends Held, Job, Result>(
     cache?.close();
     cache = undefined;
     if (error instanceof InvariantError) throw error;
-    // If the error belongs to the test, the run without snapshots reports it.
+    // Fall back to a run without snapshots. If the test itself caused the error, that run reports it.
     if (!(error instanceof AbandonedCopy)) recordFallback((error as Error).message);
     return null;
   });

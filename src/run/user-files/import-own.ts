@@ -22,7 +22,7 @@ type UpdateStamps = () => void;
  * Momus itself are not reloaded. Modules can't be unloaded, so each change leaks the memory of the old ones. Rejects
  * with a `UsageError` that names the error and its line.
  */
-export async function importOwn(file: string): Promise<object> {
+export async function importUserModule(file: string): Promise<object> {
   const { href } = pathToFileURL(file);
   updateStamps ??= followImports();
   if (/\.[cm]?ts$/.test(file)) await runTypeScript(file);

@@ -36,7 +36,7 @@ export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &
  * Extends the registry with the workload, nemeses and checkers that a test gives as paths. Rejects with a `UsageError`
  * if a file lacks the expected export.
  */
-export async function withOwnParts(
+export async function withUserParts(
   registry: TestRegistry,
   { system, workload, nemeses = [], checkers = [] }: Named,
 ): Promise<TestRegistry> {

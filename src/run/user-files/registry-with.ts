@@ -4,10 +4,10 @@ import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { registry } from '../registry.ts';
 import { declaredTests } from './declared-tests.ts';
-import { type Named, withOwnParts } from './own-parts.ts';
+import { type Named, withUserParts } from './own-parts.ts';
 import { placeInSystem } from './place.ts';
-import { refuseMisshapen } from './shape.ts';
-import { type UserSystem, wholeSystem } from './system-file.ts';
+import { validateSystem } from './shape.ts';
+import { type UserSystem, withSystemDefaults } from './system-file.ts';
 import { exportedBy, isPath } from './user-module.ts';
 
 /** The registry without any user files. */
@@ -15,7 +15,7 @@ const BUILT_IN: TestRegistry = { ...registry, functionTests: {} };
 
 /** The registry plus every part that a spec gives as a path. Rejects with a `UsageError` if a file lacks its export. */
 export async function registryWith(named: Named): Promise<TestRegistry> {
-  return withOwnParts(await registryWithSystem(named), named);
+  return withUserParts(await registryWithSystem(named), named);
 }
 
 /** The registry plus the file at `system`, if that is a path. The file exports a system or declares function tests. */
@@ -31,8 +31,8 @@ async function registryWithSystem({ system, variables }: Named): Promise<TestReg
   const exported = (await exportedBy(system)) as UserSystem;
   let complete = validatedSystems.get(exported);
   if (complete === undefined) {
-    refuseMisshapen(exported, registry, (path) => placeInSystem(system, path));
-    complete = wholeSystem(exported, placeInSystem(system, ['deploy']));
+    validateSystem(exported, registry, (path) => placeInSystem(system, path));
+    complete = withSystemDefaults(exported, placeInSystem(system, ['deploy']));
     validatedSystems.set(exported, complete);
   }
   return { ...BUILT_IN, systems: { ...registry.systems, [system]: complete } };
@@ -43,8 +43,8 @@ const validatedSystems = new Map<unknown, System>();
 
 /** The registry plus this system, under its own name. */
 export function withSystem(system: UserSystem): Registry {
-  refuseMisshapen(system, registry, () => system.name);
-  return { ...registry, systems: { ...registry.systems, [system.name]: wholeSystem(system) } };
+  validateSystem(system, registry, () => system.name);
+  return { ...registry, systems: { ...registry.systems, [system.name]: withSystemDefaults(system) } };
 }
 
 /** The registry plus every part that any of these tests gives as a path. */
@@ -58,7 +58,7 @@ export async function registryWithAll(tests: readonly Named[]): Promise<TestRegi
       systems: { ...systems, ...merged.systems },
       functionTests: { ...functionTests, ...merged.functionTests },
     };
-    merged = await withOwnParts({ ...merged, ...additions }, test);
+    merged = await withUserParts({ ...merged, ...additions }, test);
   }
   return merged;
 }

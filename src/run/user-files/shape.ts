@@ -94,7 +94,7 @@ function functionOf(message: string) {
 export type Locate = (path: readonly string[]) => string;
 
 /** Validates a system. Throws a `UsageError` with one line per problem, each starting with its source location. */
-export function refuseMisshapen(system: unknown, registry: Registry, locate: Locate): void {
+export function validateSystem(system: unknown, registry: Registry, locate: Locate): void {
   const parsed = parseSystem(system, locate);
   const lines = parsed.success
     ? unknownWorkloadErrors(parsed.data.serves, registry, locate)

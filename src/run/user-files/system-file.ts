@@ -27,7 +27,7 @@ const DEFAULTS = {
 } as const;
 
 /** Fills in defaults for a user system's optional fields. `where` is the prefix for errors from its `deploy`. */
-export function wholeSystem(system: UserSystem, where = system.name): System {
+export function withSystemDefaults(system: UserSystem, where = system.name): System {
   const definedFields = Object.fromEntries(Object.entries(system).filter(([, value]) => value !== undefined));
   const withDefaults = { ...DEFAULTS, ...(definedFields as unknown as UserSystem) };
   const safeDeploy = (options: DeployOptions) => checkedDeploy(() => system.deploy(options), where);

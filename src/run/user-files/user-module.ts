@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statsAt } from '../../core/runtime/stats-at.ts';
-import { importOwn } from './import-own.ts';
+import { importUserModule } from './import-own.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
 
@@ -15,7 +15,9 @@ export async function exportedBy(
   path: string,
   exportName: 'system' | 'workload' | 'nemesis' | 'checker' = 'system',
 ): Promise<unknown> {
-  const exports: Readonly<Record<string, unknown>> = { ...(await importOwn(moduleAt(path, exportName))) };
+  const exports: Readonly<Record<string, unknown>> = {
+    ...(await importUserModule(moduleAt(path, exportName))),
+  };
   if (exportName in exports) return exports[exportName];
   // Node may expose a CommonJS module's exports only as properties of the default export.
   const defaultExport = exports.default;

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
-import { lastMoments } from '../../../src/run/shrink/last-moments.ts';
+import { excerptsOf } from '../../../src/run/shrink/last-moments.ts';
 import type { ScriptedSpec } from '../../../src/run/shrink/scripted-spec.ts';
 import { shrink } from '../../../src/run/shrink/shrink.ts';
 
@@ -68,7 +68,7 @@ test('excerpts begin when the servers are ready, and rotate the nodes of operati
     script: { operations: [...operations, read], faults },
   } as ScriptedSpec;
   const violation = { operations: new Set([operations[15]!, read]), complete: read.at + MILLISECOND };
-  const excerpts = lastMoments(spec, violation, { readyAt: READY, from: faults[1]!.at });
+  const excerpts = excerptsOf(spec, violation, { readyAt: READY, from: faults[1]!.at });
   expect(excerpts.map(({ script }) => script.operations.length)).toEqual([2, 3, 2, 3, 2, 3]);
   expect(excerpts.filter(({ timeLimit, settle }) => timeLimit + settle > 2 * SECOND)).toEqual([]);
   expect(excerpts[2]!.script).toMatchObject({

@@ -2,7 +2,7 @@ import type { Verdict } from '../../../../checkers/checker.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { type Finding, type Judged, judgedWith } from '../../../report/record/judged.ts';
 import {
-  moreMemory,
+  memoryAdvice,
   runInThread,
   type ThreadResult,
   withoutVerdict,
@@ -42,7 +42,7 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
     const read = messages.find((news) => news.news === 'read');
     if (read === undefined) {
       if (end.how === 'died') throw end.error;
-      const reason = `${task.file}: ran out of memory while reading it; ${moreMemory()}`;
+      const reason = `${task.file}: ran out of memory while reading it; ${memoryAdvice()}`;
       return { state: 'unread', reason };
     }
     for (const news of messages) {

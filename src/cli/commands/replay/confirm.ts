@@ -2,7 +2,7 @@ import { type PastFailure, runsToConfirm } from '../../../core/spec/past-failure
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
-import { otherRuns, performOthersWithin } from '../../../run/pool/other-runs.ts';
+import { otherRuns, performExtraRunsWithin } from '../../../run/pool/other-runs.ts';
 import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunResult, SeedRuns } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
@@ -58,7 +58,7 @@ export async function performConfirming(
     progress.total = runs;
   };
   const perform = () =>
-    performOthersWithin((runs) => otherRuns(spec, faults, runs), limit, pool, kept, onPlan);
+    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs), limit, pool, kept, onPlan);
   const { result, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,

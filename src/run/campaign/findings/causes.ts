@@ -12,7 +12,7 @@ import { keyAfter, type Symptom, symptomsOf } from './symptoms.ts';
 
 /** One symptom of a run, with the faults that preceded it. Plain JSON data. */
 export interface Cause {
-  /** The ID of its finding if all of `faults` are needed. Runs with the same ID are reduced only once. */
+  /** The ID that its finding has if all of `faults` turn out to be needed. Runs with the same ID are reduced only once. */
   readonly id: string;
   /** The system with its parameters; see `subjectOf`. */
   readonly subject: string;
@@ -23,15 +23,15 @@ export interface Cause {
   readonly faults: readonly string[];
   /** The patterns of the files that lost unsynced changes, if they are part of the ID. */
   readonly files?: readonly string[] | undefined;
-  /** The ID of the cause in the same run that explains this one. */
+  /** If this symptom is a consequence of another symptom in the same run, the ID of that symptom's cause. */
   readonly follows?: string | undefined;
   /** Set if the system's documentation allows this failure. */
   readonly documented?: Pick<Weakness, 'about' | 'source'> | undefined;
 }
 
 /**
- * The causes of an invalid run. `test`: the campaign's test, without the settings that were drawn for this run. `neededFiles` replaces the
- * files that the run lost.
+ * Returns the causes of an invalid run. `test` is the campaign's test, without the settings that were drawn for this run. If
+ * `neededFiles` is given, it is used instead of the files that the run lost.
  */
 export function causesOf(
   test: ResolvedSpec,
@@ -46,19 +46,20 @@ export function causesOf(
     const { key, anomaly, summary } = symptom;
     const faults = faultsBefore(anomaly.ops, history);
     const cause = { subject, symptom: key, kind: anomaly.kind, summary, faults };
-    const weakness = weaknesses.find((one) => allows(one, symptom, faults));
+    const weakness = weaknesses.find((candidate) => allows(candidate, symptom, faults));
     const documented = weakness && { about: weakness.about, source: weakness.source };
-    const leader = symptoms.find((other) => other.key === symptom.follows);
-    if (leader !== undefined)
+    const primary = symptoms.find((other) => other.key === symptom.follows);
+    if (primary !== undefined)
       return {
-        id: findingId(subject, key, 'after', leader.key),
+        id: findingId(subject, key, 'after', primary.key),
         ...cause,
-        follows: causeOf(leader).id,
+        follows: causeOf(primary).id,
         documented,
       };
     const files =
       symptom.isSpecific || documented ? [] : (neededFiles ?? lostFilesBefore(anomaly.ops, history));
-    // Each set of faults is reduced separately, because it may show that the weakness is not the cause.
+    // Documented causes also include their faults in the ID, so that each set of faults is reduced. A reduction may show
+    // that the documented weakness is not the cause.
     const parts = [
       ...(symptom.isSpecific ? [] : identifyingFaults(faults)),
       ...identifyingFiles(files),
@@ -74,7 +75,10 @@ export function causesOf(
   return symptoms.map(causeOf);
 }
 
-/** Whether a cause has the symptom of a reduced cause, and the destructive faults and lost files that the reduced cause needs. */
+/**
+ * Whether `reduced` could explain `cause`: they share a symptom, and `cause` has all destructive faults and lost files of
+ * `reduced`.
+ */
 export function mayExplain(reduced: Cause, cause: Cause): boolean {
   const [needed, present] = [identifyingFaults(reduced.faults), identifyingFaults(cause.faults)];
   return (
@@ -87,20 +91,20 @@ export function mayExplain(reduced: Cause, cause: Cause): boolean {
   );
 }
 
-/** Eight hexadecimal digits. Users commit these IDs, so the same parts must give the same ID in every release. */
+/** Hashes the parts to eight hexadecimal digits. Users commit these IDs, so the result must not change between releases. */
 export function findingId(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
 
-/** The system, its seeded bugs and, for a function test, its name. The directory is left out, so that a project can move. */
+/** Names a system with its seeded bugs and, for a function test, the test's name. Omits the directory, so that a project can move. */
 export function systemOf({ system, bugs = [], written, workload }: TestSpec): string {
   const name = [basename(system), ...(written ? [JSON.stringify(workload)] : [])].join(' ');
   return bugs.length === 0 ? name : `${name} with ${bugs.join(', ')}`;
 }
 
 /**
- * The system with the parameters that differ from their defaults. A finding of a weak configuration must not hide the same symptom in a strong
- * one. The version is left out, so that findings survive an upgrade.
+ * Names a system with its non-default parameters, so that a finding in a weak configuration does not hide the same symptom
+ * in a strong configuration. Omits the version, so that findings survive an upgrade.
  */
 export function subjectOf(test: ResolvedSpec): string {
   if (test.kind !== 'system') return systemOf(test.spec);
@@ -109,11 +113,11 @@ export function subjectOf(test: ResolvedSpec): string {
     .filter((name) => name !== 'version' && name !== 'settings')
     .filter((name) => systemParameters[name] !== system.parameters[name]?.default)
     .map((name) => `${name}=${spec.systemParameters[name]}`);
-  // The settings of variants only make the search more effective.
+  // Ignore the settings of the system's variants, which only make the search more effective.
   const tuning = (system.variants ?? []).flatMap(ownSettings).map((pair) => pair.join('='));
   const settings = ownSettings(systemParameters).map((pair) => pair.join('='));
-  const all = [...changed, ...settings.filter((setting) => !tuning.includes(setting))].sort();
-  return all.length === 0 ? systemOf(spec) : `${systemOf(spec)} (${all.join(', ')})`;
+  const nonDefault = [...changed, ...settings.filter((setting) => !tuning.includes(setting))].sort();
+  return nonDefault.length === 0 ? systemOf(spec) : `${systemOf(spec)} (${nonDefault.join(', ')})`;
 }
 
 function weaknessesOf(test: ResolvedSpec, { systemParameters: { settings } }: TestSpec): readonly Weakness[] {

@@ -59,7 +59,11 @@ export function isDamage(name: string): boolean {
   return Object.values(DAMAGE).includes(name);
 }
 
-/** The part of these faults that distinguishes bugs: the kinds of damage, or else whether there is any delay, or else any maintenance. */
+/**
+ * Reduces fault names to those that distinguish bugs. These are the destructive faults if there are any, and otherwise just
+ * `delay` or `maintenance`. For example, `['kill', 'partition']` gives `['kill']`, and `['partition', 'pause']` gives
+ * `['delay']`.
+ */
 export function identifyingFaults(names: readonly string[]): string[] {
   // A power loss includes a kill.
   const damage = names.filter((name) => isDamage(name) && (name !== KILL || !names.includes(POWER_LOSS)));

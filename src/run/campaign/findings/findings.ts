@@ -7,15 +7,15 @@ import type { KnownFinding } from './known-findings.ts';
 import { unsynced } from './lost-files.ts';
 import { normalized } from './symptoms.ts';
 
-/** The result of reducing a cause's run. It has no cause if no script reproduced the symptom. Plain JSON data. */
+/** The result of reducing a failing run. `cause` is absent if no script reproduced the symptom. Plain JSON data. */
 export interface Reduction {
-  /** The number of runs that it took. */
+  /** The number of runs that the reduction took. */
   readonly trials?: number | undefined;
-  /** The cause of the reduced run, whose faults are those that are needed. */
+  /** The cause of the reduced run. It lists only the faults that the symptom needs. */
   readonly cause?: Cause | undefined;
   /** The drawn server settings, if the symptom did not appear without them. */
   readonly settings?: readonly string[] | undefined;
-  /** The reduced run's ID in the store, and its simulator events. */
+  /** The reduced run's ID in the store, and its number of simulator events. */
   readonly run?: string | undefined;
   readonly events?: number | undefined;
 }
@@ -31,12 +31,15 @@ export interface Finding {
   /** The system with its bugs and parameters. */
   readonly subject: string;
   readonly valid: RunLine['valid'];
-  /** The kinds of anomalies, starting with the smallest run's; or the reason for an unknown verdict, or the error of a crashed run. */
+  /** The anomaly kinds, starting with the smallest run's. Without anomalies: the reason for an unknown verdict, or a crash's error. */
   readonly kinds: readonly string[];
   /** See `Symptom.key`. */
   readonly symptom: string;
   readonly summary: string;
-  /** The faults, lost files and settings that it needs if `isReduced`; otherwise those that preceded it in the fastest run. */
+  /**
+   * The faults, lost files and settings that the finding needs. Unless `isReduced`, these are all that preceded it in the
+   * fastest run.
+   */
   readonly needs: readonly string[];
   readonly isReduced: boolean;
   /** The number of runs that show it. */
@@ -47,7 +50,7 @@ export interface Finding {
   readonly smallest: string | undefined;
   /** The IDs of other causes that turned out to be this finding. */
   readonly also: readonly string[];
-  /** Why it is known, or where it is documented. */
+  /** The reason from the known-findings file, or the source that documents the weakness. */
   readonly reference?: string | undefined;
 }
 
@@ -64,7 +67,7 @@ const RANK: Readonly<Record<string, number>> = { false: 0, crashed: 1, unknown: 
 
 /** Groups the failing runs of a campaign into findings. The result does not depend on the order of the runs. */
 export class Findings {
-  /** By the ID of the cause that was reduced. */
+  /** The reductions so far, keyed by the ID of the reduced cause. */
   readonly reductions = new Map<string, Reduction>();
   readonly known: readonly KnownFinding[];
   private readonly knownById = new Map<string, KnownFinding>();
@@ -103,7 +106,7 @@ export class Findings {
     this.cached = undefined;
   }
 
-  /** Whether these causes say nothing new: each is known, documented, or was seen in an earlier run. */
+  /** Whether every cause is known, documented, or was seen in an earlier run. */
   areRepeated(causes: readonly Cause[]): boolean {
     const isRepeated = (cause: Cause) =>
       cause.documented !== undefined || this.knownById.has(cause.id) || this.groups.has(keyOf(cause));
@@ -126,7 +129,10 @@ export class Findings {
     );
   }
 
-  /** Violations first, then crashed runs, then unknown verdicts; within these, the fastest to replay first. */
+  /**
+   * All findings: violations first, then crashed runs, then unknown verdicts. Within each class, the fastest to replay comes
+   * first.
+   */
   get all(): readonly Finding[] {
     if (this.cached !== undefined) return this.cached;
     const byId = new Map<string, Group[]>();
@@ -160,13 +166,14 @@ export class Findings {
 
   private findingOf(cause: Cause): string {
     if (cause.follows !== undefined) {
-      const leader = this.findingOf(this.groups.get(cause.follows)!.cause);
-      // A known finding absorbs only the consequences that its entry lists, and a documented one only documented consequences.
+      const primary = this.findingOf(this.groups.get(cause.follows)!.cause);
+      // Merge a consequence into the finding that explains it, with two exceptions. A known finding absorbs only the
+      // consequences that its entry lists, and a documented finding absorbs only documented consequences.
       const isAbsorbed =
-        this.knownById.get(leader)?.id === leader
+        this.knownById.get(primary)?.id === primary
           ? this.knownById.has(cause.id)
           : !this.isDocumented(cause.follows);
-      if (isAbsorbed) return leader;
+      if (isAbsorbed) return primary;
     }
     const reduced = this.reductions.get(cause.id)?.cause;
     const { id, subject, documented } = reduced ?? cause;
@@ -194,15 +201,24 @@ export class Findings {
 
   private merge(id: string, groups: readonly Group[]): Finding {
     const bySize = groups.toSorted((a, b) => (isSmaller(a.fastest, b.fastest) ? -1 : 1));
-    const leaders = bySize.filter(({ cause }) => cause.follows === undefined);
-    const counted = leaders.length > 0 ? leaders : bySize;
-    const { spec, fastest, cause: seen } = counted[0]!;
+    const primaryGroups = bySize.filter(({ cause }) => cause.follows === undefined);
+    const counted = primaryGroups.length > 0 ? primaryGroups : bySize;
+    const { spec, fastest, cause: observedCause } = counted[0]!;
     const [reduction] = counted
       .flatMap(({ cause }) => this.reductions.get(cause.id) ?? [])
       .filter(({ cause }) => cause !== undefined)
       .sort((a, b) => a.cause!.faults.length - b.cause!.faults.length || a.events! - b.events!);
-    const { subject, symptom, kind, summary, faults, files = [], documented } = reduction?.cause ?? seen;
-    const entry = fastest.valid === 'crashed' ? undefined : this.known.find((one) => one.id === id);
+    const {
+      subject,
+      symptom,
+      kind,
+      summary,
+      faults,
+      files = [],
+      documented,
+    } = reduction?.cause ?? observedCause;
+    const entry =
+      fastest.valid === 'crashed' ? undefined : this.known.find((candidate) => candidate.id === id);
     return {
       id,
       status: entry !== undefined ? 'known' : documented !== undefined ? 'documented' : 'new',
@@ -229,15 +245,18 @@ function keyOf({ id, follows }: Cause): string {
   return follows === undefined ? id : `${id} ${follows}`;
 }
 
-/** The causes of a run without anomalies, or of a line that release 0.3.0 or earlier stored. Each reason for an unknown verdict is a cause, and with `splitsKinds` so is each kind of anomaly. */
+/**
+ * Derives causes from a run's index line alone, for a run without anomalies or a line stored by release 0.3.0 or earlier.
+ * Each reason for an unknown verdict is a separate cause. With `splitsKinds`, so is each anomaly kind.
+ */
 export function plainCauses(
   { valid, kinds = [], names }: RunLine,
   spec: TestSpec,
   splitsKinds: boolean,
 ): Cause[] {
   const subject = systemOf(spec);
-  const some = valid === 'unknown' || (splitsKinds && valid === false) ? kinds : kinds.slice(0, 1);
-  const causes = (some.length > 0 ? some : ['failure']).map((kind) => {
+  const selectedKinds = valid === 'unknown' || (splitsKinds && valid === false) ? kinds : kinds.slice(0, 1);
+  const causes = (selectedKinds.length > 0 ? selectedKinds : ['failure']).map((kind) => {
     const symptom = `${valid} ${valid === false ? kind : (nameIn(names, kind) ?? normalized(kind))}`;
     return { id: findingId(subject, symptom), subject, symptom, kind, summary: '', faults: [] };
   });

@@ -5,14 +5,14 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { readText } from '../../../core/spec/file/read-text.ts';
 import { readYaml } from '../../../core/spec/file/yaml-file.ts';
 
-const WHAT = 'known-findings file';
+const FILE_DESCRIPTION = 'known-findings file';
 
 const ID = /^[\da-f]{8}$/;
 const id = z.string().regex(ID, 'expected the ID of a finding, eight hexadecimal digits');
 
 const entrySchema = z.strictObject({
   id,
-  /** The system that has it. An entry without one applies to every campaign. */
+  /** The system that has the finding. An entry without a subject applies to every campaign. */
   subject: z.string().optional(),
   /** A description for the reader. It has no effect. */
   finding: z.string().optional(),
@@ -37,7 +37,7 @@ findings:
 
 /** Reads a known-findings file. Throws a `UsageError` with a line for each mistake. */
 export function readKnownFindings(file: string): readonly KnownFinding[] {
-  const { data, locate } = readYaml(fileSchema, withQuotedIds(readText(file, WHAT)), file);
+  const { data, locate } = readYaml(fileSchema, withQuotedIds(readText(file, FILE_DESCRIPTION)), file);
   const findings = data.findings ?? [];
   const repeated = findings.findIndex(({ id }, i) => findings.findIndex((other) => other.id === id) < i);
   if (repeated >= 0)
@@ -47,7 +47,7 @@ export function readKnownFindings(file: string): readonly KnownFinding[] {
   return findings;
 }
 
-/** YAML reads an unquoted ID such as `01234567` or `1234e567` as a number. */
+/** Quotes the IDs in the file's text, because YAML would read an ID such as `01234567` or `1234e567` as a number. */
 function withQuotedIds(text: string): string {
   return text.replace(/^([\s-]*(?:id:|also:|-)\s*)([^#\n]*)/gm, (_, key: string, value: string) =>
     /^[\s\da-f,[\]"']*$/.test(value)
@@ -56,9 +56,9 @@ function withQuotedIds(text: string): string {
   );
 }
 
-/** The text of the file with these entries added. An entry that exists only gains IDs in `also`. Comments and other entries are kept. */
+/** Returns the file's text with these entries added. An existing entry only gains IDs in `also`. Comments are preserved. */
 export function withKnownFindings(file: string, entries: readonly KnownFinding[]): string {
-  const text = existsSync(file) ? withQuotedIds(readText(file, WHAT)) : '';
+  const text = existsSync(file) ? withQuotedIds(readText(file, FILE_DESCRIPTION)) : '';
   const document: Document = parseDocument(text.trim() === '' ? HEADER : text);
   if (!isSeq(document.get('findings'))) document.set('findings', document.createNode([]));
   const list = document.get('findings') as YAMLSeq;
@@ -67,11 +67,11 @@ export function withKnownFindings(file: string, entries: readonly KnownFinding[]
     let node = list.items.find((item): item is YAMLMap => isMap(item) && item.get('id') === entry.id);
     if (node === undefined) list.add((node = document.createNode(entry) as YAMLMap));
     const listed = node.get('also');
-    const before = isSeq(listed)
+    const existingIds = isSeq(listed)
       ? listed.items.map((item) => String(isScalar(item) ? item.value : item))
       : [];
-    if (also.some((other) => !before.includes(other)))
-      node.set('also', document.createNode([...new Set([...before, ...also])], { flow: true }));
+    if (also.some((other) => !existingIds.includes(other)))
+      node.set('also', document.createNode([...new Set([...existingIds, ...also])], { flow: true }));
   }
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }

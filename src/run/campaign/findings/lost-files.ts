@@ -30,12 +30,12 @@ export function filePattern(file: string): string {
     .replace(/#[#._-]*#/g, '#');
 }
 
-/** The part of these patterns that distinguishes causes. */
+/** Returns the file patterns as they enter a cause's ID. More than `MAX_LISTED` patterns collapse into one label. */
 export function identifyingFiles(patterns: readonly string[]): string[] {
   return patterns.length > MAX_LISTED ? ['several files'] : patterns.map(unsynced);
 }
 
-/** A lost file as a finding lists it among its needs. */
+/** Formats a lost file for a finding's `needs`. */
 export function unsynced(pattern: string): string {
   return `unsynced ${pattern}`;
 }

@@ -16,10 +16,10 @@ import { type Cause, causesOf } from './causes.ts';
 import { faultName, identifyingFaults, isDamage, KILL, POWER_LOSS } from './fault-names.ts';
 import { symptomsOf } from './symptoms.ts';
 
-/** Seeds with which a smaller test is tried before the part that it lacks counts as needed. A run of traced programs takes seconds. */
+/** How many seeds a smaller test gets before the removed part counts as needed. Traced runs take seconds, so they get fewer. */
 const SEEDS = { simulated: 8, traced: 2 };
 
-/** Trials that lose other subsets of the unsynced data, to find the file that a symptom needs. */
+/** How many trials lose different subsets of the unsynced data, to find which lost file a symptom needs. */
 const FILE_TRIALS = { simulated: 16, traced: 3 };
 
 /** How long a trial continues after the time of the original violation. */
@@ -44,8 +44,9 @@ export interface Reduced {
 }
 
 /**
- * Finds the kinds of faults that a symptom needs, by replaying the run as a script without them, and the files whose loss it needs. Resolves to undefined if no script reproduces the
- * symptom. `perform` resolves to the run if it is invalid.
+ * Finds which kinds of faults and which lost files a symptom needs, by replaying the run as a script with parts removed.
+ * Resolves to undefined if no script reproduces the symptom. `perform` must resolve to the run if it is invalid, and to
+ * undefined otherwise.
  */
 export async function reduce(
   { test, cause, whole }: Failing,
@@ -53,22 +54,22 @@ export async function reduce(
 ): Promise<Reduced | undefined> {
   const isTraced = isSlow(whole);
   const seeds = isTraced ? SEEDS.traced : SEEDS.simulated;
-  let spec = scripted(whole, cause);
+  let spec = asScript(whole, cause);
   let best: Omit<Reduced, 'settings'> | undefined;
   /** The files that every run with the symptom has lost. */
   let files = cause.files ?? [];
-  const sameIn = (run: WholeRun, neededFiles?: readonly string[]) =>
+  const matchingCause = (run: WholeRun, neededFiles?: readonly string[]) =>
     causesOf(test, run.outcome, historyOf(run), neededFiles).find(
       ({ symptom, follows }) => symptom === cause.symptom && follows === undefined,
     );
   const reproduce = async (candidate: Scripted) => {
     const run = await perform(candidate);
-    // A replaced fault may be one that the system does not claim to tolerate.
+    // Reject a run that goes further beyond the system's fault model than the original, as a replaced fault may.
     if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
-    const same = sameIn(run);
-    if (same === undefined) return undefined;
-    files = files.filter((file) => same.files?.includes(file));
-    return { cause: same, whole: run };
+    const match = matchingCause(run);
+    if (match === undefined) return undefined;
+    files = files.filter((file) => match.files?.includes(file));
+    return { cause: match, whole: run };
   };
   const tried = new Set<string>();
   const attempt = async (candidate: Scripted, tries = seeds): Promise<boolean> => {
@@ -85,32 +86,39 @@ export async function reduce(
     }
     return false;
   };
-  const names = () =>
+  const faultNames = () =>
     [...new Set(spec.script.faults.flatMap((fault) => faultName(fault.kind, fault) ?? []))].sort();
-  const remove = async (some: readonly string[], tries = seeds) =>
-    some.length > 0 && (await attempt(without(spec, some), tries));
+  const remove = async (removedNames: readonly string[], tries = seeds) =>
+    removedNames.length > 0 && (await attempt(withoutFaults(spec, removedNames), tries));
 
-  await remove(names(), isTraced ? 1 : seeds);
-  await remove(names().filter(isDamage));
-  for (const name of names().filter(isDamage)) await remove([name]);
-  if (names().includes(POWER_LOSS)) await attempt(replaced(spec, { 'disk/lose-unsynced': 'process/kill' }));
-  if (names().includes(KILL) && !names().includes(POWER_LOSS))
-    await attempt(replaced(spec, { 'process/kill': 'process/pause', 'process/start': 'process/resume' }));
-  for (const name of names().filter((one) => !isDamage(one))) {
+  await remove(faultNames(), isTraced ? 1 : seeds);
+  await remove(faultNames().filter(isDamage));
+  for (const name of faultNames().filter(isDamage)) await remove([name]);
+  if (faultNames().includes(POWER_LOSS))
+    await attempt(withReplacedFaults(spec, { 'disk/lose-unsynced': 'process/kill' }));
+  if (faultNames().includes(KILL) && !faultNames().includes(POWER_LOSS))
+    await attempt(
+      withReplacedFaults(spec, { 'process/kill': 'process/pause', 'process/start': 'process/resume' }),
+    );
+  for (const name of faultNames().filter((other) => !isDamage(other))) {
     const changesId = !isDeepStrictEqual(
-      identifyingFaults(names()),
-      identifyingFaults(names().filter((one) => one !== name)),
+      identifyingFaults(faultNames()),
+      identifyingFaults(faultNames().filter((other) => other !== name)),
     );
     await remove([name], isTraced && !changesId ? 1 : seeds);
   }
-  const plain = test.spec.systemParameters;
-  if (drawnSettings(spec, test).length > 0) await attempt({ ...spec, systemParameters: plain });
-  // No smaller test showed the symptom. That proves its faults necessary only if the complete script shows it.
+  const originalParameters = test.spec.systemParameters;
+  if (drawnSettings(spec, test).length > 0) await attempt({ ...spec, systemParameters: originalParameters });
+  // If no smaller test showed the symptom, check that the complete script does. Only then are all its faults known to be needed.
   if (best === undefined && !(await attempt(spec))) return undefined;
   const fileTrials = isTraced ? FILE_TRIALS.traced : FILE_TRIALS.simulated;
   for (let i = 0; i < fileTrials && files.length > 0; i++)
     await reproduce({ ...withPartialLosses(spec), seed: i === 0 ? spec.seed : `${spec.seed}/${i}` });
-  return { cause: sameIn(best!.whole, files)!, whole: best!.whole, settings: drawnSettings(spec, test) };
+  return {
+    cause: matchingCause(best!.whole, files)!,
+    whole: best!.whole,
+    settings: drawnSettings(spec, test),
+  };
 }
 
 /** Whether the run traced programs, so that each trial takes seconds. */
@@ -118,8 +126,11 @@ export function isSlow({ outcome: { spec, platform } }: WholeRun): boolean {
   return spec.world === 'virtual' || platform !== undefined;
 }
 
-/** The run as a script that ends soon after the violation. In steady mode, removing a fault leaves unrelated messages unchanged. */
-function scripted(whole: WholeRun, cause: Cause): Scripted {
+/**
+ * Converts a run to a script that ends soon after the violation. It uses steady mode, so that removing a fault leaves
+ * unrelated messages unchanged.
+ */
+function asScript(whole: WholeRun, cause: Cause): Scripted {
   const { outcome } = whole;
   const spec = withoutPace(outcome.spec);
   if (spec.written)
@@ -144,15 +155,15 @@ function endOf(events: readonly number[], history: History): number {
 }
 
 /** The test without these faults, and without repairs that have nothing left to repair. */
-function without(spec: Scripted, names: readonly string[]): Scripted {
+function withoutFaults(spec: Scripted, names: readonly string[]): Scripted {
   const kept = spec.script.faults.filter((fault) => !names.includes(faultName(fault.kind, fault) ?? ''));
   const kinds = new Set(kept.map(({ kind }) => kind));
   const faults = kept.filter(({ kind }) => REPAIRS[kind]?.some((repaired) => kinds.has(repaired)) ?? true);
   return { ...spec, script: { ...spec.script, faults } };
 }
 
-/** The test with milder faults on the same nodes at the same moments. */
-function replaced(spec: Scripted, kinds: Readonly<Record<string, string>>): Scripted {
+/** Replaces fault kinds with milder ones, on the same nodes and at the same moments. */
+function withReplacedFaults(spec: Scripted, kinds: Readonly<Record<string, string>>): Scripted {
   const faults = spec.script.faults.map((fault) => {
     if (!Object.hasOwn(kinds, fault.kind) || !('node' in fault)) return fault;
     const { at, node, on, site, nth, within, optional, after } = fault;
@@ -174,8 +185,8 @@ function withPartialLosses(spec: Scripted): Scripted {
 }
 
 function drawnSettings({ systemParameters }: TestSpec, test: ResolvedSpec): string[] {
-  const given = ownSettings(test.spec.systemParameters).map(([name]) => name);
-  const settings = ownSettings(systemParameters).filter(([name]) => !given.includes(name));
+  const fixedNames = ownSettings(test.spec.systemParameters).map(([name]) => name);
+  const settings = ownSettings(systemParameters).filter(([name]) => !fixedNames.includes(name));
   const parameters = Object.entries(systemParameters).filter(
     ([name]) => name !== 'settings' && !Object.hasOwn(test.spec.systemParameters, name),
   );

@@ -10,10 +10,13 @@ import { type Executor, isSmaller, type RunLine, type WholeRun } from '../chunk.
 import type { Findings, Reduction } from './findings.ts';
 import { type Failing, isSlow, reduce } from './reduce.ts';
 
-/** A reduction may start while the campaign has made more than this many runs per trial, so trials take about a quarter of the time. */
+/** A reduction may start only while the campaign has made this many runs per trial, so trials take about a quarter of the time. */
 const RUNS_PER_TRIAL = 3;
 
-/** The ratio for a cause that the known-findings file does not list: it fails the campaign unless its reduction leads to a known finding. */
+/**
+ * The ratio for a cause that is missing from a known-findings file. Its reduction is more urgent, because the cause fails
+ * the campaign unless it reduces to a known finding.
+ */
 const RUNS_PER_DECISIVE_TRIAL = 1;
 
 /** Further trials that a campaign without a time limit may make after its last run. */
@@ -22,13 +25,13 @@ const FINAL_TRIALS = { simulated: 400, traced: 30 };
 /** The most failing runs that wait in memory. */
 const MAX_WAITING = 100;
 
-/** A failing run that waits. After a resume it is only in the store, and has no `whole`. */
+/** A failing run that awaits reduction. After a campaign resumes, the run is only in the store and `whole` is undefined. */
 interface Waiting extends Omit<Failing, 'whole'> {
   readonly line: RunLine;
   readonly whole: WholeRun | undefined;
 }
 
-/** The failing runs of a campaign that wait for their reduction: the smallest for each cause that is neither reduced nor known. */
+/** Queues a campaign's failing runs for reduction. It keeps the smallest run of each cause that is neither reduced nor known. */
 export class ReductionQueue {
   private readonly findings: Findings;
   private readonly store: Store;
@@ -49,22 +52,25 @@ export class ReductionQueue {
   }
 
   offer(line: RunLine, { resolved: test }: Cell, whole?: WholeRun): void {
-    // A run in real time does not repeat, and a crash point is not part of a script.
+    // Skip real-time runs, which do not replay, and crash-point runs, whose crash a script cannot express.
     if (!isSimulated(test.spec.world) || test.spec.crash !== undefined || line.run === undefined) return;
     for (const cause of line.causes ?? []) {
       if (cause.id === this.current || !this.findings.needsReduction(cause)) continue;
-      const other = this.waiting.get(cause.id);
-      if (other === undefined ? this.waiting.size < MAX_WAITING : isSmaller(line, other.line))
+      const queued = this.waiting.get(cause.id);
+      if (queued === undefined ? this.waiting.size < MAX_WAITING : isSmaller(line, queued.line))
         this.waiting.set(cause.id, { test, cause, whole, line });
     }
   }
 
-  /** Whether a reduction may start after this many runs. `isFinal`: the campaign will make no more. */
+  /** Whether a reduction may start after this many runs. `isFinal` means that the campaign will make no more runs. */
   isDue(runs: number, isFinal: boolean): boolean {
     const next = this.next();
     if (next === undefined || this.isBusy) return false;
     const isTraced = next.whole === undefined ? next.test.spec.world === 'virtual' : isSlow(next.whole);
-    const trials = [...this.findings.reductions.values()].reduce((sum, one) => sum + (one.trials ?? 0), 0);
+    const trials = [...this.findings.reductions.values()].reduce(
+      (sum, reduction) => sum + (reduction.trials ?? 0),
+      0,
+    );
     const extra = isTraced ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
     const isDecisive =
       this.findings.known.length > 0 && !next.cause.documented && !this.findings.isListed(next.cause);
@@ -73,7 +79,7 @@ export class ReductionQueue {
 
   /** Reduces the next run, one trial at a time. Resolves to its cause's ID and the result, or to undefined if `isStopped` ended it. */
   async perform(executor: Executor, isStopped: () => boolean): Promise<[string, Reduction] | undefined> {
-    const { test, cause, line, whole: brought } = this.next()!;
+    const { test, cause, line, whole: inMemory } = this.next()!;
     this.waiting.delete(cause.id);
     this.current = cause.id;
     const perform = async (spec: TestSpec | undefined) => {
@@ -88,10 +94,10 @@ export class ReductionQueue {
       return perform(spec);
     };
     try {
-      const whole = brought ?? (await perform(await this.storedSpec(line.run!)));
+      const whole = inMemory ?? (await perform(await this.storedSpec(line.run!)));
       const isSame = whole !== undefined && whole.outcome.fingerprint === line.fingerprint;
       const reduced = isSame ? await reduce({ test, cause, whole }, trial) : undefined;
-      // Trials that did not run prove nothing.
+      // Discard an interrupted reduction, because its skipped trials look like passes.
       if (isStopped()) return undefined;
       if (reduced === undefined) return [cause.id, { trials }];
       const { outcome, history, logs } = reduced.whole;

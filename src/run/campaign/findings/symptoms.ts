@@ -28,7 +28,7 @@ const LOSS = 'lost data';
 const STALENESS = 'stale data';
 const ISOLATION = 'isolation';
 
-const LOSSES: ReadonlySet<string> = new Set([
+const LOSS_KINDS: ReadonlySet<string> = new Set([
   'lost',
   'lost-write',
   'lost-append',
@@ -44,7 +44,7 @@ const LOSSES: ReadonlySet<string> = new Set([
   'revision-gap',
 ] satisfies AnomalyName[]);
 
-const STALE: ReadonlySet<string> = new Set([
+const STALE_KINDS: ReadonlySet<string> = new Set([
   'stale',
   'stale-read',
   'nonlinearizable',
@@ -52,11 +52,11 @@ const STALE: ReadonlySet<string> = new Set([
   'revision-order',
 ] satisfies AnomalyName[]);
 
-/** Each of these breaks one rule of a protocol, so few bugs share it. */
-const SPECIFIC =
+/** Anomaly kinds that each break one rule of a protocol, so that the kind alone identifies a bug. */
+const SPECIFIC_KINDS =
   /^(watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|(early|late)-expiry)$/;
 
-const LONGEST_MESSAGE = 200;
+const MAX_MESSAGE_LENGTH = 200;
 
 /** The symptoms of an invalid run, each once, in the order of its verdicts. */
 export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>): Symptom[] {
@@ -78,12 +78,12 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
   });
 }
 
-/** The key by which a symptom that needs these faults is identified. After a fault that destroys state, a stale read is one more view of lost data. */
+/** Returns the key that identifies a symptom. After a fault that destroys state (`hasDamage`), a stale read counts as lost data. */
 export function keyAfter({ key }: Pick<Symptom, 'key'>, hasDamage: boolean): string {
   return hasDamage && key === STALENESS ? LOSS : key;
 }
 
-/** The anomalies of a verdict that violate its property. A verdict on transactions also lists those that its model permits. */
+/** Returns the anomalies that violate a verdict's property. A transactional verdict also lists anomalies that its model permits. */
 export function violationsOf({ valid, anomalies, details }: Verdict): readonly Anomaly[] {
   if (valid !== false) return [];
   const model = modelOf(details);
@@ -116,31 +116,31 @@ function symptomOf(anomaly: Anomaly, verdict: Verdict, directory: string): Sympt
   const definition = own(ANOMALIES as Readonly<Record<string, string>>, kind) ?? firstLine(message);
   const key = familyOf(anomaly, verdict) ?? (subtype === undefined ? kind : `${kind} ${subtype}`);
   const summary = subtype === undefined ? definition : `${definition} (${subtype})`;
-  return { key, isSpecific: SPECIFIC.test(kind), anomaly, summary };
+  return { key, isSpecific: SPECIFIC_KINDS.test(kind), anomaly, summary };
 }
 
 function familyOf({ kind, loss }: Anomaly, { details }: Verdict): string | undefined {
   const isTransactional = kind in REFUTES && modelOf(details) !== undefined;
   if (isTransactional && kind !== 'incompatible-order')
     return kind.endsWith('-realtime') ? STALENESS : ISOLATION;
-  if (loss !== undefined || LOSSES.has(kind)) return LOSS;
-  return STALE.has(kind) ? STALENESS : undefined;
+  if (loss !== undefined || LOSS_KINDS.has(kind)) return LOSS;
+  return STALE_KINDS.has(kind) ? STALENESS : undefined;
 }
 
 function firstLine(text: string): string {
   return text
     .trim()
     .split('\n', 1)[0]!
-    .slice(0, 2 * LONGEST_MESSAGE);
+    .slice(0, 2 * MAX_MESSAGE_LENGTH);
 }
 
-/** The first line of an error without what varies between runs and machines: directories, and words that contain a digit. */
+/** Returns an error's first line without the parts that vary between runs and machines: directories, and words with digits. */
 export function normalized(error: string): string {
   return firstLine(error)
     .replace(/[\w.@+:-]*(\/[\w.@+-]*)*\/(?=[\w.@+-])/g, '')
     .replace(/[\w.+-]+/g, (word) => (/\d/.test(word) && !/^[a-z]\w*\.[a-z]+$/i.test(word) ? '#' : word))
     .replace(/#[#\s,:]*#/g, '#')
-    .slice(0, LONGEST_MESSAGE);
+    .slice(0, MAX_MESSAGE_LENGTH);
 }
 
 /** The text of the line at a location such as `shop.test.mjs:12:5`; empty if it cannot be read. */

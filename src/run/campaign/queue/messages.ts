@@ -9,24 +9,24 @@ import type { Seed } from '../../../core/world/random.ts';
 import { withStoredSemantics } from '../../../core/world/semantics.ts';
 import type { Chunk, RunLine, RunReport, WholeRun } from '../chunk.ts';
 
-// Anybody who can write to the server can send anything, so both ends read messages by a schema and use nothing else of them.
+// Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
 
-/** A chunk on its way to a worker: its spec as a spec file has it. */
+/** A chunk as it is sent to a worker, with its spec in spec-file format. */
 export type SentChunk = Omit<Chunk, 'spec'> & { readonly spec: unknown };
 
-/** The answer to a chunk, as it comes through the queue; whole runs take another way, see `whole-runs.ts`. */
+/** A worker's response to a chunk. Histories are transferred separately; see `whole-runs.ts`. */
 export type ChunkAnswer =
   | { readonly reports: readonly ReportLine[] }
-  /** The reason why the worker does not perform this chunk, for the campaign's user. */
+  /** The worker rejected the chunk. The reason is shown to the campaign's user. */
   | { readonly refused: string };
 
 export type ReportLine = Omit<RunReport, 'whole'> & { readonly hasWhole: boolean };
 
-/** Bounds that no message of a campaign reaches. */
+/** Size limits that no legitimate message reaches. */
 const MAX_SEEDS = 1_000;
-const LONGEST_TEXT = 10_000;
+const MAX_TEXT_LENGTH = 10_000;
 
-const text = z.string().max(LONGEST_TEXT);
+const text = z.string().max(MAX_TEXT_LENGTH);
 const seed = z.union([z.number(), text]);
 const amount = z.number().min(0);
 const validity = z.union([z.boolean(), z.literal('unknown')]);
@@ -38,7 +38,7 @@ const wholeSpec = specSchema.required({
   ...{ settle: true, timeout: true, seed: true, model: true, beyondModel: true, failFast: true, world: true },
 });
 
-/** The spec of a function test leaves out the settings that its code decides. */
+/** A function test's spec omits the settings that its code determines. */
 const functionSpec = specSchema.required({
   system: true,
   workload: true,
@@ -94,7 +94,7 @@ const answerSchema = z.union([
   }),
 ]);
 
-/** The parts of a whole run that are read again later. Other data of checkers passes through. */
+/** Validates the parts of a failing run that the campaign reads later. Other checker data passes through. */
 const wholeSchema = z.object({
   history: z.string(),
   logs: z.record(z.string(), z.string()).optional(),
@@ -115,48 +115,49 @@ const wholeSchema = z.object({
   }),
 });
 
-/** A chunk as it travels. */
+/** Converts a chunk for sending. */
 export function sentChunk(chunk: Chunk): SentChunk {
   return { ...chunk, spec: plainSpec(chunk.spec), ...versionOf('message') };
 }
 
-/** The chunk in a job of the queue. Throws a `UsageError` for what no campaign of this build sends. */
+/** Parses a queue job as a chunk. Throws a `UsageError` if it is invalid or from a newer release. */
 export function readChunk(data: unknown): Chunk {
   const tooNew = whyTooNew('message', data);
   if (tooNew !== undefined) throw new UsageError(`invalid job: ${tooNew}`);
   const parsed = chunkSchema.safeParse(data);
   if (!parsed.success) throw new UsageError(`invalid job: ${firstIssue(parsed.error)}`);
-  // The schema has the shape of a spec; the thread that runs it resolves it again, and so finds what its names stand for.
+  // Only the spec's shape is checked here. The thread that runs the spec resolves its names.
   return { ...parsed.data, spec: withStoredSemantics(parsed.data.spec) as unknown as TestSpec };
 }
 
-/** The answer of a worker. Throws a `UsageError` for anything that no worker answers to this chunk. */
+/** Parses a worker's response. Throws a `UsageError` if it is invalid or does not match `chunk`. */
 export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
   const tooNew = whyTooNew('message', data);
-  if (tooNew !== undefined) throw foreign(tooNew);
+  if (tooNew !== undefined) throw invalidResponse(tooNew);
   const parsed = answerSchema.safeParse(data);
-  if (!parsed.success) throw foreign(firstIssue(parsed.error));
+  if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));
   const answer = parsed.data;
   if ('refused' in answer) return answer;
-  const wanted = new Set<Seed>(chunk.seeds);
+  const pendingSeeds = new Set<Seed>(chunk.seeds);
   for (const { line } of answer.reports) {
-    const isPart = line.cell === chunk.cell && line.trial === chunk.trial && wanted.delete(line.seed);
-    if (!isPart) throw foreign(`a run that was not asked for, seed ${line.seed}`);
+    const wasRequested =
+      line.cell === chunk.cell && line.trial === chunk.trial && pendingSeeds.delete(line.seed);
+    if (!wasRequested) throw invalidResponse(`a run that was not asked for, seed ${line.seed}`);
   }
   return answer;
 }
 
-/** A whole run that was left at the server. Throws a `UsageError` unless it is one of this chunk, and the one of this line. */
+/** Parses a failing run that a worker stored in Redis. Throws a `UsageError` unless it has the chunk's spec and the line's seed. */
 export function readWhole(data: unknown, line: RunLine, chunk: Chunk): WholeRun {
   const parsed = wholeSchema.safeParse(data);
-  if (!parsed.success) throw foreign(firstIssue(parsed.error));
-  // As it came, not as the schema gives it: keys keep their order, so that files are the same byte for byte.
+  if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));
+  // Use the raw data, because the schema reorders keys and stored files must be byte-identical to those of a local run.
   const { outcome, history, logs } = data as WholeRun;
-  const asked = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
-  // A run adds to its spec what it found on its machine, and drops the schedule if it traced nothing.
-  const found = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
-  if (!isDeepStrictEqual({ ...outcome.spec, ...found }, { ...asked, ...found }))
-    throw foreign('a run of another test');
+  const requestedSpec = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
+  // Ignore the fields that a run changes: it records what it found on its machine, and drops `schedule` if it traced nothing.
+  const machineFields = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
+  if (!isDeepStrictEqual({ ...outcome.spec, ...machineFields }, { ...requestedSpec, ...machineFields }))
+    throw invalidResponse('a run of another test');
   return { outcome, history, logs };
 }
 
@@ -165,8 +166,8 @@ function firstIssue(error: z.ZodError): string {
   return issue === undefined ? error.message : `${issue.path.map(String).join('.')}: ${issue.message}`;
 }
 
-function foreign(what: string): UsageError {
+function invalidResponse(detail: string): UsageError {
   return new UsageError(
-    `--queue: invalid response from a worker (${what}); does somebody else write to this Redis? Run the same command to resume`,
+    `--queue: invalid response from a worker (${detail}); does somebody else write to this Redis? Run the same command to resume`,
   );
 }

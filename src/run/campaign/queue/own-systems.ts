@@ -4,12 +4,12 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { isPath } from '../../user-files/user-module.ts';
 
-/** Returns the reason why a worker does not run a system that a job names; undefined if it does. */
+/** Returns why a worker rejects the system that a job names, or undefined if it may run that system. */
 export type Refuse = (system: string) => string | undefined;
 
 /**
- * Permits built-in systems, and systems in files of `folder` if one is given. Symbolic links and `..` are resolved first. Throws a
- * `UsageError` when there is no such folder.
+ * Permits built-in systems, and system files inside `folder` if that is given. Symbolic links and `..` are resolved first.
+ * Throws a `UsageError` if `folder` is not a directory.
  */
 export function onlySystemsIn(folder: string | undefined): Refuse {
   const root = folder === undefined ? undefined : realFolder(folder);

@@ -2,38 +2,38 @@ import { randomUUID } from 'node:crypto';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { rethrowAssertion } from '../../../core/faults/invariant.ts';
 import { counted } from '../../../core/text/counts.ts';
-import { build } from '../build.ts';
+import { buildId } from '../build.ts';
 import type { Chunk, Executor, RunReport } from '../chunk.ts';
 import { crashLine } from '../run-report.ts';
 import { type ReportLine, readAnswer, sentChunk } from './messages.ts';
-import { announce, type Presence, present } from './presence.ts';
-import { connectQueue, GIVEN_BACK, type QueueServer } from './redis.ts';
+import { announce, liveProcesses, type Presence } from './presence.ts';
+import { connectQueue, type QueueServer, REQUEUE_PREFIX } from './redis.ts';
 import { deleteWhole, fetchWhole } from './whole-runs.ts';
 
-/** Interval at which the list of workers is read, and lost chunks are looked for (ms). */
-const LOOK_EVERY = 2_000;
-/** Chunks under way for each thread of the workers: one that is performed, and those that wait. */
-const CHUNKS_A_THREAD = 3;
-/** Chunks under way while there is no worker yet. */
-const LEAST_CHUNKS = 4;
+/** How often the worker list is refreshed and pending jobs are checked, in ms. */
+const POLL_INTERVAL = 2_000;
+/** Chunks in flight per worker thread: one running, and the rest queued. */
+const CHUNKS_PER_THREAD = 3;
+/** Chunks in flight while there is no worker yet. */
+const MIN_CHUNKS = 4;
 
-/** Looks in a row that don't find a chunk before it counts as lost: while one is handed over, it may be nowhere for a moment. */
-const LOOKS_UNTIL_LOST = 2;
+/** A job counts as lost after this many consecutive polls miss it. A single poll can miss a job that is moving between states. */
+const POLLS_UNTIL_LOST = 2;
 
-/** The end of a chunk. An answer may come from anybody. `lost`: the server no longer knows the chunk, as after a restart. */
-type End = { readonly answer: unknown } | { readonly failed: string } | 'stopped' | 'lost';
+/** How a job ended. `answer` is not validated yet. `lost` means that Redis no longer has the job, for example after a restart. */
+type JobResult = { readonly answer: unknown } | { readonly failed: string } | 'stopped' | 'lost';
 
-/** A chunk at the queue. */
-interface Waiting {
+/** A submitted chunk whose result has not arrived. */
+interface PendingJob {
   readonly id: string;
-  readonly end: (end: End) => void;
-  /** Whether the server has taken it. */
+  readonly end: (end: JobResult) => void;
+  /** Whether Redis has accepted the job. */
   isQueued: boolean;
-  /** How many looks in a row have not found it. */
+  /** The number of consecutive polls that did not find the job. */
   missing: number;
 }
 
-/** An executor that has chunks performed by the workers at a queue. */
+/** Creates an executor that sends chunks to workers through a Redis queue. */
 export async function queueExecutor(url: string, campaign: string): Promise<Executor> {
   const server = await connectQueue(url);
   const executor = new QueueExecutor(
@@ -47,13 +47,13 @@ export async function queueExecutor(url: string, campaign: string): Promise<Exec
 class QueueExecutor implements Executor {
   private readonly server: QueueServer;
   private readonly presence: { stop(): Promise<void> };
-  private readonly waiting = new Map<string, Waiting>();
-  private readonly name = randomUUID().slice(0, 8);
+  private readonly waiting = new Map<string, PendingJob>();
+  private readonly jobPrefix = randomUUID().slice(0, 8);
   private workers: Presence[] = [];
   private timer: NodeJS.Timeout | undefined;
-  private asked = 0;
+  private jobCount = 0;
   private stopping = false;
-  private looking = false;
+  private isPolling = false;
 
   constructor(server: QueueServer, presence: { stop(): Promise<void> }) {
     this.server = server;
@@ -62,31 +62,34 @@ class QueueExecutor implements Executor {
 
   get where(): string {
     if (this.server.redis.status !== 'ready') return 'no worker: Redis is not responding';
-    const ours = this.workers.filter((worker) => worker.build === build());
-    const refused = this.workers.filter((worker) => worker.build !== build());
+    const compatible = this.workers.filter((worker) => worker.build === buildId());
+    const refused = this.workers.filter((worker) => worker.build !== buildId());
     const others = refused.map(
-      ({ id, build: theirs }) => `${id} refused: it runs momus ${theirs}, this is ${build()}`,
+      ({ id, build: otherBuild }) => `${id} refused: it runs momus ${otherBuild}, this is ${buildId()}`,
     );
-    const threads = counted(threadsOf(ours), 'core');
-    const working = ours.length === 0 ? 'no worker yet' : `${threads} of ${counted(ours.length, 'worker')}`;
+    const threads = counted(threadsOf(compatible), 'core');
+    const working =
+      compatible.length === 0 ? 'no worker yet' : `${threads} of ${counted(compatible.length, 'worker')}`;
     return others.length === 0 ? working : `${working} (${others.join('; ')})`;
   }
 
   async begin(): Promise<void> {
     const events = await this.server.events();
-    events.on('completed', ({ jobId, returnvalue }) => this.end(jobId, { answer: parsed(returnvalue) }));
+    events.on('completed', ({ jobId, returnvalue }) =>
+      this.end(jobId, { answer: parseResponse(returnvalue) }),
+    );
     events.on('failed', ({ jobId, failedReason }) => this.end(jobId, { failed: failedReason }));
-    this.workers = await present(this.server.redis, 'worker');
-    this.timer = setInterval(() => void this.look().catch(() => {}), LOOK_EVERY);
+    this.workers = await liveProcesses(this.server.redis, 'worker');
+    this.timer = setInterval(() => void this.poll().catch(() => {}), POLL_INTERVAL);
   }
 
   capacity(): number {
-    const ours = this.workers.filter((worker) => worker.build === build());
-    return Math.max(LEAST_CHUNKS, threadsOf(ours) * CHUNKS_A_THREAD);
+    const compatible = this.workers.filter((worker) => worker.build === buildId());
+    return Math.max(MIN_CHUNKS, threadsOf(compatible) * CHUNKS_PER_THREAD);
   }
 
   async perform(chunk: Chunk): Promise<readonly RunReport[]> {
-    const end = await this.ask(chunk);
+    const end = await this.submit(chunk);
     if (end === 'stopped') return [];
     if (end === 'lost') return this.perform(chunk);
     if ('answer' in end) {
@@ -97,18 +100,19 @@ class QueueExecutor implements Executor {
     }
     if (this.stopping) return [];
     rethrowAssertion(end.failed);
-    if (end.failed.startsWith(GIVEN_BACK)) return this.perform(chunk);
+    if (end.failed.startsWith(REQUEUE_PREFIX)) return this.perform(chunk);
     const [seed, ...others] = chunk.seeds;
     if (others.length === 0) return [{ line: crashLine(chunk, seed!, end.failed), took: 0 }];
-    // One of its runs brings workers down. Each gets a chunk of its own, which shows the run that does.
-    const alone: RunReport[] = [];
-    for (const one of chunk.seeds) alone.push(...(await this.perform({ ...chunk, seeds: [one] })));
-    return alone;
+    // One of the runs crashes its worker. Retry each seed as a separate chunk to isolate it.
+    const retried: RunReport[] = [];
+    for (const singleSeed of chunk.seeds)
+      retried.push(...(await this.perform({ ...chunk, seeds: [singleSeed] })));
+    return retried;
   }
 
   async stop(): Promise<void> {
     this.stopping = true;
-    // A chunk that a worker has begun can't be taken back; its answer will be dropped.
+    // A chunk that a worker has started cannot be cancelled, so its response will be dropped.
     for (const id of [...this.waiting.keys()]) this.end(id, 'stopped');
   }
 
@@ -118,11 +122,11 @@ class QueueExecutor implements Executor {
     await this.server.close();
   }
 
-  private ask(chunk: Chunk): Promise<End> {
+  private submit(chunk: Chunk): Promise<JobResult> {
     if (this.stopping) return Promise.resolve('stopped');
-    const id = `${this.name}-${this.asked++}`;
+    const id = `${this.jobPrefix}-${this.jobCount++}`;
     return new Promise((resolve, reject) => {
-      const waiting: Waiting = { id, end: resolve, isQueued: false, missing: 0 };
+      const waiting: PendingJob = { id, end: resolve, isQueued: false, missing: 0 };
       this.waiting.set(id, waiting);
       this.server.queue.add('chunk', sentChunk(chunk), { jobId: id }).then(() => {
         waiting.isQueued = true;
@@ -130,15 +134,15 @@ class QueueExecutor implements Executor {
     });
   }
 
-  private end(id: string, end: End): void {
-    if (!id.startsWith(`${this.name}-`)) return;
-    // After a chunk was handed out again, a late answer of its first worker no longer counts.
+  private end(id: string, end: JobResult): void {
+    if (!id.startsWith(`${this.jobPrefix}-`)) return;
+    // If the chunk was already resubmitted, its old job is no longer pending, and a late response is ignored.
     this.waiting.get(id)?.end(end);
     this.waiting.delete(id);
     void this.server.queue.remove(id).catch(() => 0);
   }
 
-  /** The reports of a chunk, with their whole runs; undefined when one of these is missing. */
+  /** Completes a chunk's reports with their failing runs from Redis. Returns undefined if any of those runs is missing. */
   private async fetch(lines: readonly ReportLine[], chunk: Chunk): Promise<RunReport[] | undefined> {
     const reports: RunReport[] = [];
     for (const { line, took, sites, hasWhole } of lines) {
@@ -150,27 +154,27 @@ class QueueExecutor implements Executor {
     return reports;
   }
 
-  /** Reads the list of workers, and looks for chunks whose end was never reported, as after a break in the connection or a restart of the server. */
-  private async look(): Promise<void> {
-    // While the server is away one look waits for it, and no second one starts.
-    if (this.looking) return;
-    this.looking = true;
+  /** Refreshes the worker list, and checks for jobs whose end was missed, for example after a disconnect or a Redis restart. */
+  private async poll(): Promise<void> {
+    // A poll blocks while Redis is down, so do not start a second one.
+    if (this.isPolling) return;
+    this.isPolling = true;
     try {
-      this.workers = await present(this.server.redis, 'worker');
-      for (const waiting of [...this.waiting.values()]) if (waiting.isQueued) await this.lookFor(waiting);
+      this.workers = await liveProcesses(this.server.redis, 'worker');
+      for (const waiting of [...this.waiting.values()]) if (waiting.isQueued) await this.checkJob(waiting);
     } finally {
-      this.looking = false;
+      this.isPolling = false;
     }
   }
 
-  private async lookFor(waiting: Waiting): Promise<void> {
+  private async checkJob(waiting: PendingJob): Promise<void> {
     const { id } = waiting;
     const job = await this.server.queue.getJob(id);
     if (job?.finishedOn !== undefined)
       return this.end(id, job.failedReason ? { failed: job.failedReason } : { answer: job.returnvalue });
-    const isThere = job !== undefined && (await job.getState()) !== 'unknown';
-    waiting.missing = isThere ? 0 : waiting.missing + 1;
-    if (waiting.missing >= LOOKS_UNTIL_LOST) this.end(id, 'lost');
+    const exists = job !== undefined && (await job.getState()) !== 'unknown';
+    waiting.missing = exists ? 0 : waiting.missing + 1;
+    if (waiting.missing >= POLLS_UNTIL_LOST) this.end(id, 'lost');
   }
 }
 
@@ -178,8 +182,8 @@ function threadsOf(workers: readonly Presence[]): number {
   return workers.reduce((sum, { threads }) => sum + threads, 0);
 }
 
-/** Events carry answers as text. */
-function parsed(answer: unknown): unknown {
+/** Parses a response, which queue events may carry as a JSON string. */
+function parseResponse(answer: unknown): unknown {
   try {
     return typeof answer === 'string' ? JSON.parse(answer) : answer;
   } catch {

@@ -4,63 +4,63 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { NpmPackage } from '../../../core/world/process-deployment.ts';
 import { refuseOld } from '../../../worlds/local/npm-packages.ts';
-import { build } from '../build.ts';
+import { buildId } from '../build.ts';
 import type { ChunkAnswer, SentChunk } from './messages.ts';
 
-/** Prefix of all keys of Momus in Redis. */
+/** The prefix of all Redis keys that Momus uses. */
 export const PREFIX = 'momus';
 
-/** Lifetime of the lock of a chunk, ms. A worker renews it twice in this time; when it expires, the worker is dead and another takes the chunk. */
-const LOCK = 20_000;
-/** Interval at which workers look for chunks whose worker is dead (ms). */
-const LOOK_FOR_DEAD = 3_000;
-/** Number of workers that may die of one chunk before it is given up. */
-const MAX_DEATHS = 5;
-/** Lifetime of results that nobody fetches (s). */
-export const FORGET_AFTER = 3_600;
+/** The TTL of a job's lock, in ms. A worker renews it at half this interval. If it expires, another worker takes the job. */
+const LOCK_TTL = 20_000;
+/** How often workers check for jobs with expired locks, in ms. */
+const STALL_CHECK_INTERVAL = 3_000;
+/** A job fails for good after this many workers have died on it. */
+const MAX_STALLS = 5;
+/** The TTL of results that are never fetched, in seconds. */
+export const RESULT_TTL = 3_600;
 
-/** Time limit of closing, since a broken connection can't be closed properly (ms). */
-const CLOSING = 2_000;
-/** Longest pause between two attempts to reconnect (ms). */
-const RECONNECT = 2_000;
+/** The timeout for closing, in ms. A broken connection never closes cleanly. */
+const CLOSE_TIMEOUT = 2_000;
+/** The maximum delay between reconnection attempts, in ms. */
+const MAX_RECONNECT_DELAY = 2_000;
 
-/** Start of the error text of a chunk that a worker gives back: nothing is wrong with its runs, and another worker may take it. */
-export const GIVEN_BACK = 'given back: ';
+/** Prefix of the error with which a worker returns a chunk unperformed. The chunk is fine, and another worker may take it. */
+export const REQUEUE_PREFIX = 'given back: ';
 
 export type ChunkQueue = Queue<SentChunk, ChunkAnswer>;
 
 /** The queue at a Redis or Valkey server. */
 export interface QueueServer {
   readonly redis: Redis;
-  /** The campaign's end. */
+  /** The producer side, to which a campaign adds chunks. */
   readonly queue: ChunkQueue;
-  /** Events for chunks that are over. */
+  /** Subscribes to the events of completed and failed jobs. */
   events(): Promise<QueueEvents>;
-  /** The worker's end, which performs up to `concurrency` chunks at once. The content of a job may come from anybody. */
+  /** Starts the consumer side, which performs up to `concurrency` jobs at once. `perform` must validate each job. */
   worker(perform: (job: unknown) => Promise<ChunkAnswer>, concurrency: number): Promise<Worker>;
   close(): Promise<void>;
 }
 
 /**
- * Connects to the server. The queue is named by the build of Momus, so no worker ever gets a chunk of another build.
- * Throws a `UsageError` when nobody answers there, or when the packages for it are not installed.
+ * Connects to the server. The queue's name includes the build ID, so a worker never gets a chunk from another build. Throws
+ * a `UsageError` if the server is unreachable or the queue packages are not installed.
  */
 export async function connectQueue(url: string): Promise<QueueServer> {
   const { bullmq, ioredis } = await load();
   let isClosing = false;
-  // Otherwise a connection that is broken when it is closed would be tried for ever, and the process would never end.
-  const retryStrategy = (times: number) => (isClosing ? null : Math.min(times * 200, RECONNECT));
-  // Early releases of version 5 export the class by this name alone.
+  // Stop retrying during `close`. Otherwise a broken connection would retry forever and keep the process alive.
+  const retryStrategy = (times: number) => (isClosing ? null : Math.min(times * 200, MAX_RECONNECT_DELAY));
+  // Early ioredis 5 releases export the class only as `default.default`.
   const redis = await connect(ioredis.default.default, url, retryStrategy);
-  const name = `chunks-${build()}`;
+  const name = `chunks-${buildId()}`;
   const connection = { ...addressOf(url), maxRetriesPerRequest: null, retryStrategy };
   const options = { connection, prefix: PREFIX };
   const queue: ChunkQueue = new bullmq.Queue(name, {
     ...options,
-    defaultJobOptions: { removeOnComplete: { age: FORGET_AFTER }, removeOnFail: { age: FORGET_AFTER } },
+    defaultJobOptions: { removeOnComplete: { age: RESULT_TTL }, removeOnFail: { age: RESULT_TTL } },
   });
-  // Connections come back by themselves; answers arrive after that.
-  const opened: (() => Promise<unknown>)[] = [() => queue.close()];
+  // The error listeners below ignore connection errors, because the clients reconnect automatically.
+  const closers: (() => Promise<unknown>)[] = [() => queue.close()];
   queue.on('error', () => {});
   return {
     redis,
@@ -68,7 +68,7 @@ export async function connectQueue(url: string): Promise<QueueServer> {
     async events() {
       const events = new bullmq.QueueEvents(name, options);
       events.on('error', () => {});
-      opened.push(() => events.close());
+      closers.push(() => events.close());
       await events.waitUntilReady();
       return events;
     },
@@ -76,31 +76,31 @@ export async function connectQueue(url: string): Promise<QueueServer> {
       const worker = new bullmq.Worker<unknown, ChunkAnswer>(name, ({ data }) => perform(data), {
         ...options,
         concurrency,
-        lockDuration: LOCK,
-        stalledInterval: LOOK_FOR_DEAD,
-        maxStalledCount: MAX_DEATHS,
+        lockDuration: LOCK_TTL,
+        stalledInterval: STALL_CHECK_INTERVAL,
+        maxStalledCount: MAX_STALLS,
       });
       worker.on('error', () => {});
-      // Chunks under way can't be handed over to a server that is away.
-      opened.push(() => worker.close(redis.status !== 'ready'));
+      // Force the close if Redis is down, because the results of active jobs cannot be delivered anyway.
+      closers.push(() => worker.close(redis.status !== 'ready'));
       await worker.waitUntilReady();
       return worker;
     },
     async close() {
       isClosing = true;
       await settledWithin(
-        CLOSING,
-        opened.map((close) => close()),
+        CLOSE_TIMEOUT,
+        closers.map((close) => close()),
       );
       redis.disconnect();
     },
   };
 }
 
-/** Waits for promises, but no longer than this (ms). */
-async function settledWithin(most: number, promises: readonly Promise<unknown>[]): Promise<void> {
+/** Waits until the promises settle, but at most `timeoutMs`. */
+async function settledWithin(timeoutMs: number, promises: readonly Promise<unknown>[]): Promise<void> {
   await new Promise<void>((resolve) => {
-    const timer = setTimeout(resolve, most);
+    const timer = setTimeout(resolve, timeoutMs);
     void Promise.allSettled(promises).then(() => {
       clearTimeout(timer);
       resolve();
@@ -108,11 +108,11 @@ async function settledWithin(most: number, promises: readonly Promise<unknown>[]
   });
 }
 
-/** The parts of the address: early releases of BullMQ 5 take no URL, and would wait for a server on this machine. */
+/** Splits a Redis URL into connection options. Early BullMQ 5 releases ignore a URL and would connect to localhost. */
 function addressOf(url: string) {
   const { protocol, hostname, port, username, password, pathname } = new URL(url);
   return {
-    // IPv6 addresses stand in brackets.
+    // Strip the brackets around an IPv6 address.
     host: hostname.replace(/^\[|\]$/g, ''),
     port: port === '' ? 6379 : Number(port),
     db: Number(pathname.slice(1)),
@@ -156,12 +156,12 @@ async function connect(
   const redis = new RedisClient(url, {
     lazyConnect: true,
     maxRetriesPerRequest: null,
-    // A server that can't be reached at first is a mistake of the user's; later it will come back.
+    // Retry only after the first successful connection. An initial failure usually means a wrong address.
     retryStrategy: (times) => (connected ? retry(times) : null),
   });
-  let why = 'no answer';
+  let lastError = 'no answer';
   redis.on('error', (error: Error) => {
-    why = error.message || String((error as NodeJS.ErrnoException).code);
+    lastError = error.message || String((error as NodeJS.ErrnoException).code);
   });
   try {
     await redis.connect();
@@ -170,9 +170,12 @@ async function connect(
     return redis;
   } catch (cause) {
     redis.disconnect();
-    const said = why === 'no answer' ? (cause as Error).message : why;
-    throw new UsageError(`--queue: can't reach Redis at ${shownUrl(url)}: ${said}; is the server running?`, {
-      cause,
-    });
+    const reason = lastError === 'no answer' ? (cause as Error).message : lastError;
+    throw new UsageError(
+      `--queue: can't reach Redis at ${shownUrl(url)}: ${reason}; is the server running?`,
+      {
+        cause,
+      },
+    );
   }
 }

@@ -3,32 +3,32 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
 import { StoreError } from '../../../store/store-error.ts';
 import type { RunPool } from '../../pool/run-pool.ts';
-import { build } from '../build.ts';
+import { buildId } from '../build.ts';
 import type { Chunk } from '../chunk.ts';
 import { performChunk } from '../local-executor.ts';
 import { type ChunkAnswer, readChunk } from './messages.ts';
 import type { Refuse } from './own-systems.ts';
-import { announce, present } from './presence.ts';
-import { connectQueue, GIVEN_BACK, shownUrl } from './redis.ts';
+import { announce, liveProcesses } from './presence.ts';
+import { connectQueue, REQUEUE_PREFIX, shownUrl } from './redis.ts';
 import { storeWhole } from './whole-runs.ts';
 
-/** Time that chunks under way have to end by themselves when a worker is stopped (ms). */
+/** How long active chunks get to finish when a worker is stopped, in ms. */
 const GRACE = 10_000;
 
-/** Number of refusals that are logged, so that nonsense in the queue can't fill the log. */
+/** Maximum number of distinct rejections to log, so that garbage in the queue cannot flood the log. */
 const MAX_LOGGED = 20;
 
-/** A worker at a queue. */
+/** A running queue worker. */
 export interface Serving {
   /** Number of chunks that it has performed. */
   readonly chunks: number;
-  /** Settles once the disk of this machine or an assertion fails. After that no more chunks are taken, and the worker should be stopped. */
+  /** Resolves if this machine's disk or an internal assertion fails. The worker then takes no more chunks, and should be stopped. */
   readonly failed: Promise<StoreError | InvariantError>;
-  /** Takes no more chunks, and ends once those under way are over. */
+  /** Stops taking chunks, and resolves once the active chunks have finished. */
   stop(): Promise<void>;
 }
 
-/** Rules for jobs that a worker refuses. */
+/** Decides which jobs a worker rejects, and reports the rejections. */
 export interface Refusing {
   readonly refuse: Refuse;
   /** Called once for each reason. */
@@ -36,8 +36,8 @@ export interface Refusing {
 }
 
 /**
- * Takes chunks from a queue and performs them on the threads of a pool, until `stop`. Throws a `UsageError` when the
- * campaigns at the queue are of another build only.
+ * Takes chunks from a queue and performs them in a pool, until `stop` is called. Throws a `UsageError` if all campaigns on
+ * the queue run a different build.
  */
 export async function serveQueue(
   url: string,
@@ -46,13 +46,13 @@ export async function serveQueue(
 ): Promise<Serving> {
   const server = await connectQueue(url);
   const presence = await announce(server.redis, 'worker', { threads: pool.threads });
-  const campaigns = await present(server.redis, 'campaign');
-  if (campaigns.length > 0 && campaigns.every((other) => other.build !== build())) {
-    const { build: theirs, campaign, id } = campaigns[0]!;
-    // The announcement stays, so that the campaign can name the worker that it refused.
+  const campaigns = await liveProcesses(server.redis, 'campaign');
+  if (campaigns.length > 0 && campaigns.every((other) => other.build !== buildId())) {
+    const { build: otherBuild, campaign, id } = campaigns[0]!;
+    // Leave the heartbeat key in place, so that the campaign can report the mismatched worker.
     await server.close();
     throw new UsageError(
-      `refused: campaign ${campaign} of ${id} at ${shownUrl(url)} runs momus ${theirs}, this is ${build()}; ` +
+      `refused: campaign ${campaign} of ${id} at ${shownUrl(url)} runs momus ${otherBuild}, this is ${buildId()}; ` +
         'install the same one on both machines',
     );
   }
@@ -67,7 +67,7 @@ export async function serveQueue(
     logged.add(reason);
   };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
-    const chunk = read(job, log);
+    const chunk = parseJob(job, log);
     const refused = refuse(chunk.spec.system);
     if (refused !== undefined) {
       log(refused);
@@ -75,12 +75,12 @@ export async function serveQueue(
     }
     const reports = await performChunk(chunk, pool).catch((error) => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
-      // The next chunk would fail as well.
+      // Stop taking jobs, because the next chunk would fail too.
       void worker.pause(true);
       fail(error);
-      throw error instanceof InvariantError ? error : new Error(`${GIVEN_BACK}${error.problem}`);
+      throw error instanceof InvariantError ? error : new Error(`${REQUEUE_PREFIX}${error.problem}`);
     });
-    if (reports.length === 0) throw new Error(`${GIVEN_BACK}this worker was stopped`);
+    if (reports.length === 0) throw new Error(`${REQUEUE_PREFIX}this worker was stopped`);
     for (const { line, whole } of reports)
       if (whole !== undefined) await storeWhole(server.redis, line, whole);
     chunks++;
@@ -95,18 +95,18 @@ export async function serveQueue(
       return chunks;
     },
     async stop() {
-      const impatient = setTimeout(() => void pool.stop(), GRACE);
-      // Without the server no answer can be sent.
+      const graceTimer = setTimeout(() => void pool.stop(), GRACE);
+      // Wait for the active jobs only if Redis is up, since their results cannot be sent otherwise.
       if (server.redis.status === 'ready') await worker.close();
-      clearTimeout(impatient);
+      clearTimeout(graceTimer);
       await presence.stop();
       await server.close();
     },
   };
 }
 
-/** The chunk in a job. Its campaign learns from the queue that a job failed. */
-function read(job: unknown, log: (reason: string) => void): Chunk {
+/** Parses a job as a chunk. An invalid job is logged and rethrown, so that the queue reports it to its campaign as failed. */
+function parseJob(job: unknown, log: (reason: string) => void): Chunk {
   try {
     return readChunk(job);
   } catch (error) {

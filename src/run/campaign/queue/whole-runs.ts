@@ -3,34 +3,35 @@ import { gunzip, gzip } from 'node:zlib';
 import type { Redis } from 'ioredis';
 import type { Chunk, RunLine, WholeRun } from '../chunk.ts';
 import { readWhole } from './messages.ts';
-import { FORGET_AFTER, PREFIX } from './redis.ts';
+import { PREFIX, RESULT_TTL } from './redis.ts';
 
-/** Largest size of a run, which must fit into a string (bytes). */
-const LARGEST = 2 ** 29;
+/** The maximum uncompressed size of a run, which must fit in a string. */
+const MAX_RUN_BYTES = 2 ** 29;
 
-// Failing runs are large, and answers stay in the event log of a queue. So these runs are stored beside it, until they are fetched.
+// Failing runs are large, and job results stay in the queue's event log. So failing runs are stored under separate Redis
+// keys until the campaign fetches them.
 
-/** Stores a whole run at the server. */
+/** Stores a failing run in Redis, as gzipped JSON. */
 export async function storeWhole(redis: Redis, line: RunLine, whole: WholeRun): Promise<void> {
-  await redis.set(keyOf(line), await promisify(gzip)(JSON.stringify(whole)), 'EX', FORGET_AFTER);
+  await redis.set(keyOf(line), await promisify(gzip)(JSON.stringify(whole)), 'EX', RESULT_TTL);
 }
 
-/** Fetches a stored run of a chunk; undefined when it has expired. Throws a `UsageError` for anything that is no such run. */
+/** Fetches a failing run of a chunk. Returns undefined if it has expired, and throws a `UsageError` if it is invalid. */
 export async function fetchWhole(redis: Redis, line: RunLine, chunk: Chunk): Promise<WholeRun | undefined> {
   const bytes = await redis.getBuffer(keyOf(line));
-  return bytes === null ? undefined : readWhole(await unpacked(bytes), line, chunk);
+  return bytes === null ? undefined : readWhole(await decompress(bytes), line, chunk);
 }
 
-/** The data in a zipped JSON text; undefined for any other bytes. */
-async function unpacked(bytes: Buffer): Promise<unknown> {
+/** Parses gzipped JSON. Returns undefined if the bytes are anything else. */
+async function decompress(bytes: Buffer): Promise<unknown> {
   try {
-    return JSON.parse((await promisify(gunzip)(bytes, { maxOutputLength: LARGEST })).toString());
+    return JSON.parse((await promisify(gunzip)(bytes, { maxOutputLength: MAX_RUN_BYTES })).toString());
   } catch {
     return undefined;
   }
 }
 
-/** Deletes a run that the campaign has stored. */
+/** Deletes a run from Redis once the campaign has fetched it. */
 export async function deleteWhole(redis: Redis, line: RunLine): Promise<void> {
   await redis.del(keyOf(line));
 }

@@ -5,11 +5,11 @@ import { withFallbacks } from '../fallbacks.ts';
 import { keyOf } from './position.ts';
 import { type Profile, Profiler, pays } from './profile.ts';
 
-/** The keys that a worker process remembers. */
+/** Maximum number of profiles that a worker process keeps. */
 const MAX_KEYS = 64;
 
-/** The last run with each key, the oldest first. */
-const previous = new Map<string, Profile>();
+/** The profile of the latest run with each `keyOf`, least recently used first. */
+const profiles = new Map<string, Profile>();
 
 /** Performs a run of a search in the worker process. It uses snapshots only once a run with the same key has been slow. */
 export async function performTrial(
@@ -17,12 +17,12 @@ export async function performTrial(
   listeners: TestListeners,
 ): Promise<ResultOf<RunTestRequest>> {
   const key = keyOf(task);
-  const last = previous.get(key);
+  const last = profiles.get(key);
   let firstMessage = last?.firstMessage;
   const needsWholeRun =
     task.crash?.survey || listeners.onHappening !== undefined || listeners.halt !== undefined;
   if (last !== undefined && !needsWholeRun && pays(last, last.cost)) {
-    // Forking needs a native library that simulated programs can do without.
+    // Import lazily and tolerate failure: forking needs a native library, which tests of simulated programs do not require.
     const resumable = await import('./resumable-test.ts').catch(() => undefined);
     const run = await resumable?.performResumable(task, last);
     if (run) {
@@ -38,14 +38,14 @@ export async function performTrial(
       if (happening.what === 'sent') firstMessage ??= happening.time;
       listeners.onHappening!(happening);
     });
-  const whole = await runInVirtualTime({ ...task, ...listeners, onHappening, hooks });
-  remember(key, { ...hooks.profileOf(whole), firstMessage });
-  const { history: _, ...result } = whole;
+  const testResult = await runInVirtualTime({ ...task, ...listeners, onHappening, hooks });
+  remember(key, { ...hooks.profileOf(testResult), firstMessage });
+  const { history: _, ...result } = testResult;
   return withFallbacks(result);
 }
 
 function remember(key: string, profile: Profile): void {
-  previous.delete(key);
-  previous.set(key, profile);
-  if (previous.size > MAX_KEYS) previous.delete(previous.keys().next().value!);
+  profiles.delete(key);
+  profiles.set(key, profile);
+  if (profiles.size > MAX_KEYS) profiles.delete(profiles.keys().next().value!);
 }

@@ -4,35 +4,48 @@ import type { TestTask, Variant } from '../../../core/function-test/run/task.ts'
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { BranchPoints } from '../../../core/world/random.ts';
 
-/** How far a run of a function test has come. Plain data. */
+/** The progress of a function test's run at the moment of a snapshot. Plain data. */
 export interface Position {
-  /** No event of this time or later has happened. */
+  /** All events before this time have happened, and no others. */
   readonly time: Nanos;
   readonly hasBegunFaults: boolean;
   readonly crash: CrashProgress | undefined;
 }
 
-/** Identifies the settings of a task that affect its run from time zero. */
+/**
+ * Returns a cache key for the settings that affect a run from time zero. It omits the settings that take effect later (the
+ * `Variant`: branches, fault script and crash point), which `pastOf` covers.
+ */
 export function keyOf({ branch, steering, script, crash, ...rest }: TestTask): string {
   const steered = steering && { ...steering, branches: [] };
   return JSON.stringify({ ...rest, steered, steady: script?.steady === true, crashes: crash !== undefined });
 }
 
-/** Identifies the parts of a variant that have taken effect at a position. Runs with the same key and the same past are identical so far. */
+/**
+ * Returns a key for the parts of a variant that have taken effect by `position`. Two runs with equal `keyOf` and equal
+ * `pastOf` are identical up to that position, so they can share a snapshot. For example, runs that branch at 5 s and at 8 s
+ * have the same past at 3 s, but not at 6 s.
+ */
 export function pastOf(variant: Variant, position: Position): string {
   const { branch, steering, script, crash } = variant;
   const { time } = position;
-  const { moments, future = time } = new BranchPoints(branch, steering?.branches ?? []);
+  const { moments: branches, future: branchTime = time } = new BranchPoints(branch, steering?.branches ?? []);
   return JSON.stringify([
-    moments.filter(({ at }) => at < time).map(({ at, seed }) => [at, seed]),
-    Math.min(future, time),
+    // The branch points that the run has passed.
+    branches.filter(({ at }) => at < time).map(({ at, seed }) => [at, seed]),
+    // These two times are capped, because they make no difference while they are still ahead.
+    Math.min(branchTime, time),
     Math.min(coverageStartOf(steering), time),
+    // The fault script matters once `faults(...)` has been called, and the crash point once it has been reached.
     position.hasBegunFaults && script,
     hasCrashed(variant, position) && crash,
   ]);
 }
 
-/** Whether a position lies after the point at which a variant differs from all other runs of its search. */
+/**
+ * Whether, by `position`, the variant has diverged from all other runs of its search. No other run could use a snapshot
+ * taken there.
+ */
 export function isUnique(variant: Variant, position: Position): boolean {
   const { branch, steering, script, crash } = variant;
   if (branch !== undefined) return branch.at < position.time;
@@ -41,7 +54,7 @@ export function isUnique(variant: Variant, position: Position): boolean {
   return position.hasBegunFaults;
 }
 
-/** Whether the crash point of a variant lies before a position. */
+/** Whether the run has reached the variant's crash point by this position. */
 function hasCrashed({ crash }: Variant, { crash: progress }: Position): boolean {
   if (crash === undefined || progress === undefined) return false;
   const { host = '', step = Number.POSITIVE_INFINITY, powerLoss = Number.POSITIVE_INFINITY } = crash;

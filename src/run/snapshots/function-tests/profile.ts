@@ -10,39 +10,48 @@ import type { TracedRun } from '../../../worlds/traced/snapshot/traced-run.ts';
 /** The CPU time that a snapshot must save, in ms. A copy spends up to half as much on its fork, page faults and files. */
 const MIN_SAVING = 250;
 
-/** The share of a run that a snapshot must skip. The rest takes up to twice as long in a copy, which compiles its own code. */
+/** The fraction of a run that a snapshot must skip. The rest takes up to twice as long in a copy, which must compile its own code. */
 const MIN_SHARE = 1 / 2;
 
 /**
- * Whether a snapshot pays in a run like `previous`. `skipped` is the CPU time from time zero to the snapshot, and `gained` the part of
- * it since the preceding snapshot, in ms. `MOMUS_SNAPSHOTS=always` is for tests of snapshots.
+ * Whether a snapshot is worth taking in a run like `previous`. `skipped` is the CPU time from time zero to the snapshot, and
+ * `gained` is the CPU time since the preceding snapshot, in ms. Tests force snapshots with `MOMUS_SNAPSHOTS=always`.
  */
 export function pays(previous: Pick<Profile, 'cost'>, skipped: number, gained = skipped): boolean {
   if (process.env.MOMUS_SNAPSHOTS === 'always') return true;
   return gained >= MIN_SAVING && skipped >= MIN_SHARE * previous.cost;
 }
 
-/** The facts about a run from which the next similar run chooses its snapshots. Plain data. */
+/** Measurements of a run, from which the next similar run chooses its snapshot times. Plain data. */
 export interface Profile {
   /** The CPU time of Node.js in ms, including the part that a snapshot has skipped. */
   readonly cost: number;
-  /** The time of the last work that a copy cannot do; infinite if the run cannot use snapshots. */
+  /**
+   * The virtual time of the last step that a copy cannot perform, such as starting a traced host. Infinite if snapshots are
+   * unsupported.
+   */
   readonly setupEnd: Nanos;
-  /** The times of its first operation and its crash point. */
+  /** The times of the run's first operation and of its crash point. */
   readonly landmarks: readonly Nanos[];
   /** The time of the first message, if a replay has reported it. No branch of `why` begins earlier, except at a fault. */
   readonly firstMessage?: Nanos | undefined;
 }
 
-/** The moments at which a run may take snapshots: just before the landmarks of its predecessor, and before its own branch point. */
+/**
+ * Returns the times at which a run may take snapshots: just before the previous run's landmarks, and just before its own
+ * branch point.
+ */
 export function momentsOf(
   { branch, steering }: Variant,
   { setupEnd, landmarks, firstMessage = 0 }: Profile,
 ): Nanos[] {
-  const own = (branch ?? steering?.branches.at(-1))?.at;
-  // The next branch of `why` may begin earlier.
+  const branchTime = (branch ?? steering?.branches.at(-1))?.at;
+  // Add earlier times too, because the next branch of `momus why` may start earlier.
   const earlier = branch === undefined ? [] : [firstMessage, Math.round(branch.at / 2)];
-  const times = own === undefined ? landmarks : [...landmarks, ...earlier, own].filter((at) => at <= own);
+  const times =
+    branchTime === undefined
+      ? landmarks
+      : [...landmarks, ...earlier, branchTime].filter((at) => at <= branchTime);
   return [...new Set(times)].map((at) => at - 1).filter((at) => at > setupEnd);
 }
 
@@ -51,7 +60,7 @@ export class Profiler implements SnapshotHooks {
   protected run!: TestRun;
   protected sim!: Simulation;
   protected traced: TracedRun | undefined;
-  /** The cost of the run at its last snapshot. */
+  /** The run's CPU time up to its last snapshot, in ms. */
   protected skipped = 0;
   private setupEnd: Nanos = 0;
   private began = process.cpuUsage();
@@ -62,7 +71,8 @@ export class Profiler implements SnapshotHooks {
   }
 
   onTracedHost(traced: TracedRun, hasImage: boolean): void {
-    // Each program of an image is patched when it first runs, into a directory that the worker process manages.
+    // Images rule out snapshots: each of their programs is patched on first use, into a directory that only the worker
+    // process manages.
     if (hasImage) this.onUnsupported();
     requireOriginalProcess();
     this.traced = traced;

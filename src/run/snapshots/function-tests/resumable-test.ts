@@ -15,13 +15,12 @@ import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
 import { isUnique, keyOf, type Position, pastOf } from './position.ts';
 import { momentsOf, type Profile, Profiler, pays } from './profile.ts';
 
-/** The most snapshots that one run takes. */
-const MAX_TAKEN = 2;
+const MAX_SNAPSHOTS_PER_RUN = 2;
 
 interface TestSnapshot extends Held, Position {
-  /** The `pastOf` its run. */
+  /** The result of `pastOf` for the run that took the snapshot. */
   readonly past: string;
-  /** The CPU time of its run so far, in ms. */
+  /** That run's CPU time up to the snapshot, in ms. */
   readonly cost: number;
 }
 
@@ -40,16 +39,16 @@ export interface CachedTest {
 }
 
 /**
- * A copy has only the compiled code of its snapshot, and a start that was slow in a new worker may be fast in a warm one. So snapshots
- * are dropped after this many runs, and again whenever that number has doubled.
+ * Snapshots are dropped after this many runs, and the number then doubles. A copy has only the code that V8 had compiled at
+ * the snapshot, so a snapshot from a warmer worker gives faster copies.
  */
-let renewal = 16;
+let nextRenewal = 16;
 let runs = 0;
 
 /** Performs a function test from the latest snapshot that fits. Returns null if it must run without snapshots. */
 export function performResumable(task: TestTask, previous: Profile): Promise<CachedTest | null> {
-  if (++runs === renewal) {
-    renewal *= 2;
+  if (++runs === nextRenewal) {
+    nextRenewal *= 2;
     dropSnapshots();
   }
   return withCache<TestSnapshot, Job, CachedTest>({
@@ -57,7 +56,12 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
     fits: (snapshot) => pays(previous, snapshot.cost) && pastOf(task, snapshot) === snapshot.past,
     jobFrom(snapshot, freeSlots) {
       const moments = momentsOf(task, previous).filter((at) => at >= (snapshot?.time ?? 0));
-      return { task, moments, previous, slots: freeSlots(Math.min(MAX_TAKEN, moments.length + 1)) };
+      return {
+        task,
+        moments,
+        previous,
+        slots: freeSlots(Math.min(MAX_SNAPSHOTS_PER_RUN, moments.length + 1)),
+      };
     },
     start(job, channel) {
       const run = new ResumableTest(job, channel);
@@ -66,7 +70,7 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
   });
 }
 
-/** Branch points that keep all their streams, because a copy may add further points. */
+/** Branch points that keep every random stream subscribed, even if no branch is left, because a copy may add branches. */
 class OpenBranchPoints extends BranchPoints {
   get remaining(): readonly Branch[] {
     return this.moments.slice(this.reached);
@@ -77,7 +81,7 @@ class OpenBranchPoints extends BranchPoints {
   }
 }
 
-/** A run of a function test that leaves snapshots behind. In each copy of a snapshot, this object continues with another job. */
+/** A run of a function test that takes snapshots. In each copy of a snapshot, this object continues with a different job. */
 class ResumableTest extends Profiler implements TakingRun {
   readonly random: RandomStream;
   taken: TestSnapshot[] = [];
@@ -101,23 +105,24 @@ class ResumableTest extends Profiler implements TakingRun {
 
   async perform(): Promise<CachedTest> {
     const events: Op[] = [];
-    const whole = await runInVirtualTime({
+    const testResult = await runInVirtualTime({
       ...this.job.task,
       hooks: this,
       onEvent: (event) => void events.push(event),
       onRestart: () => void events.splice(0),
     });
-    const { history: _, ...result } = whole;
+    const { history: _, ...result } = testResult;
     return {
       result: { ...result, isFromSnapshot: this.isFromSnapshot },
       events,
-      profile: this.profileOf(whole),
+      profile: this.profileOf(testResult),
     };
   }
 
   override attach(run: TestRun, sim: Simulation): void {
     super.attach(run, sim);
-    // The last program often loads its modules at this very time, so an earlier moment would miss that work.
+    // Take a snapshot right at `faults(...)`. The last program often loads its modules at this time, and an earlier snapshot
+    // would miss that work.
     run.beforeFaults = () => {
       if (sim.now > this.job.previous.setupEnd) sim.halts.add(sim.now, () => outside(() => this.snapshot()));
     };
@@ -139,7 +144,7 @@ class ResumableTest extends Profiler implements TakingRun {
   private snapshot(): void {
     const { run, sim, cost } = this;
     const { task, slots, previous } = this.job;
-    // The simulator makes a halt first, even if a branch point precedes it and no event lies between them.
+    // Apply due branch points first. The simulator runs a halt before an earlier branch point if no event lies between them.
     while (sim.branches.next <= sim.now) sim.branches.reach(sim);
     const slot = slots[this.taken.length];
     const position = { time: sim.now + 1, hasBegunFaults: run.hasBegunFaults, crash: run.crashRun?.progress };
