@@ -76,7 +76,7 @@ export function searchCrashPoints<T extends Trial>(
 }
 
 /**
- * What an early crash did to the test's calls to the crashed host: nothing, made a call throw, or skipped a call. A passing
+ * The effect of an early crash on the test's calls to the crashed host: none, a call threw, or a call was skipped. A passing
  * run is a baseline for later crash points only if their calls were treated compatibly (see `hasRecoveredBefore`).
  */
 type Calls = 'unaffected' | 'thrown' | 'skipped';
