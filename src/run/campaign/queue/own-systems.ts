@@ -21,7 +21,7 @@ export function onlySystemsIn(folder: string | undefined): Refuse {
     const real = realFile(file);
     if (real === undefined) return `cannot find ${file}; copy it to the --systems directory of that worker`;
     const inside = relative(root, real);
-    if (inside.startsWith('..') || isAbsolute(inside))
+    if (/^\.\.($|[\\/])/.test(inside) || isAbsolute(inside))
       return `runs systems in ${root} only (--systems), and ${system} is ${real} there`;
     return undefined;
   };

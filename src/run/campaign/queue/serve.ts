@@ -63,8 +63,9 @@ export async function serveQueue(
   });
   const logged = new Set<string>();
   const log = (reason: string) => {
-    if (!logged.has(reason) && logged.size < MAX_LOGGED) onRefusal(reason);
+    if (logged.has(reason) || logged.size >= MAX_LOGGED) return;
     logged.add(reason);
+    onRefusal(reason);
   };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
