@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import type { BootingRealm } from '../realm/realm.ts';
 
 /** Built-in classes that can occur in cloned data, most specific first. */
-const KINDS: readonly (readonly [name: string, is: (value: object) => boolean])[] = [
+const BUILTIN_CLASSES: readonly (readonly [name: string, is: (value: object) => boolean])[] = [
   ['Array', Array.isArray],
   ['Map', types.isMap],
   ['Set', types.isSet],
@@ -37,23 +37,21 @@ export function adopt<T>(realm: Pick<BootingRealm, 'global' | 'requireBuiltin'>,
   return copy;
 }
 
-/**
- * Returns the realm's prototype for a value, or undefined if it already has it or its class is shared by all realms.
- */
+/** Returns the realm's prototype for a value. Returns undefined if the value needs no new prototype. */
 function prototypeFor(
   value: object,
   { global, requireBuiltin }: Pick<BootingRealm, 'global' | 'requireBuiltin'>,
 ): object | undefined {
   if (Buffer.isBuffer(value)) return requireBuiltin!('internal/buffer').FastBuffer.prototype;
-  const name = nameOf(value);
+  const name = builtinClassName(value);
   return name === undefined ? undefined : global[name].prototype;
 }
 
-function nameOf(value: object): string | undefined {
+function builtinClassName(value: object): string | undefined {
   if (Object.getPrototypeOf(value) === Object.prototype) return 'Object';
   // An error's name identifies its built-in class.
   if (types.isNativeError(value))
     return /^(Eval|Range|Reference|Syntax|Type|URI)Error$/.exec(value.name)?.[0] ?? 'Error';
   if (types.isTypedArray(value)) return value[Symbol.toStringTag];
-  return KINDS.find(([, is]) => is(value))?.[0];
+  return BUILTIN_CLASSES.find(([, is]) => is(value))?.[0];
 }

@@ -1,15 +1,15 @@
 import type { RandomStream } from '../../../core/world/random.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { adopt as adoptCopy } from './adopt.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 
-/** Virtual duration of a thread pool job: generating random bytes, and any other job. */
+/** Virtual durations of thread pool jobs. */
 const RANDOM_JOB_NS = 10_000;
 const OTHER_JOB_NS = 100_000;
 
 /** Classes whose methods return bytes. */
-const RETURN_BYTES = [
+const BYTE_RETURNING_CLASSES = [
   'Hash',
   'Hmac',
   'CipherBase',
@@ -25,56 +25,58 @@ const RETURN_BYTES = [
  * seed.
  */
 export function crypto(owner: Owner, real: Binding): Binding {
-  const adoptBytes = (value: unknown) => adopted(owner, value);
+  const adoptBytes = (value: unknown) => toRealmBuffer(owner, value);
   const adopt = (result: unknown) => adoptCopy(owner.realm, result);
   const changes: Binding = {};
   for (const [name, base] of Object.entries(nativeBases(real)))
     changes[name] = (define: (base: unknown) => unknown) => define(base);
-  for (const name of RETURN_BYTES)
-    if (real[name] !== undefined) changes[name] = adopting(real[name], adoptBytes);
+  for (const name of BYTE_RETURNING_CLASSES)
+    if (real[name] !== undefined) changes[name] = withAdoptedResults(real[name], adoptBytes);
   if (real.oneShotDigest !== undefined)
     changes.oneShotDigest = (...args: unknown[]) => adoptBytes(real.oneShotDigest(...args));
   for (const name of Object.getOwnPropertyNames(real))
     if (name.endsWith('Job') && typeof real[name] === 'function')
-      changes[name] = jobAtOnce(owner, real, name, (result) => keysAdopted(adopt(result), real, changes));
-  changes.RandomBytesJob = randomBytesJob(owner, real);
-  // In newer versions, native code stores a key's fields.
+      changes[name] = synchronousJobClass(owner, real, name, (result) =>
+        adoptKeys(adopt(result), real, changes),
+      );
+  changes.RandomBytesJob = randomBytesJobClass(owner, real);
+  // In newer Node versions, native code stores a key's fields.
   if (real.getKeyObjectSlots !== undefined)
-    changes.getKeyObjectSlots = (key: unknown) => keysAdopted(real.getKeyObjectSlots(key), real, changes);
-  return changed(real, changes);
+    changes.getKeyObjectSlots = (key: unknown) => adoptKeys(real.getKeyObjectSlots(key), real, changes);
+  return withOverrides(real, changes);
 }
 
-let bases: Readonly<Record<string, Untyped>> | undefined;
+let cachedBases: Readonly<Record<string, Untyped>> | undefined;
 
-/** Returns the base classes that native code creates only once per thread, taken from the host's library. */
+/**
+ * Returns the native base classes of keys and certificates. Native code creates them only once per thread, so they are
+ * taken from the host's copy of Node's library.
+ */
 function nativeBases(real: Binding): Readonly<Record<string, Untyped>> {
-  if (bases !== undefined) return bases;
+  if (cachedBases !== undefined) return cachedBases;
   const { require } = internals();
   const { KeyObject, InternalCryptoKey } = require('internal/crypto/keys');
   const parent = Object.getPrototypeOf;
-  const made = {
+  const classes = {
     createNativeKeyObjectClass: parent(KeyObject),
     ...(real.createX509CertificateClass && {
       createX509CertificateClass: parent(require('internal/crypto/x509').InternalX509Certificate),
     }),
     ...(real.createCryptoKeyClass && { createCryptoKeyClass: parent(InternalCryptoKey) }),
   };
-  bases = made;
-  return made;
+  cachedBases = classes;
+  return classes;
 }
 
-/**
- * Converts a Buffer of the host's realm, as native code returns it, to a Buffer of the process's realm on the same
- * memory.
- */
-function adopted({ realm }: Owner, value: unknown): unknown {
+/** Converts a Buffer that native code created in the host's realm to a Buffer of the process's realm. Both share their memory. */
+function toRealmBuffer({ realm }: Owner, value: unknown): unknown {
   if (!Buffer.isBuffer(value)) return value;
   const { FastBuffer } = realm.requireBuiltin!('internal/buffer');
   return new FastBuffer(value.buffer, value.byteOffset, value.length);
 }
 
 /** Subclasses a native class so that its methods pass their results through `adopt`. */
-function adopting(Native: Untyped, adopt: (value: unknown) => unknown): Untyped {
+function withAdoptedResults(Native: Untyped, adopt: (value: unknown) => unknown): Untyped {
   const Adopting = class extends Native {} as Untyped;
   for (const name of Object.getOwnPropertyNames(Native.prototype)) {
     const method = Native.prototype[name];
@@ -87,12 +89,12 @@ function adopting(Native: Untyped, adopt: (value: unknown) => unknown): Untyped 
 }
 
 /**
- * Gives a natively created key or key pair this binding's `KeyObjectHandle` class, the only one that the library
- * accepts.
+ * Sets the prototype of a natively created key or key pair to this binding's `KeyObjectHandle`. Node's library rejects
+ * keys of any other class.
  */
-function keysAdopted(result: unknown, real: Binding, { KeyObjectHandle }: Binding): unknown {
-  for (const one of Array.isArray(result) ? result : [result])
-    if (one instanceof real.KeyObjectHandle) Object.setPrototypeOf(one, KeyObjectHandle.prototype);
+function adoptKeys(result: unknown, real: Binding, { KeyObjectHandle }: Binding): unknown {
+  for (const key of Array.isArray(result) ? result : [result])
+    if (key instanceof real.KeyObjectHandle) Object.setPrototypeOf(key, KeyObjectHandle.prototype);
   return result;
 }
 
@@ -104,27 +106,27 @@ const KEY_PAIR_JOB = /KeyPairGenJob$/;
 const NOT_ENCODED = [undefined, undefined, undefined, undefined, undefined, undefined] as const;
 
 /**
- * Adapts a job that generates `crypto.subtle` keys, and returns null for other jobs. In newer versions, native code
- * creates these keys itself and returns a promise of the host's realm. Instead, `args` makes the job generate plain
- * keys synchronously, and `wrap` wraps them in the library's class.
+ * Adapts a job that generates `crypto.subtle` keys, and returns null for other jobs. In newer Node versions, native code
+ * creates these keys itself and returns a promise of the host's realm. To avoid that, the returned `args` make the job
+ * generate plain keys synchronously, and `wrap` turns them into `CryptoKey` objects.
  */
-function webKeys(
+function webKeyAdapter(
   { realm }: Owner,
   name: string,
-  given: readonly Untyped[],
-): { readonly args: readonly unknown[]; wrap(made: Untyped): unknown } | null {
+  jobArgs: readonly Untyped[],
+): { readonly args: readonly unknown[]; wrap(generated: Untyped): unknown } | null {
   const { InternalCryptoKey } = realm.requireBuiltin!('internal/crypto/keys');
   if (SECRET_KEY_JOB.test(name)) {
-    const [algorithm, usages, extractable] = given.slice(-3);
+    const [algorithm, usages, extractable] = jobArgs.slice(-3);
     const wrap = (key: unknown) => new InternalCryptoKey(key, algorithm, usages, extractable);
-    return { args: given.slice(0, -3), wrap };
+    return { args: jobArgs.slice(0, -3), wrap };
   }
   if (!KEY_PAIR_JOB.test(name)) return null;
-  const [algorithm, publicUsages, privateUsages, extractable] = given.slice(-4);
-  const own = given.slice(0, -4);
+  const [algorithm, publicUsages, privateUsages, extractable] = jobArgs.slice(-4);
+  const keyArgs = jobArgs.slice(0, -4);
   return {
     // Plain key types have lower-case names, such as `ed25519`.
-    args: [...(name === 'NamedKeyPairGenJob' ? [own[0].toLowerCase()] : own), ...NOT_ENCODED],
+    args: [...(name === 'NamedKeyPairGenJob' ? [keyArgs[0].toLowerCase()] : keyArgs), ...NOT_ENCODED],
     wrap: ([publicKey, privateKey]) =>
       Object.assign(new realm.global.Object(), {
         publicKey: new InternalCryptoKey(publicKey, algorithm, publicUsages, true),
@@ -134,15 +136,20 @@ function webKeys(
 }
 
 /** Creates a job class that computes synchronously, but delivers an asynchronous job's result later in virtual time. */
-function jobAtOnce(owner: Owner, real: Binding, name: string, adopt: (result: unknown) => unknown): Untyped {
+function synchronousJobClass(
+  owner: Owner,
+  real: Binding,
+  name: string,
+  adopt: (result: unknown) => unknown,
+): Untyped {
   const Job: Untyped = real[name];
   return class extends Job {
     private readonly mode: unknown;
-    private readonly keys: ReturnType<typeof webKeys>;
+    private readonly keys: ReturnType<typeof webKeyAdapter>;
 
     constructor(mode: unknown, ...rest: unknown[]) {
       const isWeb = mode === real.kCryptoJobWebCrypto && mode !== undefined;
-      const keys = isWeb ? webKeys(owner, name, rest) : null;
+      const keys = isWeb ? webKeyAdapter(owner, name, rest) : null;
       super(real.kCryptoJobSync, ...(keys?.args ?? rest));
       this.mode = mode;
       this.keys = keys;
@@ -154,7 +161,7 @@ function jobAtOnce(owner: Owner, real: Binding, name: string, adopt: (result: un
       const adopted = adopt(native);
       const result = error || this.keys === null ? adopted : this.keys.wrap(adopted);
       if (this.mode === real.kCryptoJobSync) return [error, result];
-      // Only newer versions have this mode.
+      // Only newer Node versions have this mode.
       if (real.kCryptoJobWebCrypto !== undefined && this.mode === real.kCryptoJobWebCrypto)
         return new owner.realm.global.Promise((resolve: Untyped, reject: Untyped) =>
           owner.later(OTHER_JOB_NS, () => (error ? reject(error) : resolve(result))),
@@ -165,7 +172,7 @@ function jobAtOnce(owner: Owner, real: Binding, name: string, adopt: (result: un
   };
 }
 
-function randomBytesJob(owner: Owner, real: Binding): Untyped {
+function randomBytesJobClass(owner: Owner, real: Binding): Untyped {
   return class {
     private readonly mode: unknown;
     private readonly bytes: Uint8Array;

@@ -1,5 +1,5 @@
 import type { Binding } from '../realm/internals.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 
 /**
@@ -8,5 +8,5 @@ import type { Owner } from './owner.ts';
  */
 export function encoding({ realm }: Owner, real: Binding): Binding {
   const { Uint8Array: Bytes } = realm.global;
-  return changed(real, { encodeUtf8String: (text: string) => new Bytes(real.encodeUtf8String(text)) });
+  return withOverrides(real, { encodeUtf8String: (text: string) => new Bytes(real.encodeUtf8String(text)) });
 }

@@ -2,10 +2,10 @@ import type { Untyped } from '../realm/internals.ts';
 import type { Owner } from './owner.ts';
 
 /**
- * Wraps the named callback properties of a native class so that the callbacks run inside `owner.enter`. The host's
- * event loop may call them too. After the process has exited, they are not called.
+ * Wraps the named callback properties of a native class so that the callbacks run inside `owner.enter`, even when the
+ * host's event loop calls them. Callbacks are dropped after the process has exited.
  */
-export function entering(owner: Owner, { prototype }: Untyped, names: readonly string[]): void {
+export function wrapCallbacks(owner: Owner, { prototype }: Untyped, names: readonly string[]): void {
   for (const name of names) {
     const callbacks = new WeakMap<object, Untyped>();
     Object.defineProperty(prototype, name, {

@@ -1,6 +1,6 @@
 import { whenNoneRuns } from '../process/current-process.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Handle, Owner } from './owner.ts';
 
 /**
@@ -12,7 +12,7 @@ export function httpParser(owner: Owner, real: Binding): Binding {
   const { kOnMessageBegin, kOnHeaders, kOnHeadersComplete, kOnMessageComplete } = Native;
   const { clock, handles, realm } = owner;
   /** Copies a native array into the realm, so that it compares equal to the program's arrays. */
-  const ofRealm = (value: unknown) => (Array.isArray(value) ? realm.global.Array.from(value) : value);
+  const toRealm = (value: unknown) => (Array.isArray(value) ? realm.global.Array.from(value) : value);
   /** Returns the current time in ms, but never 0, which means that no message is in progress. */
   const now = () => clock.loopTime() || 1;
 
@@ -33,12 +33,12 @@ export function httpParser(owner: Owner, real: Binding): Binding {
 
     /** Removes and returns the parsers that exceeded the timeout for headers or for the whole request, both in ms. */
     expired(headers: number, request: number): HTTPParser[] {
-      const late = this.active().filter(({ since, hasHeaders }) => {
+      const timedOut = this.active().filter(({ since, hasHeaders }) => {
         const elapsed = now() - since;
         return (headers > 0 && !hasHeaders && elapsed > headers) || (request > 0 && elapsed > request);
       });
-      for (const parser of late) this.parsers.delete(parser);
-      return late;
+      for (const parser of timedOut) this.parsers.delete(parser);
+      return timedOut;
     }
   }
 
@@ -52,27 +52,27 @@ export function httpParser(owner: Owner, real: Binding): Binding {
     constructor() {
       super();
       handles.add(this);
-      const own = new Map<number, Untyped>();
-      const before = (hook: number, note: () => void = () => {}) =>
+      const callbacks = new Map<number, Untyped>();
+      const intercept = (hook: number, onEvent: () => void = () => {}) =>
         Object.defineProperty(this, hook, {
           configurable: true,
           get:
             () =>
             (...args: unknown[]) => {
-              note();
-              return own.get(hook)?.apply(this, args.map(ofRealm));
+              onEvent();
+              return callbacks.get(hook)?.apply(this, args.map(toRealm));
             },
-          set: (callback) => void own.set(hook, callback),
+          set: (callback) => void callbacks.set(hook, callback),
         });
-      before(kOnMessageBegin, () => {
+      intercept(kOnMessageBegin, () => {
         this.since = now();
         this.hasHeaders = false;
       });
-      before(kOnHeaders);
-      before(kOnHeadersComplete, () => {
+      intercept(kOnHeaders);
+      intercept(kOnHeadersComplete, () => {
         this.hasHeaders = true;
       });
-      before(kOnMessageComplete, () => {
+      intercept(kOnMessageComplete, () => {
         this.since = 0;
       });
     }
@@ -117,7 +117,7 @@ export function httpParser(owner: Owner, real: Binding): Binding {
   }
 
   const lists = Object.fromEntries(
-    ['methods', 'allMethods'].filter((name) => name in real).map((name) => [name, ofRealm(real[name])]),
+    ['methods', 'allMethods'].filter((name) => name in real).map((name) => [name, toRealm(real[name])]),
   );
-  return changed(real, { HTTPParser, ConnectionsList, ...lists });
+  return withOverrides(real, { HTTPParser, ConnectionsList, ...lists });
 }

@@ -1,8 +1,8 @@
 import type { Kernel } from '../machine/kernel.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { adopt } from './adopt.ts';
-import { entering } from './entering.ts';
-import { changed } from './lent.ts';
+import { wrapCallbacks } from './entering.ts';
+import { withOverrides } from './lent.ts';
 import type { Handle, Owner } from './owner.ts';
 
 /** The functions of a process's library that native code calls. */
@@ -12,15 +12,15 @@ interface Callbacks {
 }
 
 /**
- * The open sessions of all processes, with their machines. Sessions need the host's event loop, which does not run
- * while a simulated process blocks.
+ * Maps each open session to its machine. Sessions need the host's event loop, which does not run while a simulated
+ * process blocks.
  */
-const open = new Map<object, Kernel>();
+const openSessions = new Map<object, Kernel>();
 
 /** Whether any session is open, ignoring sessions left over from earlier runs in this thread. */
 export function hasHttp2(): boolean {
-  for (const [session, machine] of open) if (machine.isOver) open.delete(session);
-  return open.size > 0;
+  for (const [session, machine] of openSessions) if (machine.isOver) openSessions.delete(session);
+  return openSessions.size > 0;
 }
 
 /** Maps each native session and stream to the callbacks of the process that created it. */
@@ -32,21 +32,21 @@ let isHooked = false;
  * forwarded to the process that owns the session.
  */
 export function http2(owner: Owner, real: Binding): Binding {
-  const own: Callbacks = { owner, functions: [] };
+  const processCallbacks: Callbacks = { owner, functions: [] };
   owner.deferToHost();
 
   class Http2Session extends real.Http2Session {
-    readonly #handle: Handle = { keepsAlive: false, abandon: () => void open.delete(this) };
+    readonly #handle: Handle = { keepsAlive: false, abandon: () => void openSessions.delete(this) };
 
     constructor(...args: unknown[]) {
       super(...args);
-      callbacksOf.set(this, own);
-      open.set(this, owner.kernel);
+      callbacksOf.set(this, processCallbacks);
+      openSessions.set(this, owner.kernel);
       owner.handles.add(this.#handle);
     }
 
     destroy(...args: unknown[]): unknown {
-      open.delete(this);
+      openSessions.delete(this);
       owner.handles.delete(this.#handle);
       return super.destroy(...args);
     }
@@ -54,30 +54,31 @@ export function http2(owner: Owner, real: Binding): Binding {
     request(...args: unknown[]): unknown {
       const stream = super.request(...args);
       // On failure, the result is an error number.
-      if (typeof stream === 'object') callbacksOf.set(stream, own);
+      if (typeof stream === 'object') callbacksOf.set(stream, processCallbacks);
       return stream;
     }
   }
 
-  // Called once a session has sent its last frames, or its last stream has ended.
-  entering(owner, Http2Session, ['ondone', 'ongracefulclosecomplete']);
+  // Native code calls these once a session has sent its last frames, or its last stream has ended.
+  wrapCallbacks(owner, Http2Session, ['ondone', 'ongracefulclosecomplete']);
 
-  return changed(real, {
+  return withOverrides(real, {
     Http2Session,
     setCallbackFunctions(...functions: unknown[]) {
-      own.functions = functions;
+      processCallbacks.functions = functions;
       if (isHooked) return;
       isHooked = true;
-      real.setCallbackFunctions(...functions.map((_, i) => forwarded(i)));
-      followPushes(real.Http2Stream.prototype);
+      real.setCallbackFunctions(...functions.map((_, i) => forwardingCallback(i)));
+      patchPushPromise(real.Http2Stream.prototype);
     },
   });
 }
 
 /**
- * Creates native callback number `i`. `this` is a session or a stream; a new stream is passed as the first argument.
+ * Creates a native callback that calls the owning process's callback number `i`. `this` is a session or a stream. A new
+ * stream arrives as the first argument and inherits the session's callbacks.
  */
-function forwarded(i: number) {
+function forwardingCallback(i: number) {
   return function (this: Untyped, ...args: Untyped[]): unknown {
     const callbacks = callbacksOf.get(this);
     if (callbacks === undefined) return undefined;
@@ -86,7 +87,7 @@ function forwarded(i: number) {
     return owner.enter(() =>
       functions[i].apply(
         this,
-        args.map((value) => ofRealm(owner, value)),
+        args.map((value) => toRealm(owner, value)),
       ),
     );
   };
@@ -96,9 +97,9 @@ function forwarded(i: number) {
  * Makes pushed streams inherit the callbacks of their parent stream. This patches the prototype that all processes
  * share, because native code creates the streams.
  */
-function followPushes(streams: Untyped): void {
-  const { pushPromise } = streams;
-  streams.pushPromise = function (this: object, ...args: unknown[]): unknown {
+function patchPushPromise(streamPrototype: Untyped): void {
+  const { pushPromise } = streamPrototype;
+  streamPrototype.pushPromise = function (this: object, ...args: unknown[]): unknown {
     const pushed = pushPromise.apply(this, args);
     const callbacks = callbacksOf.get(this);
     if (typeof pushed === 'object' && callbacks !== undefined) callbacksOf.set(pushed, callbacks);
@@ -107,6 +108,6 @@ function followPushes(streams: Untyped): void {
 }
 
 /** Gives headers and bytes the classes of the program's realm, so that they compare equal to the program's values. */
-function ofRealm({ realm }: Owner, value: unknown): unknown {
+function toRealm({ realm }: Owner, value: unknown): unknown {
   return Array.isArray(value) || ArrayBuffer.isView(value) ? adopt(realm, value) : value;
 }

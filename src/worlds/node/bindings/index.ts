@@ -9,16 +9,16 @@ import { spawnSync } from './children/spawn-sync.ts';
 import { crypto } from './crypto.ts';
 import { encoding } from './encoding.ts';
 import { blob } from './fs/blob.ts';
-import { folders } from './fs/folders.ts';
+import { fsDir } from './fs/folders.ts';
 import { fs } from './fs/fs.ts';
 import { streamPipe } from './fs/stream-pipe.ts';
 import { fileEvents } from './fs/watch.ts';
 import { httpParser } from './http-parser.ts';
 import { http2 } from './http2.ts';
 import { jsStream } from './js-stream.ts';
-import { changed, lent } from './lent.ts';
+import { passThrough, withOverrides } from './lent.ts';
 import { errors, serdes, terminal, util, v8 } from './library.ts';
-import { names } from './network/names.ts';
+import { caresWrap } from './network/names.ts';
 import { pipe } from './network/pipe.ts';
 import { tcp } from './network/tcp.ts';
 import { udp } from './network/udp.ts';
@@ -41,16 +41,16 @@ import { zlib } from './zlib.ts';
 type BindingFactory = (owner: Owner, real: Binding) => Binding;
 
 /** Factories of the simulated bindings. */
-const MADE: Readonly<Record<string, BindingFactory>> = {
-  // Its setters are safe: they change only V8's current context, not a setting of the host.
+const SIMULATED: Readonly<Record<string, BindingFactory>> = {
+  // Unlike other bindings, this one keeps its setters: they change only V8's current context, not a setting of the host.
   async_context_frame: (_, real) => ({ ...real }),
   async_wrap: asyncWrap,
   blob,
-  // The host's library deletes this function after using it.
-  buffer: (_, real) => changed(real, { setBufferPrototype() {} }),
-  cares_wrap: names,
+  // Node's bootstrap code calls this function, but the host's bootstrap has already deleted it from the real binding.
+  buffer: (_, real) => withOverrides(real, { setBufferPrototype() {} }),
+  cares_wrap: caresWrap,
   fs: (owner, real) => withModuleLookups(owner, fs(owner, real)),
-  fs_dir: folders,
+  fs_dir: fsDir,
   fs_event_wrap: fileEvents,
   stream_pipe: streamPipe,
   pipe_wrap: pipe,
@@ -58,8 +58,8 @@ const MADE: Readonly<Record<string, BindingFactory>> = {
   spawn_sync: spawnSync,
   tcp_wrap: tcp,
   tls_wrap: tls,
-  // Traces would be written to the real disk.
-  trace_events: (owner, real) => changed(real, { CategorySet: refusedClass(owner, 'trace_events') }),
+  // Tracing is unsupported, because it would write to the real disk.
+  trace_events: (owner, real) => withOverrides(real, { CategorySet: refusedClass(owner, 'trace_events') }),
   tty_wrap: terminal,
   udp_wrap: udp,
   config,
@@ -72,9 +72,9 @@ const MADE: Readonly<Record<string, BindingFactory>> = {
   http_parser: httpParser,
   inspector,
   js_stream: jsStream,
-  // Serializes IPC messages in newer versions.
+  // Newer Node versions serialize IPC messages with this binding.
   ipc_serdes: ({ realm }, real) =>
-    changed(real, { deserialize: (bytes: unknown) => adopt(realm, real.deserialize(bytes)) }),
+    withOverrides(real, { deserialize: (bytes: unknown) => adopt(realm, real.deserialize(bytes)) }),
   messaging,
   module_wrap: moduleWrap,
   modules,
@@ -94,9 +94,7 @@ const MADE: Readonly<Record<string, BindingFactory>> = {
   zlib,
 };
 
-/**
- * Bindings that packages may load but not use, with the feature name for the error. To support one, add it to `MADE`.
- */
+/** Bindings that load but throw when called, with the feature name for the error. To support a binding, move it to `SIMULATED`. */
 const UNUSABLE: Readonly<Record<string, string>> = {
   heap_utils: 'a heap snapshot',
   locks: 'navigator.locks',
@@ -106,8 +104,8 @@ const UNUSABLE: Readonly<Record<string, string>> = {
   watchdog: 'a watchdog',
 };
 
-/** Bindings that are used unchanged, because they only compute and do not access the machine. */
-const LENT = new Set([
+/** Real bindings that are passed through, because they only compute and do not access the machine. */
+const PASSED_THROUGH = new Set([
   'block_list',
   'cjs_lexer',
   'constants',
@@ -129,12 +127,12 @@ const LENT = new Set([
  * Implements `internalBinding(name)` for Node's library in a simulated process. No binding gives access to the host.
  */
 export function bindingFor(name: string, owner: Owner): Binding {
-  // Not accessible even with `--expose-internals`.
+  // Return a stub, because the real binding is not accessible even with `--expose-internals`.
   if (name === 'internal_only_v8') return { queryObjects: () => [] };
-  const make = MADE[name];
-  if (make !== undefined) return make(owner, internals().binding(name));
-  const what = UNUSABLE[name];
-  if (what !== undefined) return unusable(what)(owner, internals().binding(name));
-  if (LENT.has(name)) return lent(internals().binding(name));
+  const factory = SIMULATED[name];
+  if (factory !== undefined) return factory(owner, internals().binding(name));
+  const feature = UNUSABLE[name];
+  if (feature !== undefined) return unusable(feature)(owner, internals().binding(name));
+  if (PASSED_THROUGH.has(name)) return passThrough(internals().binding(name));
   throw refusal(owner, `Node's ${name}`, OFTEN_PROBED);
 }

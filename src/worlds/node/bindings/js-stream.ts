@@ -1,7 +1,7 @@
 import { noteNativeStream } from '../machine/host-turns.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
-import { entering } from './entering.ts';
-import { changed } from './lent.ts';
+import { wrapCallbacks } from './entering.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 
 /** The library functions through which native code, such as TLS and HTTP/2, reads and writes. */
@@ -18,11 +18,11 @@ export function jsStream(owner: Owner, real: Binding): Binding {
       noteNativeStream(owner.kernel.turns);
     }
   }
-  entering(owner, JSStream, CALLBACKS);
+  wrapCallbacks(owner, JSStream, CALLBACKS);
   const { owner_symbol: socket } = owner.realm.internalBinding!('symbols');
   for (const name of SOCKET_METHODS)
     JSStream.prototype[name] = function (this: Untyped, ...args: unknown[]): unknown {
       return this[socket].stream._handle?.[name]?.(...args);
     };
-  return changed(real, { JSStream });
+  return withOverrides(real, { JSStream });
 }

@@ -4,7 +4,7 @@ import type { Binding } from '../realm/internals.ts';
 const CHANGES_HOST = /^(set[A-Z]|setup)/;
 
 /** Copies a real binding, replacing the functions that would change the host's settings with no-ops. */
-export function lent(real: Binding): Binding {
+export function passThrough(real: Binding): Binding {
   const copy: Binding = {};
   for (const name of Reflect.ownKeys(real)) {
     const descriptor = Object.getOwnPropertyDescriptor(real, name)!;
@@ -21,9 +21,9 @@ export function lent(real: Binding): Binding {
 }
 
 /** Copies a real binding with some of its properties replaced. */
-export function changed(real: Binding, changes: Binding): Binding {
-  const copy = lent(real);
-  for (const name of Reflect.ownKeys(changes)) replace(copy, name, changes[name]);
+export function withOverrides(real: Binding, overrides: Binding): Binding {
+  const copy = passThrough(real);
+  for (const name of Reflect.ownKeys(overrides)) replace(copy, name, overrides[name]);
   return copy;
 }
 

@@ -1,20 +1,20 @@
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { adopt } from './adopt.ts';
 import { filesOf } from './fs/process-files.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 import { MEMORY } from './process/process-methods.ts';
 import { refusedClass } from './refused.ts';
 
 /** `internalBinding('errors')`: reporting of uncaught errors, and formatting of stacks. */
 export function errors(owner: Owner, real: Binding): Binding {
-  return changed(real, {
+  return withOverrides(real, {
     setPrepareStackTraceCallback: (describe: Untyped) => owner.setStackDescriber(describe),
     triggerUncaughtException(error: unknown, isRejection: boolean) {
       owner.fail(error, isRejection);
       if (!owner.alive) owner.exit(1);
     },
-    // V8 recognizes plain objects only if they belong to the native function's realm.
+    // V8 prints `#<ClassName>` only for objects of the native function's own realm, so build that form here.
     noSideEffectsToString(value: Untyped) {
       const text = real.noSideEffectsToString(value);
       return text === '[object Object]' && value.constructor?.name ? `#<${value.constructor.name}>` : text;
@@ -23,8 +23,8 @@ export function errors(owner: Owner, real: Binding): Binding {
 }
 
 /**
- * Handle types, by name and, for newer versions, by number. stdout and stderr are files, so that writes are
- * synchronous.
+ * Handle types. Older Node versions expect the name, newer versions the number. stdout and stderr are reported as files,
+ * so that writes to them are synchronous.
  */
 const FILE = { name: 'FILE', number: 3 } as const;
 const PIPE = { name: 'PIPE', number: 4 } as const;
@@ -32,11 +32,12 @@ const PIPE = { name: 'PIPE', number: 4 } as const;
 /** `internalBinding('util')`: reports standard streams as files, and loads built-in modules from the realm. */
 export function util(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
-  const isNamed = typeof real.guessHandleType === 'function' && typeof real.guessHandleType(1) === 'string';
-  return changed(real, {
+  const returnsNames =
+    typeof real.guessHandleType === 'function' && typeof real.guessHandleType(1) === 'string';
+  return withOverrides(real, {
     guessHandleType(fd: number) {
       const { name, number } = fd !== 1 && fd !== 2 && filesOf(owner).pipeAt(fd) !== null ? PIPE : FILE;
-      return isNamed ? name : number;
+      return returnsNames ? name : number;
     },
     sleep() {},
     // The real function would see the simulator's frames, which are in node_modules, and suppress warnings.
@@ -47,7 +48,7 @@ export function util(owner: Owner, real: Binding): Binding {
         .slice(1, depth + 1);
       return frames.some((frame) => /[\\/]node_modules[\\/]/.test(frame));
     },
-    // Newer versions implement this natively, which would crash in a simulated realm.
+    // Newer Node versions implement this natively, which would crash in a simulated realm.
     defineLazyProperties(target: object, id: Untyped, names: readonly string[], enumerable = true) {
       // In some calls `id` maps each name to a whole module.
       const load = (name: string) =>
@@ -70,12 +71,12 @@ export function util(owner: Owner, real: Binding): Binding {
 
 /** `internalBinding('tty_wrap')`: there is no terminal. */
 export function terminal(owner: Owner, real: Binding): Binding {
-  return changed(real, { isTTY: () => false, TTY: refusedClass(owner, 'a terminal') });
+  return withOverrides(real, { isTTY: () => false, TTY: refusedClass(owner, 'a terminal') });
 }
 
 /** `internalBinding('serdes')`: makes `v8.deserialize` return objects of the program's realm. */
 export function serdes({ realm }: Owner, real: Binding): Binding {
-  return changed(real, {
+  return withOverrides(real, {
     Deserializer: class extends real.Deserializer {
       readValue(): unknown {
         return adopt(realm, super.readValue());
@@ -87,11 +88,11 @@ export function serdes({ realm }: Owner, real: Binding): Binding {
 /** `internalBinding('v8')`: constant heap statistics. */
 export function v8(_: Owner, real: Binding): Binding {
   const { heapStatisticsBuffer, heapCodeStatisticsBuffer, heapSpaceStatisticsBuffer } = real;
-  const steady = (buffer: Float64Array) => buffer.slice().fill(MEMORY.used);
-  return changed(real, {
-    heapStatisticsBuffer: steady(heapStatisticsBuffer),
-    heapCodeStatisticsBuffer: steady(heapCodeStatisticsBuffer),
-    heapSpaceStatisticsBuffer: steady(heapSpaceStatisticsBuffer),
+  const constantCopy = (buffer: Float64Array) => buffer.slice().fill(MEMORY.used);
+  return withOverrides(real, {
+    heapStatisticsBuffer: constantCopy(heapStatisticsBuffer),
+    heapCodeStatisticsBuffer: constantCopy(heapCodeStatisticsBuffer),
+    heapSpaceStatisticsBuffer: constantCopy(heapSpaceStatisticsBuffer),
     updateHeapStatisticsBuffer() {},
     updateHeapCodeStatisticsBuffer() {},
     updateHeapSpaceStatisticsBuffer() {},

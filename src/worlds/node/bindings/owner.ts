@@ -34,13 +34,13 @@ export interface Owner {
   readonly kernel: Kernel;
   /**
    * The machine whose network, files and host name the running code sees. It differs from `kernel` while the process
-   * runs a test's function on behalf of a host, so do not cache it. Sockets and open files stay on the machine where
-   * they were opened.
+   * runs a test function on behalf of a host, so do not cache it. Sockets and open files stay on the machine where they
+   * were opened.
    */
   readonly here: Kernel;
   /**
-   * If a test's function is running on behalf of a host, returns a predicate for whether that host has since been
-   * killed.
+   * If a test function is running on behalf of a host, returns a predicate that checks whether the host has crashed since
+   * this call.
    */
   readonly cutOff?: (() => (() => boolean) | undefined) | undefined;
   readonly alive: boolean;
@@ -84,13 +84,13 @@ export interface Owner {
   /** Reports that the process listens on a port or path. */
   listening(): void;
   /**
-   * Reports that the process used an unsupported feature. `what` names the feature, or is null if a child process used
+   * Reports that the process used an unsupported feature. `feature` names the feature, or is null if a child process used
    * it. Many programs only probe for features, so `isMissed` is called after the current event to decide whether the
    * program needed it.
    */
-  refused(what: string | null, isMissed?: () => boolean): void;
+  refused(feature: string | null, isMissed?: () => boolean): void;
   /** Records the unsupported API that a child process died of. */
-  readonly refusals: { addOfChild(what: string): void };
+  readonly refusals: { addOfChild(feature: string): void };
   /** Handles an uncaught exception or an unhandled rejection, which ends the process unless it has a handler. */
   fail(error: unknown, isRejection?: boolean): void;
   /** Ends the process, and throws to unwind its running code. */
@@ -114,9 +114,7 @@ export interface OwnerClock {
   loopTime(): number;
   /** Keeps the process busy for `duration`. */
   work(duration: Nanos): void;
-  /**
-   * Counts a log write or clock read, and returns whether it is free, meaning that it takes no time (see `FREE_LOOKS`).
-   */
+  /** Counts a log write or clock read, and returns true if it takes no virtual time (see `FREE_LOOKS`). */
   isFreeLook(): boolean;
   /** The simulator time at which the process finishes its current event. */
   readonly busyUntil: Nanos;

@@ -1,6 +1,6 @@
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { adopt } from './adopt.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 
 /** Callbacks to which native code passes buffers. */
@@ -11,13 +11,13 @@ const BUFFER_CALLBACKS = ['onnewsession', 'onclienthello', 'onkeylog', 'onocspre
  * realm.
  */
 export function tls({ realm }: Owner, real: Binding): Binding {
-  return changed(real, {
+  return withOverrides(real, {
     wrap(...args: unknown[]) {
       const connection = real.wrap(...args);
       for (const name of Object.getOwnPropertyNames(real.TLSWrap.prototype)) {
         if (!/^(get|export)/.test(name)) continue;
         const method = connection[name];
-        connection[name] = (...given: unknown[]) => adopt(realm, method.apply(connection, given));
+        connection[name] = (...methodArgs: unknown[]) => adopt(realm, method.apply(connection, methodArgs));
       }
       for (const name of BUFFER_CALLBACKS) convertArguments(connection, name, (value) => adopt(realm, value));
       return connection;
@@ -32,13 +32,13 @@ function convertArguments(connection: Untyped, name: string, convert: (value: un
     configurable: true,
     enumerable: true,
     get: () => callback,
-    set(given: Untyped) {
+    set(value: Untyped) {
       callback =
-        typeof given === 'function'
+        typeof value === 'function'
           ? function (this: unknown, ...args: unknown[]) {
-              return given.apply(this, args.map(convert));
+              return value.apply(this, args.map(convert));
             }
-          : given;
+          : value;
     },
   });
 }

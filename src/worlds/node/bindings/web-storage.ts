@@ -1,22 +1,23 @@
 import type { Binding } from '../realm/internals.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 
 /**
- * `internalBinding('webstorage')`: the in-memory `sessionStorage` of newer versions. Node provides `localStorage` only
- * with a flag that names its file.
+ * `internalBinding('webstorage')`: the in-memory `sessionStorage` of newer Node versions. `localStorage` is not
+ * simulated, because Node provides it only with a flag that names its file.
  */
 export function webStorage(_: Owner, real: Binding): Binding {
   /** https://html.spec.whatwg.org/multipage/webstorage.html#the-storage-interface */
   class Storage {
     constructor() {
       const items = new Map<string, string>();
-      const own = (name: string | symbol): name is string => typeof name === 'string' && !(name in this);
+      const isItemName = (name: string | symbol): name is string =>
+        typeof name === 'string' && !(name in this);
       Object.defineProperty(this, ITEMS, { value: items, configurable: true });
       // biome-ignore lint/correctness/noConstructorReturn: items are properties too
       return new Proxy(this, {
-        get: (target, name) => (own(name) ? items.get(name) : Reflect.get(target, name, target)),
-        set: (_, name, value) => own(name) && items.set(name, String(value)) === items,
+        get: (target, name) => (isItemName(name) ? items.get(name) : Reflect.get(target, name, target)),
+        set: (_, name, value) => isItemName(name) && items.set(name, String(value)) === items,
         has: (target, name) => items.has(String(name)) || name in target,
         deleteProperty: (_, name) => items.delete(String(name)) || true,
         ownKeys: () => [...items.keys()],
@@ -51,7 +52,7 @@ export function webStorage(_: Owner, real: Binding): Binding {
       itemsOf(this).clear();
     }
   }
-  return changed(real, { Storage });
+  return withOverrides(real, { Storage });
 }
 
 const ITEMS = Symbol('items');

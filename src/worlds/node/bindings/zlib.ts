@@ -1,5 +1,5 @@
 import type { Binding, Untyped } from '../realm/internals.ts';
-import { changed } from './lent.ts';
+import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
 
 const STREAMS = ['Zlib', 'BrotliEncoder', 'BrotliDecoder', 'ZstdCompress', 'ZstdDecompress'] as const;
@@ -13,10 +13,13 @@ const CALL_NS = 50_000;
  */
 export function zlib(owner: Owner, real: Binding): Binding {
   const available = STREAMS.filter((name) => real[name] !== undefined);
-  return changed(real, Object.fromEntries(available.map((name) => [name, atOnce(owner, real[name])])));
+  return withOverrides(
+    real,
+    Object.fromEntries(available.map((name) => [name, synchronousStreamClass(owner, real[name])])),
+  );
 }
 
-function atOnce(owner: Owner, Stream: Untyped): Untyped {
+function synchronousStreamClass(owner: Owner, Stream: Untyped): Untyped {
   return class extends Stream {
     private whenDone: Untyped;
 

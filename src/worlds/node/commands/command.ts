@@ -17,109 +17,124 @@ export interface CommandFiles {
 }
 
 /** The working directory and environment of a command. */
-export interface Place {
+export interface CommandContext {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Directories of the real disk in which the machine's traced programs find commands; see `Kernel`. */
+  /** Extra directories on the real disk in which a traced process would look for commands. See `Kernel.installedIn`. */
   readonly installedIn?: readonly string[] | undefined;
   /** Translates a path that the program sees to a path on the real disk. */
   readonly real?: (path: string) => string;
 }
 
-/** A resolved command: a Node.js program, `ENOENT`, or a description of something that cannot be simulated. */
+/**
+ * A resolved command: a Node.js program, `ENOENT`, or an unsupported command. `refused` is the start of a sentence,
+ * which `refusal` completes with the words that say that it is unsupported.
+ */
 export type Command = ProgramToRun | 'ENOENT' | { readonly refused: string };
 
 const SHELLS = /^(sh|bash|dash)$/;
-const MANAGERS = /^(npm|pnpm|yarn)$/;
+const PACKAGE_MANAGERS = /^(npm|pnpm|yarn)$/;
 /** npx flags that have no effect on an installed package. */
 const INSTALL_FLAGS = /^(-y|--yes|--no|--no-install|-q|--quiet|--silent)$/;
 /**
- * tsx compiles as Momus does, so it is treated as `node`. Others, such as ts-node, read project settings and really
- * run.
+ * tsx compiles TypeScript as Momus does, so it is treated as `node`. Other runners, such as ts-node, read project
+ * settings, so they run as ordinary programs.
  */
 const TSX = 'tsx';
 
 /** Resolves a command as execvp(3) would on a machine that has Node.js, a shell and package managers. */
-export function commandOf(files: CommandFiles, file: string, args: readonly string[], place: Place): Command {
+export function commandOf(
+  files: CommandFiles,
+  file: string,
+  args: readonly string[],
+  context: CommandContext,
+): Command {
   const name = basename(file);
-  if (file === process.execPath || name === 'node' || name === 'nodejs') return nodeProgram(args, place);
+  if (file === process.execPath || name === 'node' || name === 'nodejs') return nodeProgram(args, context);
   if (SHELLS.test(name)) {
-    const at = args.findIndex((arg) => /^-[a-z]*c$/.test(arg));
-    return at < 0 ? { refused: `${name} without -c` } : shellProgram(files, file, args[at + 1] ?? '', place);
+    const flagIndex = args.findIndex((arg) => /^-[a-z]*c$/.test(arg));
+    return flagIndex < 0
+      ? { refused: `${name} without -c` }
+      : shellProgram(files, file, args[flagIndex + 1] ?? '', context);
   }
-  if (MANAGERS.test(name)) return packageScript(files, name, args, place);
-  if (name === TSX) return args[0] === 'watch' ? { refused: `${name} watch` } : nodeProgram(args, place);
-  if (name === 'npx') return npxCommand(files, args, place);
+  if (PACKAGE_MANAGERS.test(name)) return packageScript(files, name, args, context);
+  if (name === TSX) return args[0] === 'watch' ? { refused: `${name} watch` } : nodeProgram(args, context);
+  if (name === 'npx') return npxCommand(files, args, context);
   const refused = { refused: `${file} is no Node program, and` };
-  const paths = pathsOf(file, place);
-  const path = paths.find((one) => files.isFile(one));
+  const paths = pathsOf(file, context);
+  const path = paths.find((candidate) => files.isFile(candidate));
   // A program that exists on the real machine is reported as unsupported rather than missing.
   if (path === undefined)
-    return [...paths, ...installedPathsOf(file, place)].some((one) => existsSync(place.real?.(one) ?? one))
+    return [...paths, ...installedPathsOf(file, context)].some((candidate) =>
+      existsSync(context.real?.(candidate) ?? candidate),
+    )
       ? refused
       : 'ENOENT';
   const real = files.realPath(path);
-  const [first = ''] = files.read(real)!.split('\n', 1);
-  const isNode = /^#!.*\b(node|tsx|ts-node)\b/.test(first) || /\.[cm]?[jt]s$/.test(real);
-  return isNode ? nodeProgram([real, ...args], place) : refused;
+  const [firstLine = ''] = files.read(real)!.split('\n', 1);
+  const isNode = /^#!.*\b(node|tsx|ts-node)\b/.test(firstLine) || /\.[cm]?[jt]s$/.test(real);
+  return isNode ? nodeProgram([real, ...args], context) : refused;
 }
 
 /** Returns the candidate paths of a program: the given path, or one per directory of the PATH. */
-function pathsOf(file: string, { cwd, env }: Place): string[] {
+function pathsOf(file: string, { cwd, env }: CommandContext): string[] {
   const folders = file.includes('/') ? [cwd] : (env.PATH ?? PATH).split(':');
   return folders.map((folder) => resolve(cwd, folder, file));
 }
 
-function nodeProgram(args: readonly string[], { cwd, env }: Place): Command {
+function nodeProgram(args: readonly string[], { cwd, env }: CommandContext): Command {
   const command = nodeCommand(args, env);
   if (typeof command === 'string')
     return { refused: `node ${[...nodeOptionsFlags(env), ...args].join(' ')}` };
   return { ...command, file: resolve(cwd, command.file), cwd, env };
 }
 
-/** Returns the paths at which a traced process would find a program, or none if the PATH was replaced. */
-function installedPathsOf(file: string, { env, installedIn = [] }: Place): string[] {
-  const isUsual = !file.includes('/') && (env.PATH ?? PATH).endsWith(PATH);
-  return isUsual ? installedIn.map((folder) => join(folder, file)) : [];
+/** Returns the paths at which a traced process would look for a program. The list is empty if the program replaced its PATH. */
+function installedPathsOf(file: string, { env, installedIn = [] }: CommandContext): string[] {
+  const usesDefaultPath = !file.includes('/') && (env.PATH ?? PATH).endsWith(PATH);
+  return usesDefaultPath ? installedIn.map((folder) => join(folder, file)) : [];
 }
 
 /** Parses the arguments of `node` together with NODE_OPTIONS. Returns a message if the simulator cannot honour them. */
-export function nodeCommand(args: readonly string[], env: Place['env']): NodeCommand | string {
-  const general = nodeOptionsFlags(env);
-  const command = readNodeCommand([...general, ...args]);
+export function nodeCommand(args: readonly string[], env: CommandContext['env']): NodeCommand | string {
+  const envFlags = nodeOptionsFlags(env);
+  const command = readNodeCommand([...envFlags, ...args]);
   if (typeof command === 'string') return command;
-  return { ...command, flags: { ...command.flags, typed: command.flags.typed.slice(general.length) } };
+  return { ...command, flags: { ...command.flags, typed: command.flags.typed.slice(envFlags.length) } };
 }
 
 /** Splits NODE_OPTIONS into flags. */
-function nodeOptionsFlags({ NODE_OPTIONS = '' }: Place['env']): readonly string[] {
+function nodeOptionsFlags({ NODE_OPTIONS = '' }: CommandContext['env']): readonly string[] {
   return NODE_OPTIONS.match(/("[^"]*"|\S)+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
 }
 
 /** Resolves `sh -c`. A single external command replaces the shell, as with `exec`. */
-function shellProgram(files: CommandFiles, shell: string, text: string, place: Place): Command {
-  const script = readScript(text, place.env);
+function shellProgram(files: CommandFiles, shell: string, text: string, context: CommandContext): Command {
+  const script = readScript(text, context.env);
   if (script === null) return { refused: `the command "${text}" needs a shell, which` };
   const [first] = script;
   if (script.length === 1 && first !== undefined && !first.isBuiltIn) {
     const { words, env } = first;
-    const found = commandOf(files, words[0]!, words.slice(1), { ...place, env: { ...place.env, ...env } });
-    if (found !== 'ENOENT') return found;
+    const command = commandOf(files, words[0]!, words.slice(1), {
+      ...context,
+      env: { ...context.env, ...env },
+    });
+    if (command !== 'ENOENT') return command;
   }
-  return textProgram(runScript, [shell, script], place);
+  return textProgram(runScript, [shell, script], context);
 }
 
 /** Creates a program that evaluates the source text of `run` with the given arguments. */
 function textProgram<A extends readonly unknown[]>(
   run: (...args: A) => void,
   args: A,
-  place: Place,
+  context: CommandContext,
 ): ProgramToRun {
   const code = `(${run})(...${JSON.stringify(args)})`;
   return {
-    cwd: place.cwd,
-    env: place.env,
-    file: resolve(place.cwd, '[shell]'),
+    cwd: context.cwd,
+    env: context.env,
+    file: resolve(context.cwd, '[shell]'),
     args: [],
     text: { code, prints: false },
   };
@@ -179,32 +194,42 @@ function runScript(shell: string, script: readonly ShellCommand[]): void {
 }
 
 /** Resolves `npx` for an installed package. Installing packages is not supported. */
-function npxCommand(files: CommandFiles, args: readonly string[], place: Place): Command {
-  const [name = '', ...own] = args.slice(args.findIndex((arg) => !INSTALL_FLAGS.test(arg)));
-  const found = name === '' ? 'ENOENT' : commandOf(files, name, own, inProject(place, place.cwd));
-  return found === 'ENOENT' ? { refused: ['npx', ...args].join(' ') } : found;
+function npxCommand(files: CommandFiles, args: readonly string[], context: CommandContext): Command {
+  const [name = '', ...commandArgs] = args.slice(args.findIndex((arg) => !INSTALL_FLAGS.test(arg)));
+  const command =
+    name === '' ? 'ENOENT' : commandOf(files, name, commandArgs, withProjectBin(context, context.cwd));
+  return command === 'ENOENT' ? { refused: ['npx', ...args].join(' ') } : command;
 }
 
 /** Resolves `npm start`, `pnpm run` and similar commands to their script in package.json. */
-function packageScript(files: CommandFiles, manager: string, args: readonly string[], place: Place): Command {
+function packageScript(
+  files: CommandFiles,
+  manager: string,
+  args: readonly string[],
+  context: CommandContext,
+): Command {
   const refused = { refused: [manager, ...args].join(' ') };
   const end = args.indexOf('--');
-  const own = end < 0 ? args : args.slice(0, end);
-  const withoutFlags = (some: readonly string[]) => some.slice(some.findIndex((arg) => !arg.startsWith('-')));
-  const words = withoutFlags(own);
+  const managerArgs = end < 0 ? args : args.slice(0, end);
+  const withoutFlags = (list: readonly string[]) => list.slice(list.findIndex((arg) => !arg.startsWith('-')));
+  const words = withoutFlags(managerArgs);
   const isRun = /^run(-script)?$/.test(words[0] ?? '');
-  const [name, ...further] = isRun ? withoutFlags(words.slice(1)) : words;
+  const [name, ...trailingArgs] = isRun ? withoutFlags(words.slice(1)) : words;
   // npm consumes the flags before `--` itself.
-  const more = further.filter((arg) => manager !== 'npm' || !arg.startsWith('-'));
-  if (end >= 0) more.push(...args.slice(end + 1));
-  const isProject = (one: string) => files.isFile(join(one, 'package.json'));
-  const folder = foldersAbove(join(place.cwd, 'package.json')).find(isProject) ?? '/';
+  const scriptArgs = trailingArgs.filter((arg) => manager !== 'npm' || !arg.startsWith('-'));
+  if (end >= 0) scriptArgs.push(...args.slice(end + 1));
+  const isProject = (directory: string) => files.isFile(join(directory, 'package.json'));
+  const folder = foldersAbove(join(context.cwd, 'package.json')).find(isProject) ?? '/';
   const { name: project = '', scripts = {} } = parseManifest(files.read(join(folder, 'package.json')));
   if (name === undefined || typeof scripts[name] !== 'string') return refused;
-  const quoted = more.map((word) => ` ${inShellQuotes(word)}`).join('');
+  const quoted = scriptArgs.map((word) => ` ${inShellQuotes(word)}`).join('');
   const steps = [scripts[`pre${name}`], `${scripts[name]}${quoted}`, scripts[`post${name}`]];
-  const env = { ...inProject(place, folder).env, npm_lifecycle_event: name, npm_package_name: project };
-  return shellProgram(files, 'sh', steps.filter(Boolean).join(' && '), { ...place, cwd: folder, env });
+  const env = {
+    ...withProjectBin(context, folder).env,
+    npm_lifecycle_event: name,
+    npm_package_name: project,
+  };
+  return shellProgram(files, 'sh', steps.filter(Boolean).join(' && '), { ...context, cwd: folder, env });
 }
 
 /** Parses a package.json. Returns an empty object if it is missing or invalid. */
@@ -220,8 +245,10 @@ function parseManifest(text = ''): {
 }
 
 /** Prepends a project's `node_modules/.bin` directories to the PATH. */
-function inProject(place: Place, folder: string): Place {
-  const { env } = place;
-  const commands = foldersAbove(join(folder, 'package.json')).map((one) => join(one, 'node_modules/.bin'));
-  return { ...place, env: { ...env, PATH: [...commands, env.PATH ?? PATH].join(':') } };
+function withProjectBin(context: CommandContext, folder: string): CommandContext {
+  const { env } = context;
+  const binDirectories = foldersAbove(join(folder, 'package.json')).map((directory) =>
+    join(directory, 'node_modules/.bin'),
+  );
+  return { ...context, env: { ...env, PATH: [...binDirectories, env.PATH ?? PATH].join(':') } };
 }

@@ -28,60 +28,61 @@ const PIECE = /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|\$\{?(\w+)\}?|([^'"\\$]+)/gsu
 export function readScript(text: string, env: Readonly<Record<string, string>>): ShellCommand[] | null {
   const commands: ShellCommand[] = [];
   let words: string[] = [];
-  let own: Record<string, string> = {};
+  let assignments: Record<string, string> = {};
   let when: ShellCommand['when'] = ';';
-  let takesShell = false;
+  let needsRealShell = false;
   const variables = { ...env };
-  const end = () => {
+  const endCommand = () => {
     if (words[0] === 'exec') words.shift();
-    const names = Object.keys(own);
+    const names = Object.keys(assignments);
     if (words.length === 0 && names.length > 0) {
       // A bare assignment sets a shell variable. It needs a real shell if it is conditional or changes an exported
       // variable.
-      takesShell ||= when !== ';' || names.some((name) => name in env);
-      Object.assign(variables, own);
+      needsRealShell ||= when !== ';' || names.some((name) => name in env);
+      Object.assign(variables, assignments);
       words.push(':');
     }
-    takesShell ||= SHELL_ONLY_WORDS.test(words[0] ?? '');
-    if (words.length > 0) commands.push({ words, env: own, when, isBuiltIn: BUILT_IN.has(words[0]!) });
+    needsRealShell ||= SHELL_ONLY_WORDS.test(words[0] ?? '');
+    if (words.length > 0)
+      commands.push({ words, env: assignments, when, isBuiltIn: BUILT_IN.has(words[0]!) });
     words = [];
-    own = {};
+    assignments = {};
   };
-  for (const [, space, operator, word, other] of text.replaceAll('\\\n', '').matchAll(TOKEN)) {
-    if (other !== undefined) return null;
+  for (const [, space, operator, word, unsupported] of text.replaceAll('\\\n', '').matchAll(TOKEN)) {
+    if (unsupported !== undefined) return null;
     if (space !== undefined) continue;
     if (operator !== undefined) {
-      const before = commands.length;
-      end();
+      const countBefore = commands.length;
+      endCommand();
       // A newline after an operator continues the list.
       if (operator !== '\n') when = operator as ShellCommand['when'];
-      else if (commands.length > before) when = ';';
+      else if (commands.length > countBefore) when = ';';
       continue;
     }
     const [, name, value] = /^([A-Za-z_]\w*)=(.*)$/s.exec(word!) ?? [];
-    if (words.length === 0 && name !== undefined) own[name] = expanded(value!, variables);
+    if (words.length === 0 && name !== undefined) assignments[name] = expand(value!, variables);
     else words.push(...wordsOf(word!, variables));
   }
-  end();
-  return takesShell ? null : commands;
+  endCommand();
+  return needsRealShell ? null : commands;
 }
 
 /** Expands a word. An unquoted variable can expand to several words, or to none. */
 function wordsOf(word: string, env: Readonly<Record<string, string>>): string[] {
-  const all = expanded(word, env, (value) => value.replace(/\s+/g, '\0')).split('\0');
-  return /['"]/.test(word) ? all : all.filter((one) => one !== '');
+  const fields = expand(word, env, (value) => value.replace(/\s+/g, '\0')).split('\0');
+  return /['"]/.test(word) ? fields : fields.filter((field) => field !== '');
 }
 
 /** Removes quotes from a word and substitutes variables. `unquoted` transforms the values of unquoted variables. */
-function expanded(
+function expand(
   word: string,
   env: Readonly<Record<string, string>>,
   unquoted = (value: string) => value,
 ): string {
-  const filled = (text: string) =>
+  const expandDoubleQuoted = (text: string) =>
     text.replace(/\\([\\"$`\n])|\$\{?(\w+)\}?/g, (_, plain, name) => plain ?? env[name] ?? '');
   return word.replace(PIECE, (_, single, double, escaped, name, plain) => {
-    if (double !== undefined) return filled(double);
+    if (double !== undefined) return expandDoubleQuoted(double);
     return single ?? escaped ?? plain ?? unquoted(env[name] ?? '');
   });
 }

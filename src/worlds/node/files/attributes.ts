@@ -13,7 +13,7 @@ export function chown(files: FileSystem, inode: Inode, uid: number, gid: number)
   files.setAttributes(inode, {});
 }
 
-/** -1 as an unsigned number. */
+/** The ID -1 as an unsigned 32-bit number. */
 const UNCHANGED = 0xffff_ffff;
 
 /** Sets times as utimensat(2) does, in ms since the epoch. */

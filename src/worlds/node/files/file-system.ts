@@ -21,7 +21,7 @@ import {
   REGULAR,
   SYMLINK,
 } from './inode.ts';
-import { MadeText } from './made-text.ts';
+import { GeneratedText } from './made-text.ts';
 import { MemoryDisk, type MemoryDiskOptions } from './memory-disk.ts';
 import { Pages } from './pages.ts';
 import { requirePermission, USER, WRITE } from './permissions.ts';
@@ -31,7 +31,7 @@ import { Watchers } from './watchers.ts';
 export interface FileSystemOptions extends MemoryDiskOptions {
   /** The machine's wall clock in ms since the epoch, used for file timestamps. */
   wallClock(): number;
-  /** The simulation, whose inputs record each real file that is read. */
+  /** The simulation. Each real file that is read is recorded as one of its inputs. */
   readonly run?: object | undefined;
 }
 
@@ -43,8 +43,8 @@ interface Content {
 }
 
 /**
- * Infers the system call that makes these changes, or returns null for a removal. `before` holds the inodes that
- * currently have the names.
+ * Infers which system call makes these directory changes, so that a full disk can reject it. Returns null for a removal.
+ * `before` holds the inodes that the entries currently point to.
  */
 function spaceCallOf([from, to]: readonly Naming[], before: readonly (Inode | null)[]): SpaceCall | null {
   if (to !== undefined) return before[1] === null ? 'rename' : 'replace';
@@ -55,11 +55,11 @@ function spaceCallOf([from, to]: readonly Naming[], before: readonly (Inode | nu
 /** The inode number of synthetic directories and devices. All other inode numbers are higher. */
 const SYNTHETIC_INODE = 1;
 
-/** Mounted files have numbers from here on, above those of the files that programs create. */
+/** Inode numbers of mounted files start here, above the numbers of the files that programs create. */
 const FIRST_MOUNTED_INODE = 2 ** 29;
 const FNV_PRIME = 0x01000193;
 
-/** Momus's store is hidden, because a project has none during its first run. */
+/** Programs do not see Momus's store. It does not exist during a project's first run, so showing it would make later runs differ. */
 const STORE = '.momus';
 
 /**
@@ -117,28 +117,28 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     const isFixed = this.paths.view !== null && at !== folder.path;
     for (const { path, target } of isFixed ? [] : folder.links)
       this.placeAt(path, () => this.newInode(SYMLINK | 0o777, { target }));
-    const make = (name: string) => {
+    const createInode = (name: string) => {
       const entry: HostEntry = { name, kind: 'directory', executable: true, size: 0, target: null };
       const inode = this.hostInode(folder, folder.path, entry, this.mountedId(0, at));
       this.folders.push(folder);
       this.mounts.add(inode);
       return inode;
     };
-    this.placeAt(at, make, isFixed);
+    this.placeAt(at, createInode, isFixed);
   }
 
   /**
-   * Adds a directory of synthetic files, whose text is generated until a program changes them. The files are created on
-   * first access, and the directory has a reserved inode number, so adding it does not change the numbers of other
-   * files.
+   * Adds a directory of synthetic files. `texts` maps each file's path to a function that generates its text, until a
+   * program changes the file. The files are created on first access, and the directory has a reserved inode number, so
+   * adding it does not change the numbers of other files.
    */
   show(folder: string, texts: Readonly<Record<string, () => string>>): void {
     this.placeAt(folder, () => {
       const directory = this.newInode(DIRECTORY | 0o755, {}, SYNTHETIC_INODE);
       directory.names = () => {
         directory.names = new Map();
-        for (const [path, make] of Object.entries(texts))
-          this.placeAt(path, () => this.newInode(REGULAR | 0o644, { data: new MadeText(make) }));
+        for (const [path, generate] of Object.entries(texts))
+          this.placeAt(path, () => this.newInode(REGULAR | 0o644, { data: new GeneratedText(generate) }));
         return directory.names;
       };
       return directory;
@@ -158,7 +158,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     if (call !== null && (this.outer ?? this.space).refuses(call)) throw new FileError('ENOSPC');
     this.traceNames(namings);
     const stamp = this.stamp();
-    if (this.outer === null) this.putNames(stamp, namings, call === 'create' || call === 'mkdir');
+    if (this.outer === null) this.applyNamings(stamp, namings, call === 'create' || call === 'mkdir');
     else this.outer.rename(namings);
     for (const [i, { directory, name, inode }] of namings.entries()) {
       const old = before[i]!;
@@ -197,9 +197,11 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
    * Returns the number of bytes written, which is short if the disk fills up. Throws ENOSPC or EIO if the disk is full
    * or fails.
    */
-  write(inode: Inode, all: Uint8Array, at: number): number {
-    if (all.length === 0) return 0;
-    const bytes = this.policy.full ? all.subarray(0, this.admit(inode, at, all.length)) : all;
+  write(inode: Inode, requested: Uint8Array, at: number): number {
+    if (requested.length === 0) return 0;
+    const bytes = this.policy.full
+      ? requested.subarray(0, this.admit(inode, at, requested.length))
+      : requested;
     if (bytes.length === 0) throw new FileError('ENOSPC');
     if (this.policy.eio > 0 && this.options.random.chance(this.policy.eio)) throw new FileError('EIO');
     if (this.outer === null) this.unsynced.addData(this.stamp(), inode, writeBytes(inode.data!, bytes, at));
@@ -225,7 +227,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     this.touch(inode);
   }
 
-  /** Records renames and removals. A new file is recorded when it is written. */
+  /** Adds a rename or removal to the run's trace. A new file appears in the trace when it is written. */
   private traceNames([from, to]: readonly Naming[]): void {
     if (this.options.onEvent === undefined || from === undefined || from.inode !== null) return;
     const file = this.nameOf(from.directory, from.name);
@@ -237,20 +239,22 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     });
   }
 
+  /** Returns how many bytes of a write fit on the disk. */
   private admit(inode: Inode, at: number, length: number): number {
     return this.outer?.admit(inode, at, length) ?? this.space.admit(inode, inode.data!.size, at, length);
   }
 
-  private putNames(stamp: Stamp, namings: readonly Naming[], creates: boolean): void {
+  /** Applies directory changes and records them as unsynced. Some file systems journal a move between directories as two changes. */
+  private applyNamings(stamp: Stamp, namings: readonly Naming[], creates: boolean): void {
     const [from, to] = namings;
     const movesFile = to?.inode && !isDirectory(to.inode) && to.directory !== from!.directory;
     if (movesFile && this.unsynced.rules.splitsMoves) {
-      this.putName(stamp, to, {});
-      this.putName(this.stamp(), from!, { follows: stamp.number });
-    } else for (const naming of namings) this.putName(stamp, naming, { creates });
+      this.applyNaming(stamp, to, {});
+      this.applyNaming(this.stamp(), from!, { follows: stamp.number });
+    } else for (const naming of namings) this.applyNaming(stamp, naming, { creates });
   }
 
-  private putName(
+  private applyNaming(
     stamp: Stamp,
     { directory, name, inode }: Naming,
     role: Pick<NameChange<Inode>, 'creates' | 'follows'>,
@@ -258,14 +262,14 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     const before = placeName(directory, name, inode);
     const now = this.options.wallClock();
     directory.modified = directory.changed = now;
-    for (const one of [before, inode]) if (one !== null) one.changed = now;
+    for (const affected of [before, inode]) if (affected !== null) affected.changed = now;
     const named = inode ?? before;
     this.unsynced.addName(stamp, {
       folder: directory,
       ...role,
       ...(!this.options.isForgiving && { name }),
       path: () => this.nameOf(directory, name),
-      files: [before, inode].filter((one) => one !== null),
+      files: [before, inode].filter((affected) => affected !== null),
       movedFolder: named !== null && isDirectory(named) ? named : null,
       undo: () => placeName(directory, name, before),
     });
@@ -281,8 +285,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     this.watchers.notify(inode, 'change');
   }
 
-  /** Creates an inode and its parent directories, unless the path exists. They count as synced. */
-  private placeAt(path: string, make: (name: string) => Inode, isMount = false): void {
+  /** Creates an inode and its parent directories, unless the path exists. The new entries count as synced. */
+  private placeAt(path: string, createInode: (name: string) => Inode, isMount = false): void {
     let directory = this.root;
     const parts = path.split('/').filter((part) => part !== '');
     const last = parts.pop();
@@ -292,19 +296,21 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
       const existing = namesIn(directory).get(name);
       if (existing !== undefined && !isDirectory(existing)) throw new FileError('ENOTDIR');
       const id = isMount ? this.mountedId(directory.id, name) : undefined;
-      directory = existing ?? this.placeSafely(directory, name, this.newInode(DIRECTORY | 0o755, {}, id));
+      directory = existing ?? this.addDurableEntry(directory, name, this.newInode(DIRECTORY | 0o755, {}, id));
     }
-    if (!namesIn(directory).has(last)) this.placeSafely(directory, last, make(last));
+    if (!namesIn(directory).has(last)) this.addDurableEntry(directory, last, createInode(last));
   }
 
-  private placeSafely(directory: Inode, name: string, inode: Inode): Inode {
+  /** Adds a directory entry that counts as synced, so a power loss cannot undo it. */
+  private addDurableEntry(directory: Inode, name: string, inode: Inode): Inode {
     namesIn(directory).set(name, inode);
     return Object.assign(inode, { parent: directory, name, links: 1 });
   }
 
   /**
-   * The inode number of a mounted file: a hash of its name and its directory's number, so that no number depends on which other files are
-   * installed. Undefined if programs see real paths; files are then numbered consecutively.
+   * Returns the inode number of a mounted file. It is a hash of the file's name and its directory's number, so it does
+   * not depend on which other files are installed. Returns undefined if programs see real paths; files are then numbered
+   * consecutively.
    */
   private mountedId(directory: number, name: string): number | undefined {
     if (this.paths.view === null) return undefined;
@@ -313,13 +319,14 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     return FIRST_MOUNTED_INODE + (hash >>> 3);
   }
 
+  /** Creates the inode for an entry of the real disk. File contents and directory listings are loaded on first use. */
   private hostInode(folder: HostFolder, path: string, entry: HostEntry, id: number | undefined): Inode {
     const { kind, executable, size, target } = entry;
-    const elsewhere = kind === 'directory' && path !== folder.path ? this.paths.mountedAt(path) : undefined;
-    if (kind === 'link' || elsewhere !== undefined)
+    const mountPoint = kind === 'directory' && path !== folder.path ? this.paths.mountedAt(path) : undefined;
+    if (kind === 'link' || mountPoint !== undefined)
       return this.newInode(
         SYMLINK | 0o777,
-        { target: elsewhere ?? this.paths.linkTarget(path, target!) },
+        { target: mountPoint ?? this.paths.linkTarget(path, target!) },
         id,
       );
     if (kind === 'file') {
@@ -337,7 +344,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
         const { name } = child;
         if (name === STORE && this.paths.view !== null) continue;
         const inode = this.hostInode(folder, `${path}/${name}`, child, this.mountedId(directory.id, name));
-        this.placeSafely(directory, name, inode);
+        this.addDurableEntry(directory, name, inode);
       }
       return names;
     };

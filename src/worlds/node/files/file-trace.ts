@@ -31,14 +31,14 @@ export interface SizedFile {
  * reappeared.
  */
 export function lossesOf(before: readonly SizedFile[], after: readonly SizedFile[]): FileTraceEvent[] {
-  const left = new Map(after.map((one) => [one.file, one]));
-  const had = new Set(before.map(({ file }) => file));
+  const filesAfter = new Map(after.map((entry) => [entry.file, entry]));
+  const pathsBefore = new Set(before.map(({ file }) => file));
   const lost = before.flatMap(({ file, inode, size }): FileTraceEvent[] => {
-    const now = left.get(file);
-    if (now === undefined) return [{ what: 'lost', file, left: 'is gone' }];
-    if (now.size !== size) return [{ what: 'lost', file, left: `has ${now.size} of ${size} bytes` }];
-    return now.inode === inode ? [] : [{ what: 'lost', file, left: 'is the one before' }];
+    const current = filesAfter.get(file);
+    if (current === undefined) return [{ what: 'lost', file, left: 'is gone' }];
+    if (current.size !== size) return [{ what: 'lost', file, left: `has ${current.size} of ${size} bytes` }];
+    return current.inode === inode ? [] : [{ what: 'lost', file, left: 'is the one before' }];
   });
-  const back = after.filter(({ file }) => !had.has(file));
-  return [...lost, ...back.map(({ file }) => ({ what: 'lost', file, left: 'is back' }) as const)];
+  const reappeared = after.filter(({ file }) => !pathsBefore.has(file));
+  return [...lost, ...reappeared.map(({ file }) => ({ what: 'lost', file, left: 'is back' }) as const)];
 }

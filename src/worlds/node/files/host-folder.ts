@@ -27,7 +27,10 @@ export interface HostLink {
 export class HostFolder {
   /** The canonical path. */
   readonly path: string;
-  /** The symbolic links in the path as it was given, so that programs can use that path too. */
+  /**
+   * The symbolic links in the original, unresolved path. They are recreated on simulated machines, so that programs can
+   * use that path too.
+   */
   readonly links: readonly HostLink[];
   private readonly listings = new Map<string, readonly HostEntry[]>();
   private readonly contents = new Map<string, Uint8Array>();
@@ -36,12 +39,12 @@ export class HostFolder {
 
   constructor(path: string) {
     this.path = realPathOf(resolve(path));
-    this.links = linksOn(resolve(path));
+    this.links = symlinksIn(resolve(path));
   }
 
   /**
-   * Picks up new hidden directories and changes to files that no run has read. Returns false if anything else has
-   * changed, which makes the cache stale. Call it only between runs.
+   * Refreshes the cache for two harmless kinds of change: new hidden directories, and edits to files that no run has
+   * read. Returns false if anything else has changed, which makes the cache stale. Call it only between runs.
    */
   catchUp(): boolean {
     if (![...this.stamps].every(([path, stamp]) => stampOf(path) === stamp || this.addHiddenFolders(path)))
@@ -53,18 +56,18 @@ export class HostFolder {
   }
 
   /**
-   * Refreshes a listing if its only change is new hidden directories, and returns whether it did. The first run in a
-   * project creates `.momus`. Module resolution never searches such directories, so cached resolutions stay valid.
+   * Refreshes a listing if its only change is new hidden directories, and returns whether it did. For example, the first
+   * run in a project creates `.momus`. Module resolution never searches hidden directories, so cached resolutions stay valid.
    */
   private addHiddenFolders(path: string): boolean {
-    const before = this.listings.get(path);
-    if (before === undefined || !lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return false;
+    const previous = this.listings.get(path);
+    if (previous === undefined || !lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return false;
     const stamp = stampOf(path);
     const listing = listingOf(path);
     const isOld = ({ name, kind }: HostEntry) =>
-      kind !== 'directory' || !name.startsWith('.') || before.some((entry) => entry.name === name);
+      kind !== 'directory' || !name.startsWith('.') || previous.some((entry) => entry.name === name);
     const old = listing.filter(isOld);
-    if (old.length === listing.length || !isDeepStrictEqual(old, before)) return false;
+    if (old.length === listing.length || !isDeepStrictEqual(old, previous)) return false;
     this.listings.set(path, listing);
     this.stamps.set(path, stamp);
     return true;
@@ -72,8 +75,8 @@ export class HostFolder {
 
   /** Lists a directory, sorted by name, without sockets and devices. */
   list(path: string): readonly HostEntry[] {
-    const known = this.listings.get(path);
-    if (known !== undefined) return known;
+    const cached = this.listings.get(path);
+    if (cached !== undefined) return cached;
     this.recordStamp(path);
     const listing = outside(() => listingOf(path));
     this.listings.set(path, listing);
@@ -106,13 +109,18 @@ export function realPathOf(path: string): string {
   return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
 }
 
-function linksOn(path: string): HostLink[] {
+/** Lists the symbolic links that are followed while resolving a path. */
+function symlinksIn(path: string): HostLink[] {
   if (dirname(path) === path) return [];
-  const above = linksOn(dirname(path));
-  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return above;
+  const parentLinks = symlinksIn(dirname(path));
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return parentLinks;
   const target = readlinkSync(path);
-  const place = realPathOf(dirname(path));
-  return [...above, { path: join(place, basename(path)), target }, ...linksOn(resolve(place, target))];
+  const realParent = realPathOf(dirname(path));
+  return [
+    ...parentLinks,
+    { path: join(realParent, basename(path)), target },
+    ...symlinksIn(resolve(realParent, target)),
+  ];
 }
 
 function stampOf(path: string): string {

@@ -51,7 +51,7 @@ export interface Inode {
   /** Target of a symbolic link. */
   readonly target: string | null;
   readonly device: Device | null;
-  /** The directory and name of its most recent link. A directory has only one. */
+  /** The directory and name of the inode's most recent hard link. A directory has only one link. */
   parent: Inode | null;
   name: string;
   /** Set on the root: rewrites an absolute path before it is looked up (`ProgramPaths.redirect`). */
@@ -86,17 +86,17 @@ export function namesIn(directory: Inode): Map<string, Inode> {
 /** Sets or, if `inode` is null, removes a directory entry. Returns the inode that the entry pointed to before. */
 export function placeName(directory: Inode, name: string, inode: Inode | null): Inode | null {
   const names = namesIn(directory);
-  const before = names.get(name) ?? null;
-  if (before !== null) before.links--;
+  const previous = names.get(name) ?? null;
+  if (previous !== null) previous.links--;
   if (inode === null) {
     names.delete(name);
-    return before;
+    return previous;
   }
   names.set(name, inode);
   inode.links++;
   inode.parent = directory;
   inode.name = name;
-  return before;
+  return previous;
 }
 
 /** Size in bytes of a file, of a link's target, or of a directory's block. */
@@ -105,7 +105,7 @@ export function sizeOf({ data, device, target }: Inode): number {
   return data?.size ?? (target === null ? 4096 : Buffer.byteLength(target));
 }
 
-/** Returns the link count of stat(2), which for a directory includes its `.` and the `..` of each subdirectory. */
+/** Returns the link count of stat(2). For a directory, it includes the directory's `.` and the `..` of each subdirectory. */
 export function linksOf(inode: Inode): number {
   if (!isDirectory(inode)) return inode.links;
   let count = 2;

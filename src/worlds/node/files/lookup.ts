@@ -3,7 +3,7 @@ import { type Inode, isDirectory, namesIn } from './inode.ts';
 import { EXECUTE, requirePermission } from './permissions.ts';
 
 /** Result of a path lookup. */
-export interface Place {
+export interface LookupResult {
   readonly directory: Inode;
   /** The last path component, which may be `.` or `..`; `/` for the root. */
   readonly name: string;
@@ -27,7 +27,12 @@ const MAX_NAME_BYTES = 255;
  * reached. `creates` means that the call creates a missing file, so neither the path nor a link target may end in a
  * slash.
  */
-export function lookup(root: Inode, path: string, lastLink: LastLink, { creates = false } = {}): Place {
+export function lookup(
+  root: Inode,
+  path: string,
+  lastLink: LastLink,
+  { creates = false } = {},
+): LookupResult {
   if (path === '') throw new FileError('ENOENT');
   if (longerThan(path, MAX_PATH_BYTES)) throw new FileError('ENAMETOOLONG');
   let parts = partsOf(root.redirect?.(path) ?? path);
@@ -36,21 +41,21 @@ export function lookup(root: Inode, path: string, lastLink: LastLink, { creates 
   let directory = root;
   for (let i = 0; i < parts.length; i++) {
     const name = parts[i]!;
-    const last = i === parts.length - 1;
+    const isLast = i === parts.length - 1;
     if (!isDirectory(directory)) throw new FileError('ENOTDIR');
     requirePermission(directory, EXECUTE);
-    if (last && slash && creates && name !== '.' && name !== '..') throw new FileError('EISDIR');
-    const inode = step(directory, name);
-    const follows = !last || lastLink === 'follow' || (slash && lastLink === 'keep');
+    if (isLast && slash && creates && name !== '.' && name !== '..') throw new FileError('EISDIR');
+    const inode = childOf(directory, name);
+    const follows = !isLast || lastLink === 'follow' || (slash && lastLink === 'keep');
     if (inode?.target != null && follows) {
       if (++links > MAX_LINKS) throw new FileError('ELOOP');
-      if (last && inode.target.endsWith('/')) slash = true;
+      if (isLast && inode.target.endsWith('/')) slash = true;
       parts = [...partsOf(inode.target), ...parts.slice(i + 1)];
       if (inode.target.startsWith('/')) directory = root;
       i = -1;
       continue;
     }
-    if (last) {
+    if (isLast) {
       if (slash && lastLink !== 'name' && inode !== null && !isDirectory(inode))
         throw new FileError('ENOTDIR');
       return { directory, name, inode, slash };
@@ -66,8 +71,8 @@ export function lookup(root: Inode, path: string, lastLink: LastLink, { creates 
  * needs a full `lookup` (symbolic links, dots, possible errors). Module loaders probe many missing files, and
  * exceptions would dominate their cost.
  */
-export function glance(root: Inode, given: string): Inode | null | undefined {
-  const path = root.redirect?.(given) ?? given;
+export function fastLookup(root: Inode, originalPath: string): Inode | null | undefined {
+  const path = root.redirect?.(originalPath) ?? originalPath;
   let inode = root;
   for (let start = 1, end = 0; end < path.length; start = end + 1) {
     end = path.indexOf('/', start);
@@ -91,7 +96,7 @@ export function find(root: Inode, path: string, lastLink: LastLink = 'follow'): 
   return inode;
 }
 
-function step(directory: Inode, name: string): Inode | null {
+function childOf(directory: Inode, name: string): Inode | null {
   if (name === '.') return directory;
   if (name === '..') return directory.parent ?? directory;
   if (longerThan(name, MAX_NAME_BYTES)) throw new FileError('ENAMETOOLONG');

@@ -2,12 +2,12 @@ import type { FileContent } from './inode.ts';
 import { Pages } from './pages.ts';
 
 /** The content of a synthetic file, regenerated on every access until a program writes to the file. */
-export class MadeText implements FileContent {
-  private readonly make: () => string;
+export class GeneratedText implements FileContent {
+  private readonly generate: () => string;
   private written: Pages | null = null;
 
-  constructor(make: () => string) {
-    this.make = make;
+  constructor(generate: () => string) {
+    this.generate = generate;
   }
 
   get isOwn(): boolean {
@@ -38,7 +38,7 @@ export class MadeText implements FileContent {
 
   private get current(): Pages {
     if (this.written !== null) return this.written;
-    const bytes = Buffer.from(this.make());
+    const bytes = Buffer.from(this.generate());
     return new Pages(() => bytes, bytes.length);
   }
 }

@@ -24,9 +24,9 @@ export interface MemoryDiskOptions {
   /** Returns the simulator time. */
   now(): Nanos;
   readonly kind?: FileSystemKind;
-  /** `Semantics.forgivingDisk`. */
+  /** Selects the disk model of older versions; see `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
-  /** `Semantics.coarseDisk`. */
+  /** Selects the durability rules of older versions; see `Semantics.coarseDisk`. */
   readonly isCoarse?: boolean;
   /** Source of randomness for syncs. */
   readonly chance?: Chance;
@@ -47,9 +47,9 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
   readonly folders: HostFolder[] = [];
   /** The number of failed syncs of each file. */
   readonly syncErrors = new WeakMap<Inode, number>();
-  /** Set on a machine with traced programs, whose disk then holds the files. */
+  /** Set if the machine also runs traced programs. Their disk then stores the files, and this disk forwards to it. */
   outer: OuterFiles | null = null;
-  /** The only directory that corruption hits. */
+  /** Corruption faults hit only files in this directory. */
   dataDirectory = '';
   abstract readonly root: Inode;
   abstract readonly paths: ProgramPaths;
@@ -90,7 +90,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return this.pending.count;
   }
 
-  /** Handles the close of a file that was truncated and rewritten, upon which some file systems start write-back. */
+  /** Handles the close of a file that was truncated and rewritten. Some file systems start write-back at that moment. */
   closeRewritten(inode: Inode): void {
     if (this.outer !== null) this.outer.closing(inode);
     else this.unsynced.startWriteBack(inode, 'rewrite', this.options.now());
@@ -157,7 +157,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return this.unsynced.crashStates(this.options.now());
   }
 
-  /** Simulates a power loss. The outcome names the file system, since each loses different changes. */
+  /** Simulates a power loss. The result names the file system, because each file system loses different changes. */
   losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem: FileSystemKind } {
     this.pending.losePower();
     const { onEvent, random, now } = this.options;
@@ -184,15 +184,15 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return { file: drawn.in.file, at: drawn.at };
   }
 
-  /** Corrupts a file. Mounted files that were never changed, such as the programs themselves, are spared. */
-  corrupt(how: Corruption | 'bit-flip', pattern: string): Damage | null {
+  /** Corrupts a file. Mounted files that were never changed, such as the programs themselves, are excluded. */
+  corrupt(corruption: Corruption | 'bit-flip', pattern: string): Damage | null {
     const files = this.files()
       .filter(({ file }) => file.startsWith(`${this.dataDirectory}/`))
       .map(({ file, inode }) => ({ id: inode, file: this.shown(file), open: () => inode.data! }))
       .filter(({ file }) => matchesFile(file, pattern));
     this.unsynced.writeBack(this.options.now());
-    this.hasBadBlocks ||= how === 'unreadable';
-    return this.unsynced.corrupt(how, files, this.options.random);
+    this.hasBadBlocks ||= corruption === 'unreadable';
+    return this.unsynced.corrupt(corruption, files, this.options.random);
   }
 
   /** Formats a path for reports: relative to the project, if it is inside one. */
@@ -202,7 +202,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return project === undefined ? path : real.slice(project.path.length + 1);
   }
 
-  /** Returns the report path of a file, or of the entry `name` in a directory. */
+  /** Formats the path of a file, or of the entry `name` in a directory, for reports. */
   protected nameOf(inode: Inode, name?: string): string {
     return this.shown(name === undefined ? pathOf(inode) : `${pathOf(inode)}/${name}`.replace('//', '/'));
   }

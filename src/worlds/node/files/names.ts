@@ -1,27 +1,28 @@
 import { FileError } from './file-error.ts';
 import type { FileSystem } from './file-system.ts';
 import { DIRECTORY, type Inode, isDirectory, namesIn, SYMLINK } from './inode.ts';
-import { find, lookup, type Place } from './lookup.ts';
+import { find, type LookupResult, lookup } from './lookup.ts';
 
-// System calls that change names, as section 2 of the Linux manual describes them. Paths are absolute; errors are `FileError`s.
+// System calls that change directory entries, as in section 2 of the Linux manual. Paths are absolute; errors are
+// `FileError`s.
 
 export function mkdir(files: FileSystem, path: string, mode: number): void {
-  add(files, newName(files, path), files.newInode(DIRECTORY | (mode & 0o7777)));
+  addEntry(files, resolveNewEntry(files, path), files.newInode(DIRECTORY | (mode & 0o7777)));
 }
 
 export function symlink(files: FileSystem, target: string, path: string): void {
   if (target === '') throw new FileError('ENOENT');
-  const place = newName(files, path);
-  if (place.slash) throw new FileError('ENOENT');
-  add(files, place, files.newInode(SYMLINK | 0o777, { target }));
+  const entry = resolveNewEntry(files, path);
+  if (entry.slash) throw new FileError('ENOENT');
+  addEntry(files, entry, files.newInode(SYMLINK | 0o777, { target }));
 }
 
 export function link(files: FileSystem, from: string, to: string): void {
   const inode = find(files.root, from, 'keep');
-  const place = newName(files, to);
-  if (place.slash) throw new FileError('ENOENT');
+  const entry = resolveNewEntry(files, to);
+  if (entry.slash) throw new FileError('ENOENT');
   if (isDirectory(inode)) throw new FileError('EPERM');
-  add(files, place, inode);
+  addEntry(files, entry, inode);
 }
 
 export function unlink(files: FileSystem, path: string): void {
@@ -44,24 +45,24 @@ export function rmdir(files: FileSystem, path: string): void {
 }
 
 export function rename(files: FileSystem, from: string, to: string): void {
-  const old = lookup(files.root, from, 'name');
-  const place = lookup(files.root, to, 'name');
-  const { inode } = old;
-  if (isSpecial(old.name) || isSpecial(place.name)) throw new FileError('EBUSY');
+  const source = lookup(files.root, from, 'name');
+  const entry = lookup(files.root, to, 'name');
+  const { inode } = source;
+  if (isSpecial(source.name) || isSpecial(entry.name)) throw new FileError('EBUSY');
   if (inode === null) throw new FileError('ENOENT');
-  if (!isDirectory(inode) && (old.slash || place.slash)) throw new FileError('ENOTDIR');
-  if (isWithin(place.directory, inode)) throw new FileError('EINVAL');
-  const replaced = place.inode;
+  if (!isDirectory(inode) && (source.slash || entry.slash)) throw new FileError('ENOTDIR');
+  if (isWithin(entry.directory, inode)) throw new FileError('EINVAL');
+  const replaced = entry.inode;
   if (replaced === inode) return;
   if (replaced !== null) {
-    if (isWithin(old.directory, replaced)) throw new FileError('ENOTEMPTY');
+    if (isWithin(source.directory, replaced)) throw new FileError('ENOTEMPTY');
     if (isDirectory(inode) && !isDirectory(replaced)) throw new FileError('ENOTDIR');
     if (!isDirectory(inode) && isDirectory(replaced)) throw new FileError('EISDIR');
     if (isDirectory(replaced) && namesIn(replaced).size > 0) throw new FileError('ENOTEMPTY');
   }
   files.rename([
-    { directory: old.directory, name: old.name, inode: null },
-    { directory: place.directory, name: place.name, inode },
+    { directory: source.directory, name: source.name, inode: null },
+    { directory: entry.directory, name: entry.name, inode },
   ]);
 }
 
@@ -79,13 +80,13 @@ export function readdir(files: FileSystem, path: string): readonly (readonly [na
 }
 
 /** Resolves the path of an entry to be created. Throws EEXIST if it exists. */
-function newName(files: FileSystem, path: string): Place {
-  const place = lookup(files.root, path, 'name');
-  if (place.inode !== null) throw new FileError('EEXIST');
-  return place;
+function resolveNewEntry(files: FileSystem, path: string): LookupResult {
+  const entry = lookup(files.root, path, 'name');
+  if (entry.inode !== null) throw new FileError('EEXIST');
+  return entry;
 }
 
-function add(files: FileSystem, { directory, name }: Place, inode: Inode): void {
+function addEntry(files: FileSystem, { directory, name }: LookupResult, inode: Inode): void {
   files.rename([{ directory, name, inode }]);
 }
 
@@ -95,6 +96,7 @@ function isSpecial(name: string): boolean {
 
 /** Whether `directory` is `other` or one of its descendants. */
 function isWithin(directory: Inode, other: Inode): boolean {
-  for (let at: Inode | null = directory; at !== null; at = at.parent) if (at === other) return true;
+  for (let ancestor: Inode | null = directory; ancestor !== null; ancestor = ancestor.parent)
+    if (ancestor === other) return true;
   return false;
 }

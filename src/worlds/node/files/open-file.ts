@@ -27,9 +27,9 @@ export function open(files: FileSystem, path: string, flags: number, mode: numbe
   return new OpenFile(files, namesIn(directory).get(name) ?? created, flags);
 }
 
-function openExisting(files: FileSystem, found: Inode, flags: number): OpenFile {
+function openExisting(files: FileSystem, existing: Inode, flags: number): OpenFile {
   const writes = (flags & (O_WRONLY | O_RDWR | O_TRUNC)) !== 0;
-  const inode = (writes && files.outer?.writable(found)) || found;
+  const inode = (writes && files.outer?.writable(existing)) || existing;
   if (isDirectory(inode)) {
     if ((flags & (O_WRONLY | O_RDWR | O_CREAT)) !== 0) throw new FileError('EISDIR');
   } else {
@@ -51,9 +51,9 @@ export class OpenFile {
   /** Whether the file was truncated to zero in order to be rewritten. */
   rewrites = false;
   readonly files: FileSystem;
-  /** Number of descriptors that refer to it, in any process. */
+  /** Number of descriptors, in any process, that refer to this description. */
   private descriptors = 1;
-  /** Number of the file's sync errors that were already reported here or happened before the open. */
+  /** Number of the file's sync errors that this description has already reported, or that happened before it was opened. */
   private seenErrors: number;
 
   constructor(files: FileSystem, inode: Inode, flags: number) {
@@ -85,9 +85,12 @@ export class OpenFile {
     if (this.inode.device !== null) return this.inode.device.read(out);
     if (this.inode.data === null) throw new FileError('EISDIR');
     const from = at ?? this.position;
-    const bad = this.files.firstUnreadable(this.inode, from, out.length);
-    if (bad === from) throw new FileError('EIO');
-    const count = this.inode.data.read(bad === null ? out : out.subarray(0, bad - from), from);
+    const unreadableAt = this.files.firstUnreadable(this.inode, from, out.length);
+    if (unreadableAt === from) throw new FileError('EIO');
+    const count = this.inode.data.read(
+      unreadableAt === null ? out : out.subarray(0, unreadableAt - from),
+      from,
+    );
     if (at === null) this.position += count;
     return count;
   }
@@ -111,8 +114,8 @@ export class OpenFile {
 
   /** Repeats a short write until all bytes are written or an error is thrown. */
   writeFully(bytes: Uint8Array, at: number | null): void {
-    for (let done = 0; done < bytes.length; )
-      done += this.write(bytes.subarray(done), at === null ? null : at + done);
+    for (let written = 0; written < bytes.length; )
+      written += this.write(bytes.subarray(written), at === null ? null : at + written);
   }
 
   truncate(size: number): void {
@@ -128,7 +131,7 @@ export class OpenFile {
     return this;
   }
 
-  /** Closes one of its descriptors. */
+  /** Closes one descriptor. The file is closed with its last descriptor. */
   close(): void {
     if (--this.descriptors > 0) return;
     if (this.rewrites) this.files.closeRewritten(this.inode);
@@ -136,7 +139,7 @@ export class OpenFile {
     this.inode.device?.close?.();
   }
 
-  private requireWritable(otherwise: 'EBADF' | 'EINVAL'): void {
-    if ((this.flags & (O_WRONLY | O_RDWR)) === 0) throw new FileError(otherwise);
+  private requireWritable(errorCode: 'EBADF' | 'EINVAL'): void {
+    if ((this.flags & (O_WRONLY | O_RDWR)) === 0) throw new FileError(errorCode);
   }
 }

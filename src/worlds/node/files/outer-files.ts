@@ -3,18 +3,18 @@ import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
 import type { Attributes, Inode, Naming } from './inode.ts';
 
 /**
- * The files of a machine that also runs traced programs. They have their own journal, and the simulated programs' file
- * system is only a view of them.
+ * The file store of a machine that also runs traced programs. It has its own journal, and the simulated programs' file
+ * system is only a view of it.
  */
 export interface OuterFiles {
   /** Changes directory entries atomically. Throws a `FileError` on failure. */
   rename(namings: readonly Naming[]): void;
   setAttributes(inode: Inode, change: Partial<Attributes>): void;
-  /** Whether a full disk fails this call. */
+  /** Whether this call fails because the disk is full. */
   refuses(call: SpaceCall): boolean;
   /** The number of leading bytes of a write that fit on the disk. */
   admit(inode: Inode, at: number, length: number): number;
-  /** Returns the number of the latest change that the sync covers. */
+  /** Returns the sequence number of the latest change that the sync covers. */
   beginSync(inode: Inode): number;
   finishSync(inode: Inode, scope: SyncScope, failed: boolean): void;
   /** Called when a program closes a file that it has truncated. */

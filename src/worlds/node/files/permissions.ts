@@ -8,7 +8,7 @@ export const READ = 4;
 export const WRITE = 2;
 export const EXECUTE = 1;
 
-/** Throws EACCES unless the user has all permissions in `wanted`, a mask of `READ`, `WRITE` and `EXECUTE`. */
-export function requirePermission(inode: Inode, wanted: number): void {
-  if (((inode.mode >> 6) & wanted) !== wanted) throw new FileError('EACCES');
+/** Throws EACCES unless the user has all permissions in `required`, a mask of `READ`, `WRITE` and `EXECUTE`. */
+export function requirePermission(inode: Inode, required: number): void {
+  if (((inode.mode >> 6) & required) !== required) throw new FileError('EACCES');
 }

@@ -19,11 +19,11 @@ export class Watchers {
   /** Adds a watch, and returns a function that removes it. */
   watch(inode: Inode, listener: FileListener): () => void {
     this.onWatch();
-    const watching = this.listeners.get(inode) ?? new Set();
-    this.listeners.set(inode, watching.add(listener));
+    const listeners = this.listeners.get(inode) ?? new Set();
+    this.listeners.set(inode, listeners.add(listener));
     return () => {
-      watching.delete(listener);
-      if (watching.size === 0 && this.listeners.get(inode) === watching) this.listeners.delete(inode);
+      listeners.delete(listener);
+      if (listeners.size === 0 && this.listeners.get(inode) === listeners) this.listeners.delete(inode);
     };
   }
 
@@ -45,8 +45,8 @@ export class Watchers {
   }
 
   /**
-   * Notifies watchers of a file that it was unlinked. Removing the last link also ends the watch, which is a further
-   * event.
+   * Notifies the watchers of a file that it was unlinked. Removing the last link also ends the watch, which inotify
+   * reports as a second event.
    */
   notifyRemoved(inode: Inode): void {
     if (this.listeners.size === 0) return;

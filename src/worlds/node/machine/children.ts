@@ -15,7 +15,7 @@ interface Process {
 export interface ChildProcess extends Child {
   readonly program: ProgramToRun;
   readonly listener: ChildListener;
-  /** PID of the top-level program from which it descends. */
+  /** PID of the top-level program that this process descends from. */
   readonly root: number;
   /** Null until it has started. */
   process: Process | null;
@@ -23,27 +23,24 @@ export interface ChildProcess extends Child {
   isStopped: boolean;
 }
 
-/**
- * The child processes on a machine. They are killed with the top-level program from which they descend, and are not
- * restarted.
- */
+/** The child processes on a machine. A child is killed together with its top-level ancestor, and is never restarted. */
 export class Children {
-  private readonly all = new Map<number, ChildProcess>();
+  private readonly byPid = new Map<number, ChildProcess>();
 
   [Symbol.iterator](): Iterator<ChildProcess> {
-    return [...this.all.values()][Symbol.iterator]();
+    return [...this.byPid.values()][Symbol.iterator]();
   }
 
   add(pid: number, program: ProgramToRun, listener: ChildListener): ChildProcess {
     const parent = program.parent ?? pid;
-    const root = this.all.get(parent)?.root ?? parent;
+    const root = this.byPid.get(parent)?.root ?? parent;
     const child = { pid, program, listener, root, process: null, isStopped: false };
-    this.all.set(pid, child);
+    this.byPid.set(pid, child);
     return child;
   }
 
   has({ pid }: ChildProcess): boolean {
-    return this.all.has(pid);
+    return this.byPid.has(pid);
   }
 
   /** Delivers a signal, even to a child that has not started yet. */
@@ -59,7 +56,7 @@ export class Children {
 
   /** Removes a child that exited or was killed by a signal, and notifies its listener. */
   exit(child: ChildProcess, end: Parameters<ChildListener['onExit']>[0]): void {
-    if (!this.all.delete(child.pid)) return;
+    if (!this.byPid.delete(child.pid)) return;
     closeFiles(child);
     child.listener.onExit(end);
   }
@@ -68,7 +65,7 @@ export class Children {
   kill(root?: number): void {
     for (const child of this) {
       if (root !== undefined && child.root !== root) continue;
-      this.all.delete(child.pid);
+      this.byPid.delete(child.pid);
       child.process?.kill();
       closeFiles(child);
     }
@@ -77,5 +74,5 @@ export class Children {
 
 /** Closes the inherited files and pipes of a child that never started. A started process closes them itself. */
 function closeFiles({ process, program }: ChildProcess): void {
-  if (process === null) for (const one of program.inherited?.values() ?? []) one.close();
+  if (process === null) for (const file of program.inherited?.values() ?? []) file.close();
 }

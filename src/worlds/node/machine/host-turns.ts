@@ -1,4 +1,4 @@
-/** The flags by which a simulation returns to its main loop, or to the event loop of the real Node.js process. */
+/** Flags that make a simulation yield to its own main loop (`needsMainLoop`) or to the real Node.js event loop (`needsHost`). */
 export interface HostTurns {
   readonly events: number;
   needsHost: boolean;
@@ -6,8 +6,8 @@ export interface HostTurns {
 }
 
 /**
- * The real event loop runs about once per this many events in any case, so that the worker process can send its
- * messages and heartbeats.
+ * The real event loop runs about once per this many events even without native streams, so that the worker process can
+ * send its messages and heartbeats.
  */
 const EVENTS_PER_TURN = 251;
 
@@ -19,9 +19,9 @@ export function noteNativeStream(sim: HostTurns): void {
 }
 
 /**
- * Lets the real event loop run before the next event, if native code may have work there. Otherwise returns only to the
- * simulator's main loop, which is cheaper and matters because `fetch` loads HTTP/2 without using it. Both cases
- * schedule later events identically.
+ * Yields to the real event loop before the next event, if native code may have work there. Otherwise yields only to the
+ * simulator's main loop, which is cheaper. The cheap case is common, because `fetch` loads HTTP/2 without using it. Both
+ * cases schedule later events identically.
  */
 export function turnHost(sim: HostTurns): void {
   if (withNativeStreams.has(sim) || sim.events % EVENTS_PER_TURN === 0) sim.needsHost = true;

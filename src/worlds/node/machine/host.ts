@@ -33,10 +33,10 @@ const START_LATENCY: Latency = { base: 20_000_000, tail: 20_000_000 };
 /** Default start date of a run, in ms since the epoch. */
 export const BEGINNING = Date.UTC(2026, 0, 5, 9);
 
-/** Maximum time that a fault waits for its count of system calls. */
+/** A fault that waits for a number of system calls is injected after this time at the latest. */
 const MAX_FAULT_DELAY: Nanos = 20_000_000;
 
-/** A fault from test code strikes after fewer than 2 ** (DOUBLINGS - 1) system calls; small counts are likeliest. */
+/** A fault that test code injects strikes after fewer than 2 ** (DOUBLINGS - 1) system calls; small counts are the most likely. */
 const DOUBLINGS = 6;
 
 /** The part of a simulation that a machine uses. */
@@ -47,7 +47,7 @@ export interface HostSurroundings extends Steps, HostTurns {
   at(time: Nanos, act: () => void): Alarm;
   readonly upcoming: Nanos;
   readonly semantics: Semantics;
-  /** The file system of all machines. By default, each machine draws its own. */
+  /** The file system of all machines. By default, each machine picks one at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   readonly machines?: { beforeCall(): void };
   /** Records the run's trace, if there is one. */
@@ -79,7 +79,7 @@ export interface HostListener {
   /** Called when a program is running but has not become ready. */
   onUnready?(host: Host, running: Running, why: string): void;
   onOutput(host: Host, running: Running, stream: OutputStream, text: string): void;
-  /** Called when a program in any language has written a line for its test. */
+  /** Called when a program in any language has written a JSON line for its test. */
   onLine?(host: Host, running: Running, line: string): void;
   /** Called when a program needs a feature that the simulator does not support. */
   onRefused?(host: Host, running: Running): void;
@@ -91,7 +91,7 @@ export interface HostListener {
 
 /** One execution of a program on a machine, from start to exit. */
 export interface Running {
-  /** Set by the listener when a fault made it exit. It is then restarted like a program that was killed. */
+  /** Set by the listener if a fault made the program exit. The program is then restarted as if it had been killed. */
   isInterrupted?: boolean;
   readonly program: ProgramToRun;
   readonly pid: number;
@@ -99,7 +99,7 @@ export interface Running {
   process: Process | null;
 }
 
-/** The nominal writer of lines on a machine that runs only test functions and no programs. */
+/** The placeholder `writer` on a machine that runs only test functions and no programs. */
 const NO_PROGRAM: Running = { program: { file: 'test', args: [], env: {}, cwd: '/' }, pid: 0, process: null };
 
 /** A simulated machine: the kernel of the Node.js programs on it. Its network, files and clock outlive them. */
@@ -123,18 +123,18 @@ export class Host implements Machine, Kernel {
   /** Programs that faults have killed, to be restarted. */
   private readonly interrupted: ProgramToRun[] = [];
   paused = false;
-  /** Whether other events may run during its processes' system calls. */
+  /** Whether other events may run during the system calls of this machine's processes. */
   waits = true;
   /** Whether anything was ever started here. */
   isUsed = false;
   private lastPid = 100;
   neighbours: Neighbours | null = null;
   installedIn?: readonly string[];
-  private readonly strikes: RandomStream;
-  /** Kill callbacks of the code that runs on this machine's behalf in other machines' processes. */
+  private readonly faultTiming: RandomStream;
+  /** Callbacks that kill the code which runs on this machine's behalf in another machine's process. */
   private readonly guests = new Set<() => void>();
   /** A pending fault that strikes after `calls` more file system calls, so that it can land between two writes. */
-  private awaited: { calls: number; readonly strike: () => void } | null = null;
+  private pendingFault: { calls: number; readonly strike: () => void } | null = null;
 
   constructor(sim: HostSurroundings, options: HostOptions) {
     this.sim = sim;
@@ -155,7 +155,7 @@ export class Host implements Machine, Kernel {
       onEvent: sim.tracer === null ? undefined : (event) => sim.tracer?.record({ ...event, node: this.id }),
     });
     layOut(this.files);
-    this.strikes = this.random.fork('strikes');
+    this.faultTiming = this.random.fork('strikes');
     this.fileCalls = drawFileCalls(this.random);
     for (const folder of options.folders) this.files.mount(folder);
     this.files.show('/etc', systemFiles(this.network));
@@ -172,7 +172,7 @@ export class Host implements Machine, Kernel {
     return [...this.running, ...this.children];
   }
 
-  /** The program whose code is running. Writes by children or the thread pool count for the latest program. */
+  /** The program whose code is running. Writes by children or the thread pool are attributed to the newest program. */
   private get writer(): Running {
     return [...this.running].find(({ process }) => process !== null && isRunning(process)) ?? this.latest;
   }
@@ -224,14 +224,14 @@ export class Host implements Machine, Kernel {
 
   /** Sends a signal to simulated processes only, not to traced ones. */
   signalOwn(to: number, signal: number): boolean {
-    const wanted = this.processes.filter(({ pid, program }) => pid === to || -(program.group ?? pid) === to);
-    if (signal === 0) return wanted.length > 0;
+    const targets = this.processes.filter(({ pid, program }) => pid === to || -(program.group ?? pid) === to);
+    if (signal === 0) return targets.length > 0;
     // Signal the sender last, because it may not return from its own signal.
     const isSender = ({ process }: Running | ChildProcess) => process !== null && isRunning(process);
-    for (const one of wanted.sort((a, b) => Number(isSender(a)) - Number(isSender(b))))
-      if ('listener' in one) this.children.signal(one, signal);
-      else one.process?.receive(signal);
-    return wanted.length > 0;
+    for (const target of targets.sort((a, b) => Number(isSender(a)) - Number(isSender(b))))
+      if ('listener' in target) this.children.signal(target, signal);
+      else target.process?.receive(signal);
+    return targets.length > 0;
   }
 
   get turns(): HostTurns {
@@ -261,9 +261,9 @@ export class Host implements Machine, Kernel {
   }
 
   /** Starts a program. Its first line runs after a startup delay. */
-  run(given: ProgramToRun): Running {
+  run(original: ProgramToRun): Running {
     this.isUsed = true;
-    const program = withSeenPaths(given, this.files.paths);
+    const program = withSeenPaths(original, this.files.paths);
     const running: Running = { program, pid: this.newPid(), process: null };
     this.running.add(running);
     this.latest = running;
@@ -309,47 +309,47 @@ export class Host implements Machine, Kernel {
     return true;
   }
 
-  /** Registers code that runs elsewhere on this machine's behalf. A kill calls `killed`. Returns a disposer. */
-  receive(killed: () => void): () => void {
+  /** Registers code that runs elsewhere on this machine's behalf. A crash calls `onKilled`. Returns a disposer. */
+  receive(onKilled: () => void): () => void {
     this.isUsed = true;
-    this.guests.add(killed);
-    return () => void this.guests.delete(killed);
+    this.guests.add(onKilled);
+    return () => void this.guests.delete(onKilled);
   }
 
   called(): void {
     this.sim.machines?.beforeCall();
     this.neighbours?.called();
-    if (this.awaited !== null && --this.awaited.calls < 0) this.awaited.strike();
+    if (this.pendingFault !== null && --this.pendingFault.calls < 0) this.pendingFault.strike();
   }
 
   strikeAfter(calls: number, inject: () => void): boolean {
     if (this.running.size === 0) return false;
-    this.at(this.now + MAX_FAULT_DELAY, this.awaitFault(calls, inject));
+    this.at(this.now + MAX_FAULT_DELAY, this.scheduleFault(calls, inject));
     return true;
   }
 
-  /** Injects a fault while `pass` runs the other events that are due now, so that it may strike inside one of them. */
-  strikeAmid(pass: () => void, inject: () => void): void {
-    const strike = this.awaitFault(this.strikes.int(2 ** this.strikes.int(DOUBLINGS)), inject);
-    pass();
+  /** Injects a fault while `runDueEvents` runs the other events that are due now, so that it may strike inside one of them. */
+  strikeAmid(runDueEvents: () => void, inject: () => void): void {
+    const strike = this.scheduleFault(this.faultTiming.int(2 ** this.faultTiming.int(DOUBLINGS)), inject);
+    runDueEvents();
     strike();
   }
 
   /** Schedules a fault after `calls` system calls. The returned function injects it now, if still pending. */
-  private awaitFault(calls: number, inject: () => void): () => void {
-    this.awaited?.strike();
+  private scheduleFault(calls: number, inject: () => void): () => void {
+    this.pendingFault?.strike();
     const strike = () => {
-      if (this.awaited !== awaited) return;
-      this.awaited = null;
+      if (this.pendingFault !== pendingFault) return;
+      this.pendingFault = null;
       inject();
     };
-    const awaited = { calls, strike };
-    this.awaited = awaited;
+    const pendingFault = { calls, strike };
+    this.pendingFault = pendingFault;
     return strike;
   }
 
   start(): boolean {
-    this.awaited?.strike();
+    this.pendingFault?.strike();
     if (this.gone) return false;
     this.network.regainPower();
     const programs = this.interrupted.splice(0);
@@ -363,7 +363,7 @@ export class Host implements Machine, Kernel {
 
   kill(resets: boolean): boolean {
     const isUp = this.processes.length + this.guests.size > 0;
-    this.awaited?.strike();
+    this.pendingFault?.strike();
     if (!resets) this.network.losePower();
     this.paused = false;
     const ended = [...this.running];
@@ -374,7 +374,7 @@ export class Host implements Machine, Kernel {
     this.children.kill();
     const guests = [...this.guests];
     this.guests.clear();
-    for (const killed of guests) killed();
+    for (const onKilled of guests) onKilled();
     return isUp;
   }
 

@@ -13,9 +13,7 @@ import type { HostTurns } from './host-turns.ts';
 export interface Kernel {
   readonly name: string;
   readonly network: NetworkStack;
-  /**
-   * The real directories in which the machine's traced programs find commands. Absent if it cannot run traced programs.
-   */
+  /** The real directories in which the machine's traced programs look for commands. Absent if it cannot run traced programs. */
   readonly installedIn?: readonly string[];
   readonly files: FileSystem;
   /** Latency from an asynchronous file call to its callback, excluding syncs. */

@@ -10,7 +10,7 @@ export function lanIn(sim: Simulation): Lan {
   return lan;
 }
 
-/** Returns a listener that records packets in the run's trace, or null if the run is not traced. */
+/** Returns a listener that records packets in the run's trace, or null if the run records no trace. */
 function packetLog({ tracer }: Simulation): PacketListener | null {
   if (tracer === null) return null;
   let packets = 0;

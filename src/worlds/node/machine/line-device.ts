@@ -1,7 +1,7 @@
 import { JsonLines } from '../../../core/text/json-lines.ts';
 import type { Device } from '../files/inode.ts';
 
-/** The device to which simulated programs write lines for their test. */
+/** Creates the device to which simulated programs write JSON lines for their test. */
 export function lineDevice(onLine: (line: string) => void): Device {
   const lines = new JsonLines();
   return {

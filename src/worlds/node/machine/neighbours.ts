@@ -1,6 +1,6 @@
 /**
- * The traced programs that share a machine with simulated ones. Both kinds share one PID space, can signal each other,
- * and add to the same count of system calls.
+ * The traced programs that share a machine with simulated programs. Both kinds share one PID space, can signal each
+ * other, and add to the same count of system calls.
  */
 export interface Neighbours {
   /**

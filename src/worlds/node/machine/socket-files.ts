@@ -11,7 +11,7 @@ import { requirePermission, WRITE } from '../files/permissions.ts';
 export function socketFiles(files: FileSystem): SocketFiles {
   return {
     create: (path) =>
-      attempt(() => {
+      orNetworkError(() => {
         const { directory, name, inode } = lookup(files.root, path, 'name');
         if (inode !== null) return 'EADDRINUSE';
         const socket = files.newInode(SOCKET | 0o755);
@@ -19,19 +19,19 @@ export function socketFiles(files: FileSystem): SocketFiles {
         return socket;
       }),
     find: (path) =>
-      attempt(() => {
+      orNetworkError(() => {
         const inode = find(files.root, path);
         requirePermission(inode, WRITE);
         return inode;
       }),
     remove(path) {
-      attempt(() => {
+      orNetworkError(() => {
         unlink(files, path);
         return files.root;
       });
     },
     allow(path, permissions) {
-      attempt(() => {
+      orNetworkError(() => {
         const inode = find(files.root, path);
         files.setAttributes(inode, { mode: inode.mode | permissions });
         return inode;
@@ -40,9 +40,9 @@ export function socketFiles(files: FileSystem): SocketFiles {
   };
 }
 
-function attempt(act: () => object | NetworkError): object | NetworkError {
+function orNetworkError(operation: () => object | NetworkError): object | NetworkError {
   try {
-    return act();
+    return operation();
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     return error.code === 'ENOENT' ? 'ENOENT' : 'EACCES';

@@ -32,22 +32,22 @@ const DELAY: Nanos = 10_000;
 
 /** One end of a pipe, or of a socketpair(2), between processes of a machine. Several processes may have it open. */
 export class SocketPairEnd {
-  onReady: (what: Readiness) => void = () => {};
-  /** Number of processes that have it open. */
+  onReady: (readiness: Readiness) => void = () => {};
+  /** Number of processes that have this end open. */
   private holders = 1;
   private other!: SocketPairEnd;
   /** The socket that arrived with the last read. */
   attached: SharedSocket | null = null;
   /** The socket to attach to the next write. */
-  private next: SharedSocket | null = null;
+  private nextAttachment: SharedSocket | null = null;
   private readonly timer: Timer;
   private readonly chunks: Chunk[] = [];
   /** Number of incoming bytes, in transit or unread. */
   private size = 0;
   /** Whether EOF has arrived from the other end. */
-  private ended = false;
+  private hasReceivedEof = false;
   /** Whether this end has been shut down for writing. */
-  private finished = false;
+  private isShutDown = false;
   private isClosed = false;
 
   private constructor(timer: Timer) {
@@ -64,7 +64,7 @@ export class SocketPairEnd {
   readonly isConnected = true;
 
   get isReadable(): boolean {
-    return this.chunks.length > 0 || this.ended;
+    return this.chunks.length > 0 || this.hasReceivedEof;
   }
 
   /** Counts another process that has this end open. */
@@ -75,7 +75,7 @@ export class SocketPairEnd {
 
   read(limit: number): Uint8Array | 'EAGAIN' | 'EOF' {
     const [first] = this.chunks;
-    if (first === undefined) return this.ended ? 'EOF' : 'EAGAIN';
+    if (first === undefined) return this.hasReceivedEof ? 'EOF' : 'EAGAIN';
     const bytes = first.bytes.slice(0, limit);
     this.attached = first.attached;
     first.attached = null;
@@ -89,26 +89,26 @@ export class SocketPairEnd {
 
   /** Attaches a socket to the next write. */
   attach(socket: SharedSocket): void {
-    this.next = socket;
+    this.nextAttachment = socket;
   }
 
   /** Writes as many bytes as fit, and returns the count. */
   write(bytes: Uint8Array): number | NetworkError {
-    return this.take(bytes, Math.min(bytes.length, CAPACITY - this.other.size));
+    return this.send(bytes, Math.min(bytes.length, CAPACITY - this.other.size));
   }
 
   /** Writes all bytes, as a blocking write does. */
   writeAll(bytes: Uint8Array): number | NetworkError {
-    return this.take(bytes, bytes.length);
+    return this.send(bytes, bytes.length);
   }
 
-  private take(bytes: Uint8Array, count: number): number | NetworkError {
+  private send(bytes: Uint8Array, count: number): number | NetworkError {
     const { other } = this;
-    if (this.finished || other.isClosed) return 'EPIPE';
+    if (this.isShutDown || other.isClosed) return 'EPIPE';
     if (count <= 0) return 0;
     other.size += count;
-    const chunk = { bytes: bytes.slice(0, count), attached: this.next };
-    this.next = null;
+    const chunk = { bytes: bytes.slice(0, count), attached: this.nextAttachment };
+    this.nextAttachment = null;
     this.later(() => {
       if (other.isClosed) {
         chunk.attached?.drop();
@@ -121,17 +121,17 @@ export class SocketPairEnd {
   }
 
   shutdown(): null {
-    if (this.finished) return null;
-    this.finished = true;
+    if (this.isShutDown) return null;
+    this.isShutDown = true;
     const { other } = this;
     this.later(() => {
-      other.ended = true;
+      other.hasReceivedEof = true;
       other.onReady('readable');
     });
     return null;
   }
 
-  /** Closes this end for one process. It really closes when no process has it open. */
+  /** Releases one process's reference. The end closes when the last reference is released. */
   close(): void {
     if (this.isClosed || --this.holders > 0) return;
     this.shutdown();

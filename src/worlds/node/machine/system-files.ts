@@ -19,15 +19,15 @@ export function accountFiles(
   home: string,
   { users = [], groups = [] }: OtherNames = {},
 ): Readonly<Record<string, string>> {
-  const user = (one: string) => `${one}:x:${USER}:${USER}:${one}:${home}:/bin/sh\n`;
-  const group = (one: string) => `${one}:x:${USER}:\n`;
+  const user = (account: string) => `${account}:x:${USER}:${USER}:${account}:${home}:/bin/sh\n`;
+  const group = (account: string) => `${account}:x:${USER}:\n`;
   return {
     '/etc/passwd': `root:x:0:0:root:/root:/bin/sh\n${[name, ...users].map(user).join('')}`,
     '/etc/group': `root:x:0:\n${[name, ...groups].map(group).join('')}`,
   };
 }
 
-/** Returns generators of the system files for a machine that runs only simulated programs, keyed by path. */
+/** Returns a function for each file in /etc that generates its text. Only machines without traced programs use these. */
 export function systemFiles({ name, names }: NetworkStack): Readonly<Record<string, () => string>> {
   const accounts = accountFiles(USER_NAME, '/home');
   return {

@@ -1,4 +1,4 @@
-import { changed } from '../bindings/lent.ts';
+import { withOverrides } from '../bindings/lent.ts';
 import type { Owner } from '../bindings/owner.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
@@ -9,15 +9,15 @@ import { withSourceUrl } from './source-urls.ts';
 /** Parameters of the function into which Node wraps a CommonJS module. */
 const PARAMETERS = 'exports, require, module, __filename, __dirname';
 
-const containsModuleSyntax = memoize((text, ...more) =>
+const containsModuleSyntax = memoize((text, ...rest) =>
   internals()
     .binding('contextify')
-    .containsModuleSyntax(text, ...more),
+    .containsModuleSyntax(text, ...rest),
 );
 
 /**
- * `internalBinding('contextify')`: compiles CommonJS modules and `node:vm` scripts. The default context is the realm's,
- * since native code would use the host's.
+ * `internalBinding('contextify')`: compiles CommonJS modules and `node:vm` scripts. Scripts without an explicit context
+ * run in the realm; native code would run them in the host's context.
  */
 export function contextify(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
@@ -35,8 +35,8 @@ export function contextify(owner: Owner, real: Binding): Binding {
 
     runInContext(context: unknown, timeout: number, ...rest: unknown[]): unknown {
       if (context !== null) return super.runInContext(context, timeout, ...rest);
-      // A parenthesized expression, nearly always a function, uses `eval`. Native code would run the program's
-      // microtasks right after it.
+      // Use `eval` for a parenthesized expression, which is nearly always a function. The native `runInContext` would run the
+      // program's microtasks right after it.
       if (timeout === -1 && /^\s*\(/.test(this.code))
         return evaluate(`${this.code}\n//# sourceURL=${this.filename}`);
       return super.runInContext(realm.context, timeout, ...rest);
@@ -45,7 +45,7 @@ export function contextify(owner: Owner, real: Binding): Binding {
   Object.defineProperty(ContextifyScript, 'name', { value: 'ContextifyScript' });
   const evaluate = realm.global.eval;
 
-  return changed(real, {
+  return withOverrides(real, {
     ContextifyScript,
     compileFunction(...args: Untyped[]) {
       const [code, filename, line, column, cachedData, producesData, context, ...rest] = args;
@@ -59,15 +59,15 @@ export function contextify(owner: Owner, real: Binding): Binding {
       _isSingleExecutable: boolean,
       mayBeEsModule: boolean,
     ) {
-      const found = { __proto__: null, cachedDataRejected: false, canParseAsESM: false };
+      const baseResult = { __proto__: null, cachedDataRejected: false, canParseAsESM: false };
       const code = withScope(filename, javascriptIn(owner, filename, content));
       const text = withSourceUrl(owner.kernel.files.paths, filename, code);
       try {
-        return { ...found, ...realm.scripts!.compile({ text, parameters: PARAMETERS, filename }) };
+        return { ...baseResult, ...realm.scripts!.compile({ text, parameters: PARAMETERS, filename }) };
       } catch (error) {
         const canParseAsESM = real.containsModuleSyntax(text, filename);
         if (!mayBeEsModule || !canParseAsESM) throw error;
-        return { ...found, canParseAsESM, function: undefined, sourceMapURL: undefined };
+        return { ...baseResult, canParseAsESM, function: undefined, sourceMapURL: undefined };
       }
     },
     containsModuleSyntax: (content: string, filename: string, ...rest: never[]) =>
@@ -82,9 +82,9 @@ export function contextify(owner: Owner, real: Binding): Binding {
       _: unknown,
       ...rest: unknown[]
     ) {
-      const made = real.makeContext(sandbox, name, origin, strings, wasm, true, ...rest);
-      realm.adopt!(made ?? sandbox);
-      return made;
+      const context = real.makeContext(sandbox, name, origin, strings, wasm, true, ...rest);
+      realm.adopt!(context ?? sandbox);
+      return context;
     },
   });
 }

@@ -4,7 +4,7 @@ import type { HostFolder } from '../files/host-folder.ts';
 import type { Inode } from '../files/inode.ts';
 
 /** The results of a program's module resolution. */
-interface KnownPaths {
+interface Resolutions {
   /** Entries of `Module._pathCache`. */
   readonly found: Readonly<Record<string, string>>;
   readonly count: number;
@@ -13,13 +13,13 @@ interface KnownPaths {
 }
 
 /** Results keyed by project and main file, valid until the project changes. */
-const known = new WeakMap<HostFolder, Map<string, KnownPaths>>();
+const resolutionCache = new WeakMap<HostFolder, Map<string, Resolutions>>();
 
 /**
  * Shares module resolution results among this thread's processes with the same main file, because resolving takes as
- * long as running the modules. It is bypassed on machines where programs have changed the searched directories.
+ * long as running the modules. The cache is bypassed on machines where programs have changed the searched directories.
  */
-export class PathMemory {
+export class ResolutionCache {
   private readonly files: FileSystem;
   private readonly cache: Record<string, string>;
   private readonly key: string;
@@ -29,14 +29,14 @@ export class PathMemory {
   constructor(files: FileSystem, cache: Record<string, string>, main: string) {
     this.files = files;
     this.cache = cache;
-    // The results contain fixed paths, which depend on the directories that the run can see.
+    // The results contain fixed paths, which depend on the mounted directories, so those directories are part of the key.
     this.key = [main, ...files.folders.map(({ path }) => path)].join('\0');
     this.project = files.folders.find(({ path }) => files.paths.real(main).startsWith(`${path}/`));
   }
 
   /** Seeds the program's cache from earlier processes, unless the searched directories have changed. */
   recall(): void {
-    const paths = this.known;
+    const paths = this.cached;
     if (paths !== undefined && this.isUnchanged(paths.searched)) Object.assign(this.cache, paths.found);
   }
 
@@ -44,18 +44,18 @@ export class PathMemory {
   learn(): void {
     const { project, cache } = this;
     const count = Object.keys(cache).length;
-    if (project === undefined || count <= (this.known?.count ?? 0)) return;
+    if (project === undefined || count <= (this.cached?.count ?? 0)) return;
     const found = { ...cache };
     const searched = [
       ...new Set(Object.entries(found).flatMap(([key, path]) => [...searchedFor(key), path])),
     ];
     if (!this.isUnchanged(searched)) return;
-    const programs = known.get(project) ?? new Map<string, KnownPaths>();
-    known.set(project, programs.set(this.key, { found, count, searched }));
+    const programs = resolutionCache.get(project) ?? new Map<string, Resolutions>();
+    resolutionCache.set(project, programs.set(this.key, { found, count, searched }));
   }
 
-  private get known(): KnownPaths | undefined {
-    return this.project && known.get(this.project)?.get(this.key);
+  private get cached(): Resolutions | undefined {
+    return this.project && resolutionCache.get(this.project)?.get(this.key);
   }
 
   private isUnchanged(paths: readonly string[]): boolean {
@@ -66,7 +66,7 @@ export class PathMemory {
         // A directory that was never read cannot have changed.
         if (typeof inode.names === 'function' || inode.names === null) return true;
         if (inode.names.get('package.json')?.data?.isOwn) return false;
-        if (renamedIn.has(inode) && this.isProject(inode)) return false;
+        if (renamedIn.has(inode) && this.isInProject(inode)) return false;
         inode = inode.names.get(name);
         if (inode === undefined) return true;
       }
@@ -75,8 +75,8 @@ export class PathMemory {
   }
 
   /** Whether a directory is inside a project. Changes to the directories above a project are ignored. */
-  private isProject(inode: Inode): boolean {
-    return this.files.mounts.has(inode) || (inode.parent !== null && this.isProject(inode.parent));
+  private isInProject(inode: Inode): boolean {
+    return this.files.mounts.has(inode) || (inode.parent !== null && this.isInProject(inode.parent));
   }
 }
 

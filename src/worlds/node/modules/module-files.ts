@@ -5,22 +5,22 @@ import type { Owner } from '../bindings/owner.ts';
 import { FileError } from '../files/file-error.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { type Inode, pathOf } from '../files/inode.ts';
-import { find, glance, lookup } from '../files/lookup.ts';
+import { fastLookup, find, lookup } from '../files/lookup.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 import { type CompilerOptions, compilerOptionsOf } from './tsconfig.ts';
 import { javascriptExtension, meantFile } from './typescript-imports.ts';
 
 /** The suffixes that Node's loaders try for a package's `main`, in order, and the index files that they try next. */
-const MAINS = ['', '.js', '.json', '.node', '/index.js', '/index.json', '/index.node'] as const;
-const INDEXES = ['index.js', 'index.json', 'index.node'] as const;
+const MAIN_SUFFIXES = ['', '.js', '.json', '.node', '/index.js', '/index.json', '/index.node'] as const;
+const INDEX_FILES = ['index.js', 'index.json', 'index.node'] as const;
 
 /** The magic number of WebAssembly files. */
-const WASM = '\0asm';
+const WASM_MAGIC = '\0asm';
 
 /**
- * The machine's files as module loaders search them. Searches use no virtual time and no random numbers, since their
- * number depends on what other processes in this thread have cached.
+ * The machine's files as module loaders search them. Searches use no virtual time and no random numbers, because the
+ * number of searches depends on what other processes in this thread have cached.
  */
 export class ModuleFiles {
   private readonly disk: FileSystem;
@@ -48,19 +48,19 @@ export class ModuleFiles {
   }
 
   /** Resolves symbolic links. */
-  realPath(given: string): string {
+  realPath(originalPath: string): string {
     const { root, paths } = this.disk;
-    const path = paths.redirect(given);
+    const path = paths.redirect(originalPath);
     // The path has no symbolic links, or does not exist.
-    if (glance(root, path) !== undefined || this.find(path) === null) return path;
+    if (fastLookup(root, path) !== undefined || this.find(path) === null) return path;
     const { directory, name } = lookup(root, path, 'follow');
     return join(pathOf(directory), name);
   }
 
   private find(path: string): Inode | null {
     const { root } = this.disk;
-    const seen = glance(root, path);
-    if (seen !== undefined) return seen;
+    const inode = fastLookup(root, path);
+    if (inode !== undefined) return inode;
     try {
       return find(root, path);
     } catch (error) {
@@ -78,7 +78,7 @@ const exportedNames = memoize((text: string) =>
 /** Extends `internalBinding('fs')` with the functions that only module loaders use. */
 export function withModuleLookups(owner: Owner, fs: Binding): Binding {
   const constants = internals().binding('constants');
-  // Newer versions moved these constants to `internal`.
+  // Newer Node versions moved these constants to `internal`.
   const formats = { ...constants.fs, ...constants.internal };
   const files = new ModuleFiles(owner.kernel.files);
   return Object.assign(fs, {
@@ -90,7 +90,10 @@ export function withModuleLookups(owner: Owner, fs: Binding): Binding {
     javascriptExtension: (url: unknown, extension: string) =>
       javascriptExtension(files, String(url), extension),
     exportedNames,
-    /** Derives the loaders' `fs` from the program's, whose functions may be patched. Its reads take no virtual time. */
+    /**
+     * Creates the `fs` module for the loaders, whose reads take no virtual time. It calls the program's `fs`, which may
+     * be patched.
+     */
     forLoaders: (real: Untyped) =>
       Object.assign(Object.create(real), {
         readFileSync: (...args: unknown[]) => filesOf(owner).inNoTime(() => real.readFileSync(...args)),
@@ -98,22 +101,25 @@ export function withModuleLookups(owner: Owner, fs: Binding): Binding {
       }),
     /** Returns a promise that resolves in the next turn of the event loop. */
     nextTurn: () => new owner.realm.global.Promise((resolve: () => void) => owner.later(0, resolve)),
-    /** Reads package.json in older versions. */
+    /** Older Node versions read package.json with this function. */
     internalModuleReadJSON(path: string): unknown[] {
       const text = files.read(path);
       return text === undefined ? [] : [text, /"(main|exports|imports|name|type)"/.test(text)];
     },
     legacyMainResolve(folder: string, main: string | undefined, base: string | undefined): number {
       const path = folder.startsWith('file:') ? fileURLToPath(new URL('.', folder)) : folder;
-      const named = main === undefined ? -1 : MAINS.findIndex((end) => files.isFile(join(path, main) + end));
-      if (named >= 0) return named;
-      const index = INDEXES.findIndex((name) => files.isFile(join(path, name)));
-      if (index >= 0) return MAINS.length + index;
+      const mainIndex =
+        main === undefined
+          ? -1
+          : MAIN_SUFFIXES.findIndex((suffix) => files.isFile(join(path, main) + suffix));
+      if (mainIndex >= 0) return mainIndex;
+      const index = INDEX_FILES.findIndex((name) => files.isFile(join(path, name)));
+      if (index >= 0) return MAIN_SUFFIXES.length + index;
       const { ERR_MODULE_NOT_FOUND } = owner.realm.requireBuiltin!('internal/errors').codes;
       throw new ERR_MODULE_NOT_FOUND(path, base && fileURLToPath(base));
     },
     getFormatOfExtensionlessFile: (path: string) =>
-      files.read(path)?.startsWith(WASM)
+      files.read(path)?.startsWith(WASM_MAGIC)
         ? formats.EXTENSIONLESS_FORMAT_WASM
         : formats.EXTENSIONLESS_FORMAT_JAVASCRIPT,
   });

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { changed } from '../bindings/lent.ts';
+import { withOverrides } from '../bindings/lent.ts';
 import type { Owner } from '../bindings/owner.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { linksByName } from './link.ts';
@@ -11,28 +11,30 @@ import { withSourceUrl } from './source-urls.ts';
 import { isTypeScript } from './typescript.ts';
 
 /**
- * The host-defined option that identifies programs' modules. With Node's own symbol, newer versions would fill in
- * `import.meta` from the host's loader. The symbol is part of the key of V8's compilation cache, so using a single one
- * lets all realms share a module's compiled code.
+ * The host-defined option that identifies the modules of programs. It replaces Node's default symbol, with which newer
+ * Node versions would fill in `import.meta` from the host's loader. All realms use this one symbol, because it is part
+ * of the key of V8's compilation cache.
  */
-const MARK = Symbol('module');
+const PROGRAM_MODULE = Symbol('module');
 
 /** `internalBinding('module_wrap')`: V8's ES modules, in the realm of the process. */
 export function moduleWrap(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
-  const { source_text_module_default_hdo: ORDINARY } = internals().binding('symbols');
+  const { source_text_module_default_hdo: NODE_DEFAULT } = internals().binding('symbols');
   let importDynamically: Untyped;
   let initializeMeta: Untyped;
   let resolverFor: Untyped;
 
   class ModuleWrap extends real.ModuleWrap {
     constructor(url: string, context: unknown, ...rest: unknown[]) {
-      const marked = rest.map((value) => (value === ORDINARY && ORDINARY !== undefined ? MARK : value));
+      const args = rest.map((value) =>
+        value === NODE_DEFAULT && NODE_DEFAULT !== undefined ? PROGRAM_MODULE : value,
+      );
       if (typeof rest[0] === 'string' && isTypeScript(url))
-        marked[0] = javascriptIn(owner, fileURLToPath(url), rest[0]);
-      if (typeof marked[0] === 'string' && url.startsWith('file:'))
-        marked[0] = withSourceUrl(owner.kernel.files.paths, url, withScope(fileURLToPath(url), marked[0]));
-      super(url, context ?? realm.context, ...marked);
+        args[0] = javascriptIn(owner, fileURLToPath(url), rest[0]);
+      if (typeof args[0] === 'string' && url.startsWith('file:'))
+        args[0] = withSourceUrl(owner.kernel.files.paths, url, withScope(fileURLToPath(url), args[0]));
+      super(url, context ?? realm.context, ...args);
     }
 
     evaluate(): unknown {
@@ -49,10 +51,10 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
 
   owner.modules.hooks = {
     importDynamically: (referrer, ...request) =>
-      importDynamically(referrer === MARK ? ORDINARY : referrer, ...request),
+      importDynamically(referrer === PROGRAM_MODULE ? NODE_DEFAULT : referrer, ...request),
     initializeMeta(module, meta, wrap) {
-      if (module !== MARK || resolverFor === undefined)
-        return initializeMeta(module === MARK ? ORDINARY : module, meta, wrap);
+      if (module !== PROGRAM_MODULE || resolverFor === undefined)
+        return initializeMeta(module === PROGRAM_MODULE ? NODE_DEFAULT : module, meta, wrap);
       if (wrap.url.startsWith('file:')) {
         meta.dirname = dirname(fileURLToPath(wrap.url));
         meta.filename = fileURLToPath(wrap.url);
@@ -63,7 +65,7 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
     },
   };
 
-  return changed(real, {
+  return withOverrides(real, {
     ModuleWrap,
     setImportModuleDynamicallyCallback(callback: Untyped) {
       importDynamically = callback;
@@ -71,22 +73,22 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
     setInitializeImportMetaObjectCallback(callback: Untyped) {
       initializeMeta = callback;
     },
-    /** Called only by newer versions. */
+    /** Only newer Node versions call this. */
     setImportMetaResolveInitializer(callback: Untyped) {
       resolverFor = callback;
     },
   });
 }
 
-/** Evaluates a module. Returns a promise of the realm, since V8's own would settle in the host's microtasks. */
+/** Evaluates a module. Returns a promise of the realm, because V8's own promise would settle in the host's microtasks. */
 function evaluate(owner: Owner, real: Binding, wrap: Untyped): unknown {
   const { Promise: RealmPromise } = owner.realm.global;
   if (isAsync(wrap)) {
-    let settling: Settling;
-    const done = new RealmPromise((resolve: Settling['resolve'], reject: Settling['reject']) => {
-      settling = { resolve, reject };
+    let resolvers: Resolvers;
+    const done = new RealmPromise((resolve: Resolvers['resolve'], reject: Resolvers['reject']) => {
+      resolvers = { resolve, reject };
     });
-    owner.modules.watch(new AsyncEvaluation(owner, real, wrap, settling!));
+    owner.modules.watch(new AsyncEvaluation(owner, real, wrap, resolvers!));
     return done;
   }
   try {
@@ -97,12 +99,15 @@ function evaluate(owner: Owner, real: Binding, wrap: Untyped): unknown {
   }
 }
 
-/** Whether the module, or one that it imports, has a top-level await. Before Node 20.19.5 and 22.17 only `instantiateSync` answers that. */
+/**
+ * Whether the module or one of its imports has a top-level await. Before Node 20.19.5 and 22.17, only `instantiateSync`
+ * reports that.
+ */
 function isAsync(wrap: Untyped): boolean {
   return wrap.hasAsyncGraph ?? wrap.isGraphAsync?.() ?? wrap.instantiateSync();
 }
 
-interface Settling {
+interface Resolvers {
   resolve(): void;
   reject(error: unknown): void;
 }
@@ -113,42 +118,47 @@ interface Settling {
  */
 class AsyncEvaluation implements Evaluation {
   private readonly real: Binding;
-  private readonly outer: Untyped;
+  private readonly wrapper: Untyped;
   private readonly reject: (error: unknown) => void;
   private isDone = false;
   private wasReported = false;
 
-  constructor({ realm }: Owner, real: Binding, wrap: Untyped, { resolve, reject }: Settling) {
+  constructor({ realm }: Owner, real: Binding, wrap: Untyped, { resolve, reject }: Resolvers) {
     this.real = real;
     this.reject = reject;
     const done = () => {
       this.isDone = true;
       resolve();
     };
-    const end = new real.ModuleWrap('node:evaluated', realm.context, ['done'], function (this: Untyped) {
-      this.setExport('done', done);
-    });
+    const doneModule = new real.ModuleWrap(
+      'node:evaluated',
+      realm.context,
+      ['done'],
+      function (this: Untyped) {
+        this.setExport('done', done);
+      },
+    );
     const text = 'import "module"; import { done } from "end"; done();';
-    this.outer = new real.ModuleWrap('node:evaluation', realm.context, text, 0, 0);
-    const { outer } = this;
-    outer.getModuleRequests();
-    if (linksByName()) outer.link(['module', 'end'], [wrap, end]);
-    else outer.link([wrap, end]);
-    (outer.instantiateSync ?? outer.instantiate).call(outer);
+    this.wrapper = new real.ModuleWrap('node:evaluation', realm.context, text, 0, 0);
+    const { wrapper } = this;
+    wrapper.getModuleRequests();
+    if (linksByName()) wrapper.link(['module', 'end'], [wrap, doneModule]);
+    else wrapper.link([wrap, doneModule]);
+    (wrapper.instantiateSync ?? wrapper.instantiate).call(wrapper);
     const ignore = () => {};
-    outer.evaluate(-1, false).then(ignore, ignore);
+    wrapper.evaluate(-1, false).then(ignore, ignore);
   }
 
   settle(): boolean {
-    if (this.outer.getStatus() !== this.real.kErrored) return this.isDone;
-    this.reject(this.outer.getError());
+    if (this.wrapper.getStatus() !== this.real.kErrored) return this.isDone;
+    this.reject(this.wrapper.getError());
     return true;
   }
 
-  /** Some versions also report the failure as a rejection of an internal promise, which no program can handle. */
+  /** Some Node versions also report the failure as a rejection of an internal promise, which no program can handle. */
   owns(reason: unknown): boolean {
-    if (this.wasReported || this.outer.getStatus() !== this.real.kErrored) return false;
-    this.wasReported = this.outer.getError() === reason;
+    if (this.wasReported || this.wrapper.getStatus() !== this.real.kErrored) return false;
+    this.wasReported = this.wrapper.getError() === reason;
     return this.wasReported;
   }
 }

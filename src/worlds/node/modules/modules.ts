@@ -1,7 +1,7 @@
 import type { FileSystem } from '../files/file-system.ts';
 import { internals, type Untyped } from '../realm/internals.ts';
 import type { Realm } from '../realm/realm.ts';
-import { PathMemory } from './known-paths.ts';
+import { ResolutionCache } from './known-paths.ts';
 import { loadOwnModule } from './own-module.ts';
 
 /** Functions of a realm's loader that V8 calls. Their arguments differ between versions of Node. */
@@ -40,13 +40,13 @@ export class Modules {
   runMain(file: string, onLoaded: () => void): void {
     const { requireBuiltin } = this.realm();
     const { Module } = requireBuiltin('internal/modules/cjs/loader');
-    const memory = new PathMemory(this.disk, Module._pathCache, file);
-    memory.recall();
-    const learn = () => {
-      memory.learn();
+    const resolutions = new ResolutionCache(this.disk, Module._pathCache, file);
+    resolutions.recall();
+    const saveAndNotify = () => {
+      resolutions.learn();
       onLoaded();
     };
-    this.follow(() => Module.runMain(file), learn);
+    this.follow(() => Module.runMain(file), saveAndNotify);
   }
 
   /** Calls `begin` to start the main program, and `onLoaded` when it has finished, including any top-level await. */
@@ -61,24 +61,25 @@ export class Modules {
       onLoaded();
       return true;
     };
-    const { entry_point_promise_private_symbol: PROMISE } = internals().binding('util').privateSymbols;
-    // Older versions remove this listener when the main file is done.
+    const { entry_point_promise_private_symbol: ENTRY_PROMISE } = internals().binding('util').privateSymbols;
+    // Older Node versions remove this listener when the main file is done, so its absence signals completion.
     const { handleProcessExit } = requireBuiltin('internal/modules/run_main');
     const { process } = global;
     const isListening = () => process.listeners('exit').includes(handleProcessExit);
     this.isUnfinished = true;
-    if (PROMISE !== undefined && global[PROMISE] !== undefined) whenDone(global[PROMISE], loaded);
+    if (ENTRY_PROMISE !== undefined && global[ENTRY_PROMISE] !== undefined)
+      whenDone(global[ENTRY_PROMISE], loaded);
     else if (isListening()) this.watch({ settle: () => !isListening() && loaded(), owns: () => false });
     else loaded();
   }
 
   /** Registers an additional built-in module. Its exports are created on first use. */
-  provide(name: string, make: () => Untyped): void {
+  provide(name: string, createExports: () => Untyped): void {
     const { requireBuiltin } = this.realm();
     const { BuiltinModule } = requireBuiltin('internal/bootstrap/realm');
     const module = new BuiltinModule(name);
     module.compileForInternalLoader = () => {
-      if (!module.loaded) Object.assign(module, { exports: make(), loaded: true });
+      if (!module.loaded) Object.assign(module, { exports: createExports(), loaded: true });
       return module.exports;
     };
     BuiltinModule.map.set(name, module);
@@ -95,7 +96,7 @@ export class Modules {
     this.pending.push(evaluation);
   }
 
-  /** Whether a rejection comes from the evaluation of a module, and not from a promise of the program. */
+  /** Whether a rejection comes from the evaluation of a module, rather than from a promise of the program. */
   ownsRejection(reason: unknown): boolean {
     return this.pending.some((evaluation) => evaluation.owns(reason));
   }
@@ -103,11 +104,11 @@ export class Modules {
   /** Settles finished evaluations, and returns whether there were any. */
   settle(): boolean {
     if (this.pending.length === 0) return false;
-    const before = this.pending;
+    const evaluations = this.pending;
     this.pending = [];
-    const open = before.filter((evaluation) => !evaluation.settle());
-    this.pending.push(...open);
-    return open.length < before.length;
+    const stillPending = evaluations.filter((evaluation) => !evaluation.settle());
+    this.pending.push(...stillPending);
+    return stillPending.length < evaluations.length;
   }
 
   close(): void {

@@ -9,7 +9,7 @@ import { linksByName } from './link.ts';
 const loaded = new WeakMap<Realm, Map<string, Untyped>>();
 
 /** Using the same symbol in every realm lets V8 reuse the compiled module. */
-const MARK = Symbol('own module');
+const HOST_DEFINED_OPTION = Symbol('own module');
 
 const textOf = memoize((url) => readFileSync(new URL(url), 'utf8'));
 
@@ -18,32 +18,32 @@ const textOf = memoize((url) => readFileSync(new URL(url), 'utf8'));
  * import Node's built-ins and, by relative path, other Momus modules.
  */
 export function loadOwnModule(realm: Realm, file: string): Untyped {
-  const wrap = linked(realm, pathToFileURL(file));
+  const wrap = compileAndLink(realm, pathToFileURL(file));
   (wrap.instantiateSync ?? wrap.instantiate).call(wrap);
   wrap.evaluateSync(file, '');
   return wrap.getNamespace();
 }
 
-function linked(realm: Realm, url: URL): Untyped {
-  const all = loaded.get(realm) ?? new Map<string, Untyped>();
-  loaded.set(realm, all);
-  const known = all.get(url.href);
-  if (known !== undefined) return known;
+function compileAndLink(realm: Realm, url: URL): Untyped {
+  const realmModules = loaded.get(realm) ?? new Map<string, Untyped>();
+  loaded.set(realm, realmModules);
+  const cached = realmModules.get(url.href);
+  if (cached !== undefined) return cached;
   const { ModuleWrap } = internals().binding('module_wrap');
-  const wrap = new ModuleWrap(url.href, realm.context, textOf(url.href), 0, 0, MARK);
-  all.set(url.href, wrap);
-  const names: string[] = wrap.getModuleRequests().map((request: Untyped) => request.specifier);
-  const modules = names.map((name) =>
-    name.startsWith('.') ? linked(realm, new URL(name, url)) : builtIn(realm, name),
+  const wrap = new ModuleWrap(url.href, realm.context, textOf(url.href), 0, 0, HOST_DEFINED_OPTION);
+  realmModules.set(url.href, wrap);
+  const specifiers: string[] = wrap.getModuleRequests().map((request: Untyped) => request.specifier);
+  const modules = specifiers.map((specifier) =>
+    specifier.startsWith('.') ? compileAndLink(realm, new URL(specifier, url)) : builtIn(realm, specifier),
   );
-  if (linksByName()) wrap.link(names, modules);
+  if (linksByName()) wrap.link(specifiers, modules);
   else wrap.link(modules);
   return wrap;
 }
 
-function builtIn({ requireBuiltin }: Realm, name: string): Untyped {
+function builtIn({ requireBuiltin }: Realm, specifier: string): Untyped {
   const { BuiltinModule } = requireBuiltin('internal/bootstrap/realm');
-  const module = BuiltinModule.map.get(BuiltinModule.normalizeRequirableId(name));
+  const module = BuiltinModule.map.get(BuiltinModule.normalizeRequirableId(specifier));
   module.compileForPublicLoader();
   return module.getESMFacade();
 }

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { changed } from '../bindings/lent.ts';
+import { withOverrides } from '../bindings/lent.ts';
 import type { Owner } from '../bindings/owner.ts';
 import { foldersAbove } from '../files/project-folders.ts';
 import type { Binding } from '../realm/internals.ts';
@@ -15,11 +15,11 @@ type Manifest = readonly unknown[];
 /** Index of "disabled" in `compileCacheStatus`. */
 const DISABLED = 3;
 
-/** `internalBinding('modules')` of newer versions: reads package.json files from the machine's disk. */
+/** `internalBinding('modules')`, which only newer Node versions have: reads package.json files from the machine's disk. */
 export function modules(owner: Owner, real: Binding): Binding {
   const packages = new Packages(owner);
   const typeOf = (manifest: Manifest | undefined) => manifest?.[2] as string | undefined;
-  return changed(real, {
+  return withOverrides(real, {
     readPackageJSON: (path: string, _isEsModule: boolean, base?: string, specifier?: string) =>
       packages.read(path, base === undefined ? '' : ` while importing "${specifier}" from ${pathOf(base)}`),
     getNearestParentPackageJSON: (path: string) => packages.above(path),
@@ -30,7 +30,7 @@ export function modules(owner: Owner, real: Binding): Binding {
       const type = typeOf(packages.above(pathOf(url)));
       return type === 'none' ? undefined : type;
     },
-    // The cache would write to the host's disk.
+    // The compile cache is disabled, because it would write to the host's disk.
     enableCompileCache: () => [DISABLED],
     getCompileCacheDir: () => undefined,
     flushCompileCache() {},
@@ -48,7 +48,7 @@ function pathOf(url: string): string {
 }
 
 /** This thread's cache of parsed manifests, keyed by path. */
-const parsed = new Map<string, { readonly text: string; readonly manifest: Manifest }>();
+const manifestCache = new Map<string, { readonly text: string; readonly manifest: Manifest }>();
 
 class Packages {
   private readonly owner: Owner;
@@ -67,7 +67,7 @@ class Packages {
   read(path: string, context = ''): Manifest | undefined {
     if (this.manifests.has(path)) return this.manifests.get(path);
     const text = this.files.read(path);
-    const manifest = text === undefined ? undefined : this.parsed(path, text, context);
+    const manifest = text === undefined ? undefined : this.parse(path, text, context);
     this.manifests.set(path, manifest);
     return manifest;
   }
@@ -82,7 +82,7 @@ class Packages {
     return undefined;
   }
 
-  /** Returns the path at which an unsuccessful `above` stops. */
+  /** Returns the last path that `above` tries when it finds no package.json. */
   highest(file: string): string {
     const folders = foldersAbove(file);
     const end = folders.find((folder) => folder.endsWith('/node_modules')) ?? folders.at(-1)!;
@@ -104,9 +104,9 @@ class Packages {
     return found;
   }
 
-  private parsed(path: string, text: string, context: string): Manifest {
-    const known = parsed.get(path);
-    if (known?.text === text) return known.manifest;
+  private parse(path: string, text: string, context: string): Manifest {
+    const cached = manifestCache.get(path);
+    if (cached?.text === text) return cached.manifest;
     let json: Record<string, unknown>;
     try {
       json = JSON.parse(text.replace(/^\uFEFF/, ''));
@@ -116,20 +116,20 @@ class Packages {
     }
     const { name, main, type, imports, exports } = json ?? {};
     const manifest = [
-      stringOr(name),
-      stringOr(main),
+      stringOrUndefined(name),
+      stringOrUndefined(main),
       type === 'module' || type === 'commonjs' ? type : 'none',
       serialised(imports),
       serialised(exports),
       path,
       json?.private === true,
     ];
-    parsed.set(path, { text, manifest });
+    manifestCache.set(path, { text, manifest });
     return manifest;
   }
 }
 
-function stringOr(value: unknown): string | undefined {
+function stringOrUndefined(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 

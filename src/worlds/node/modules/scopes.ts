@@ -1,19 +1,19 @@
 import type { Untyped } from '../realm/internals.ts';
 
-/** The symbol key of the realm's global map from module files to their `Scope`. */
+/** The key of the global symbol under which a realm maps module files to their `Scope`. */
 const KEY = 'momus.scopes';
 
 /** Evaluates an expression in a module's scope, which includes the variables that it does not export. */
 export type Scope = (text: string) => Untyped;
 
-let areKept = false;
+let exposesScopes = false;
 
 /**
  * Sets whether programs started from now on expose their module scopes (see `scopesOf`). This does not affect their
  * behaviour.
  */
-export function keepScopes(areWanted: boolean): void {
-  areKept = areWanted;
+export function keepScopes(isEnabled: boolean): void {
+  exposesScopes = isEnabled;
 }
 
 /**
@@ -21,7 +21,7 @@ export function keepScopes(areWanted: boolean): void {
  * `arguments`, because a named parameter could shadow one of the module's variables.
  */
 export function withScope(file: string, text: string): string {
-  if (!areKept || file.includes('/node_modules/')) return text;
+  if (!exposesScopes || file.includes('/node_modules/')) return text;
   return `${text}\n;(globalThis[Symbol.for('${KEY}')] ??= new Map()).set(${JSON.stringify(file)}, function () { return eval(arguments[0]); });`;
 }
 

@@ -17,7 +17,7 @@ export function javascriptIn({ realm, kernel }: Owner, file: string, text: strin
   }
   if (code === text || !code.includes('\n//# sourceMappingURL=data:')) return code;
   const maps = realm.requireBuiltin!('internal/source_map/source_map_cache');
-  // Older versions have a different function for this.
+  // Older Node versions have a different function for this.
   if (maps.setSourceMapsSupport === undefined) maps.setSourceMapsEnabled(true);
   else if (!maps.getSourceMapsSupport().enabled)
     maps.setSourceMapsSupport(true, { nodeModules: false, generatedCode: false });

@@ -6,8 +6,8 @@ import type { ProgramPaths } from '../files/program-paths.ts';
  * real URL in a `sourceURL` comment. V8 also prints that URL in stack traces, so `withoutSourceUrls` restores the fixed path there.
  */
 
-/** The name of each module, by the URL that it declares. */
-const names = new Map<string, string>();
+/** Maps each declared URL to the fixed path or URL of its module. */
+const namesByUrl = new Map<string, string>();
 
 /** Matches the URL in a line of a stack trace. */
 const FRAME_URL = /(?<=^ +at .*)file:\/\/\S+?(?=:\d+:\d+)/gm;
@@ -24,18 +24,18 @@ export function declareSourceUrls(isInspected: boolean): void {
 /** Appends the `sourceURL` comment to a module's text if a tool needs it. `name` is the module's path or URL. */
 export function withSourceUrl(paths: ProgramPaths, name: string, text: string): string {
   if (!areDeclared || /^\/\/[#@] sourceURL=/m.test(text)) return text;
-  const given = name.startsWith('file:') ? new URL(name) : undefined;
-  const file = given === undefined ? name : fileURLToPath(given);
+  const moduleUrl = name.startsWith('file:') ? new URL(name) : undefined;
+  const file = moduleUrl === undefined ? name : fileURLToPath(moduleUrl);
   const real = paths.real(file);
   if (real === file) return text;
   // V8 ignores a URL that contains a quote.
-  const url = `${pathToFileURL(real).href}${given?.search ?? ''}`.replaceAll("'", '%27');
-  names.set(url, name);
+  const url = `${pathToFileURL(real).href}${moduleUrl?.search ?? ''}`.replaceAll("'", '%27');
+  namesByUrl.set(url, name);
   return `${text}\n//# sourceURL=${url}`;
 }
 
 /** Returns a stack as it would be without `sourceURL` comments. Programs may format stacks as any value. */
 export function withoutSourceUrls<Stack>(stack: Stack): Stack {
-  if (names.size === 0 || typeof stack !== 'string') return stack;
-  return stack.replace(FRAME_URL, (url) => names.get(url) ?? url) as Stack;
+  if (namesByUrl.size === 0 || typeof stack !== 'string') return stack;
+  return stack.replace(FRAME_URL, (url) => namesByUrl.get(url) ?? url) as Stack;
 }

@@ -20,14 +20,14 @@ export function compilerOptionsOf(file: string): CompilerOptions {
   let options = cache.get(folder);
   if (options === undefined) {
     const config = join(folder, 'tsconfig.json');
-    if (existsSync(config)) options = read(config);
+    if (existsSync(config)) options = readConfig(config);
     else options = folder === dirname(folder) ? {} : compilerOptionsOf(folder);
     cache.set(folder, options);
   }
   return options;
 }
 
-function read(config: string): CompilerOptions {
+function readConfig(config: string): CompilerOptions {
   const folder = dirname(config);
   let json: { readonly extends?: string | readonly string[]; readonly compilerOptions?: CompilerOptions };
   try {
@@ -36,32 +36,32 @@ function read(config: string): CompilerOptions {
     // Reporting an invalid file is the compiler's job. The program runs with default options.
     return {};
   }
-  const bases = [json.extends ?? []].flat().map((base) => baseOf(folder, base));
-  const own = json.compilerOptions ?? {};
+  const bases = [json.extends ?? []].flat().map((base) => readExtended(folder, base));
+  const ownOptions = json.compilerOptions ?? {};
   // Paths are relative to the directory of the file that declares them.
-  const places =
-    own.paths === undefined && own.baseUrl === undefined
+  const resolvedBaseUrl =
+    ownOptions.paths === undefined && ownOptions.baseUrl === undefined
       ? {}
-      : { baseUrl: resolve(folder, own.baseUrl ?? '.') };
-  return Object.assign({}, ...bases, own, places);
+      : { baseUrl: resolve(folder, ownOptions.baseUrl ?? '.') };
+  return Object.assign({}, ...bases, ownOptions, resolvedBaseUrl);
 }
 
-function baseOf(folder: string, base: string): CompilerOptions {
+function readExtended(folder: string, base: string): CompilerOptions {
   if (!base.startsWith('.') && !isAbsolute(base)) {
     try {
-      return read(createRequire(join(folder, 'tsconfig.json')).resolve(base));
+      return readConfig(createRequire(join(folder, 'tsconfig.json')).resolve(base));
     } catch {
       return {};
     }
   }
   const path = resolve(folder, base);
   const config = [path, `${path}.json`].find((name) => name.endsWith('.json') && existsSync(name));
-  return config === undefined ? {} : read(config);
+  return config === undefined ? {} : readConfig(config);
 }
 
 /** Removes comments and trailing commas, which a tsconfig.json may have. */
 function withoutComments(text: string): string {
-  const parts =
+  const pattern =
     /("(?:\\.|[^"\\])*")|\/\/[^\n]*|\/\*[\s\S]*?\*\/|,(?=(?:\s|\/\/[^\n]*\n|\/\*[\s\S]*?\*\/)*[}\]])/g;
-  return text.replace(parts, (_, string) => string ?? '');
+  return text.replace(pattern, (_, string) => string ?? '');
 }

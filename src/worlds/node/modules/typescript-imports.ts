@@ -24,7 +24,7 @@ export function meantFile(files: Files, specifier: string, importer: string | un
   const isUrl = importer.startsWith('file:');
   const from = isUrl ? fileURLToPath(importer) : importer;
   const found = /^\.{0,2}\//.test(specifier)
-    ? fileAt(files, resolve(dirname(from), specifier))
+    ? findSourceFile(files, resolve(dirname(from), specifier))
     : resolveAlias(files, specifier, from);
   return found && isUrl ? pathToFileURL(found).href : found;
 }
@@ -33,8 +33,8 @@ export function meantFile(files: Files, specifier: string, importer: string | un
 const MODULE_SYNTAX = /^\s*(import\b(?!\s*\()|export\b)/m;
 
 /**
- * Returns the JavaScript extension under which Node's loaders should treat a file. As with compilers, a `.ts` file with
- * ES module syntax is an ES module even if package.json says "commonjs", as `npm init` writes.
+ * Returns the JavaScript extension under which Node's loaders should treat a file. As in compilers, a `.ts` file with ES
+ * module syntax is an ES module even if package.json says "commonjs", which is the default of `npm init`.
  */
 export function javascriptExtension(files: Files, url: string, extension: string): string {
   if (!/^\.[cm]?tsx?$/.test(extension)) return extension;
@@ -43,28 +43,32 @@ export function javascriptExtension(files: Files, url: string, extension: string
   return MODULE_SYNTAX.test(files.read(path) ?? '') ? '.mjs' : '.js';
 }
 
-function fileAt(files: Files, path: string): string | undefined {
+/** Finds the source file for an import path that does not exist as written, such as `a.ts` for `a.js` or `a`. */
+function findSourceFile(files: Files, path: string): string | undefined {
   if (files.isFile(path)) return undefined;
-  const written = path.replace(/\.([cm]?)js(x?)$/, '.$1ts$2');
-  const all = written === path ? SUFFIXES.map((end) => path + end) : [written, `${written}x`];
-  return all.find((file) => files.isFile(file));
+  const tsPath = path.replace(/\.([cm]?)js(x?)$/, '.$1ts$2');
+  const candidates = tsPath === path ? SUFFIXES.map((suffix) => path + suffix) : [tsPath, `${tsPath}x`];
+  return candidates.find((file) => files.isFile(file));
 }
 
 function resolveAlias(files: Files, specifier: string, from: string): string | undefined {
   const { paths = {}, baseUrl } = files.compilerOptions(from);
   if (baseUrl === undefined) return undefined;
   for (const [pattern, targets] of Object.entries(paths)) {
-    const [start = '', end] = pattern.split('*');
-    const fits =
-      end === undefined ? specifier === pattern : specifier.startsWith(start) && specifier.endsWith(end);
-    if (!fits) continue;
-    const middle = end === undefined ? '' : specifier.slice(start.length, specifier.length - end.length);
+    const [prefix = '', suffix] = pattern.split('*');
+    const matches =
+      suffix === undefined
+        ? specifier === pattern
+        : specifier.startsWith(prefix) && specifier.endsWith(suffix);
+    if (!matches) continue;
+    const wildcard =
+      suffix === undefined ? '' : specifier.slice(prefix.length, specifier.length - suffix.length);
     for (const target of targets) {
       const path = resolve(
         baseUrl,
-        target.replace('*', () => middle),
+        target.replace('*', () => wildcard),
       );
-      const file = files.isFile(path) ? path : fileAt(files, path);
+      const file = files.isFile(path) ? path : findSourceFile(files, path);
       if (file !== undefined) return file;
     }
   }

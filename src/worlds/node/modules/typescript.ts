@@ -42,7 +42,7 @@ export function isTypeScript(file: string): boolean {
 }
 
 /** This thread's cache of compiled files, keyed by path and content hash. */
-const known = new Map<string, string>();
+const codeCache = new Map<string, string>();
 
 /**
  * Converts a program's file to JavaScript. Stripping types, where that suffices, preserves lines and columns. Otherwise
@@ -51,14 +51,14 @@ const known = new Map<string, string>();
 export function javascriptOf(file: string, text: string): string {
   if (!isTypeScript(file)) return text;
   const key = `${file}\0${createHash('sha256').update(text).digest('base64')}`;
-  let code = known.get(key);
-  if (code === undefined) known.set(key, (code = withoutTypes(file, text) ?? compiled(file, text)));
+  let code = codeCache.get(key);
+  if (code === undefined) codeCache.set(key, (code = withoutTypes(file, text) ?? compile(file, text)));
   return code;
 }
 
 /**
- * Strips types with Node's built-in support. Returns undefined if that is not possible: older versions, JSX,
- * decorators, enums.
+ * Strips types with Node's built-in support. Returns undefined on older Node versions, and for files with JSX,
+ * decorators or enums.
  */
 function withoutTypes(file: string, text: string): string | undefined {
   const { stripTypeScriptTypes } = module as WithStripping;
@@ -72,14 +72,14 @@ function withoutTypes(file: string, text: string): string | undefined {
   }
 }
 
-function compiled(file: string, text: string): string {
+function compile(file: string, text: string): string {
   const esbuild = esbuildNear(file) ?? esbuildNear(import.meta.url);
   if (esbuild === undefined) {
     const transformed = transformedByNode(file, text);
     if (transformed !== undefined) return transformed;
-    const whole = (module as WithStripping).stripTypeScriptTypes === undefined ? '' : ' all of';
+    const qualifier = (module as WithStripping).stripTypeScriptTypes === undefined ? '' : ' all of';
     throw new UsageError(
-      `${shownFile(file)}: Node ${process.version} can't run${whole} TypeScript by itself; npm install --save-dev tsx beside it`,
+      `${shownFile(file)}: Node ${process.version} can't run${qualifier} TypeScript by itself; npm install --save-dev tsx beside it`,
     );
   }
   const options = {
@@ -116,17 +116,21 @@ function transformedByNode(file: string, text: string): string | undefined {
   }
 }
 
-/** The name of a file in its own source map. It is relative, so programs resolve it to the fixed path, and debuggers to the real one. */
+/**
+ * Returns the name of a file in its own source map. The name is relative, so programs resolve it to the fixed path and
+ * debuggers to the real path.
+ */
 function sourceNameOf(file: string): string {
   return basename(file).replace(/[%#?:]/g, encodeURIComponent);
 }
 
 function esbuildNear(file: string): Esbuild | undefined {
-  const near = createRequire(file);
+  const requireFromFile = createRequire(file);
   for (const name of ESBUILD_PROVIDERS) {
     try {
-      const from = name === '' ? near : createRequire(near.resolve(`${name}/package.json`));
-      return from('esbuild') as Esbuild;
+      const requireFromProvider =
+        name === '' ? requireFromFile : createRequire(requireFromFile.resolve(`${name}/package.json`));
+      return requireFromProvider('esbuild') as Esbuild;
     } catch {
       // Try the next package.
     }

@@ -5,7 +5,7 @@ import type { Realm } from '../realm/realm.ts';
 const FRAME = Symbol('frame');
 const ASYNC_ID = Symbol('async id');
 
-interface Marked {
+interface TaggedResource {
   [FRAME]?: unknown;
   [ASYNC_ID]?: number;
 }
@@ -15,12 +15,12 @@ interface Marked {
  * `AsyncLocalStorage` state from when its resource was created.
  */
 export class AsyncContext implements OwnerAsync {
-  private readonly enter: <T>(act: () => T) => T | undefined;
+  private readonly enter: <T>(callback: () => T) => T | undefined;
   private hooks: Untyped;
-  /** The `AsyncContextFrame` module of newer versions, which keep all storages in one frame and need no hooks. */
+  /** The `AsyncContextFrame` module. Newer Node versions use it to keep all storages in one frame, without hooks. */
   private frames: Untyped;
 
-  constructor(enter: <T>(act: () => T) => T | undefined) {
+  constructor(enter: <T>(callback: () => T) => T | undefined) {
     this.enter = enter;
   }
 
@@ -31,7 +31,7 @@ export class AsyncContext implements OwnerAsync {
       const frames = requireBuiltin('internal/async_context_frame');
       if (frames.isEnabled ?? frames.enabled) this.frames = frames;
     } catch {
-      // Older versions have no such module.
+      // Older Node versions have no such module.
     }
   }
 
@@ -40,18 +40,18 @@ export class AsyncContext implements OwnerAsync {
     this.frames = undefined;
   }
 
-  /** Calls `act` outside the current async context. */
-  apart(act: () => void): void {
+  /** Calls `callback` outside the current async context. */
+  apart(callback: () => void): void {
     const { frames } = this;
-    const before = frames?.exchange(undefined);
+    const previous = frames?.exchange(undefined);
     try {
-      act();
+      callback();
     } finally {
-      this.frames?.set(before);
+      this.frames?.set(previous);
     }
   }
 
-  captured<T extends object>(resource: T & Marked): T {
+  captured<T extends object>(resource: T & TaggedResource): T {
     const { hooks } = this;
     if (hooks === undefined) return resource;
     const frame = this.frames?.current?.();
@@ -63,18 +63,18 @@ export class AsyncContext implements OwnerAsync {
     return resource;
   }
 
-  as<T>(resource: object & Marked, act: () => T): T | undefined {
+  as<T>(resource: object & TaggedResource, callback: () => T): T | undefined {
     return this.enter(() => {
       const { hooks, frames } = this;
       const frame = resource[FRAME];
-      const before = frame === undefined ? undefined : frames.exchange(frame);
+      const previous = frame === undefined ? undefined : frames.exchange(frame);
       hooks.emitBefore(resource[ASYNC_ID] ?? 0, 0, resource);
       try {
-        return act();
+        return callback();
       } finally {
         if (this.hooks !== undefined) {
           if (hooks.hasAsyncIdStack()) hooks.emitAfter(resource[ASYNC_ID] ?? 0);
-          if (frame !== undefined) frames.set(before);
+          if (frame !== undefined) frames.set(previous);
         }
       }
     });

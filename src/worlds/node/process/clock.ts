@@ -5,7 +5,8 @@ import type { OwnerClock } from '../bindings/owner.ts';
 import type { Kernel } from '../machine/kernel.ts';
 
 /**
- * Virtual cost of a clock read once the free reads are used up. Two high-resolution reads also differ by at least this.
+ * Virtual cost of a clock read once the event's free reads are used up. It is also the minimum difference between two
+ * high-resolution reads.
  */
 const READ_COST: Nanos = 1_000;
 
@@ -17,30 +18,30 @@ export class ProcessClock implements OwnerClock {
   private readonly isRunning: () => boolean;
   private readonly startedAt: Nanos;
   /** The simulator time up to which the process has worked. It may be later than the current event. */
-  private reached: Nanos;
+  private workedUntil: Nanos;
   /** The last high-resolution reading, which advances with every read. */
-  private fine: Nanos = 0;
+  private lastHighRes: Nanos = 0;
   private reads = 0;
 
   constructor(kernel: Kernel, isRunning: () => boolean) {
     this.kernel = kernel;
     this.isRunning = isRunning;
-    this.reached = kernel.now;
+    this.workedUntil = kernel.now;
     this.startedAt = monotonicAt(kernel.clock, kernel.now);
   }
 
   monotonic(): Nanos {
-    const reached = this.read();
-    this.fine =
+    const time = this.read();
+    this.lastHighRes =
       this.isRunning() && !this.kernel.semantics.timedLogging
-        ? Math.max(this.fine + READ_COST, reached)
-        : reached;
-    return monotonicAt(this.kernel.clock, this.fine) - this.startedAt;
+        ? Math.max(this.lastHighRes + READ_COST, time)
+        : time;
+    return monotonicAt(this.kernel.clock, this.lastHighRes) - this.startedAt;
   }
 
-  /** Returns the wall clock in ms since the epoch. `of` is the machine on whose behalf the code runs. */
-  wall(of: Pick<Kernel, 'clock' | 'date'> = this.kernel): number {
-    return of.date + wallAt(of.clock, this.read()) / 1e6;
+  /** Returns the wall clock in ms since the epoch. `machine` is the machine on whose behalf the code runs. */
+  wall(machine: Pick<Kernel, 'clock' | 'date'> = this.kernel): number {
+    return machine.date + wallAt(machine.clock, this.read()) / 1e6;
   }
 
   loopTime(): number {
@@ -48,12 +49,12 @@ export class ProcessClock implements OwnerClock {
   }
 
   work(duration: Nanos): void {
-    this.reached = Math.max(this.reached, this.kernel.now) + duration;
+    this.workedUntil = Math.max(this.workedUntil, this.kernel.now) + duration;
   }
 
   /** The simulator time at which the process finishes its current event. */
   get busyUntil(): Nanos {
-    return this.reached;
+    return this.workedUntil;
   }
 
   isFreeLook(): boolean {
@@ -67,8 +68,8 @@ export class ProcessClock implements OwnerClock {
 
   private read(): Nanos {
     const { now } = this.kernel;
-    if (this.isRunning() && !this.isFreeLook()) this.reached += READ_COST;
-    this.reached = Math.max(this.reached, now);
-    return this.reached;
+    if (this.isRunning() && !this.isFreeLook()) this.workedUntil += READ_COST;
+    this.workedUntil = Math.max(this.workedUntil, now);
+    return this.workedUntil;
   }
 }

@@ -4,12 +4,12 @@ import { internals, type Untyped } from '../realm/internals.ts';
 
 /**
  * The owner of a realm, usually a simulated process. V8 has a single callback per thread for rejections, `import()` and
- * stack traces; this module routes each to the runner whose code is executing.
+ * stack traces. This module routes each callback to the runner whose code is executing.
  */
 export interface Runner {
   /** Name of the machine whose code it runs. */
   readonly host: string;
-  /** Called when a promise of its realm is rejected without a handler, or gets one later. */
+  /** Called when a promise of the runner's realm is rejected without a handler, or gets a handler later. */
   onRejection(type: number, promise: unknown, reason: unknown): void;
   /** Implements `import()` and `import.meta` for its code. */
   readonly moduleHooks: ModuleHooks;
@@ -30,7 +30,7 @@ let suspended = 0;
 /** Whether the innermost suspended process is in a system call. */
 let isInCall = false;
 
-/** Guard state (`Watch`) of the code outside processes, restored while a process waits in a system call. */
+/** The determinism guard's state (`Watch`) outside of process code. It is restored while a process waits in a system call. */
 let outerWatch = THREAD.watch;
 
 export function isRunning(runner: object): boolean {
@@ -54,20 +54,20 @@ const NO_HOOKS = [undefined, undefined, undefined, undefined] as const;
 
 /** Runs `act` as code of `runner`. V8's callbacks are routed to the runner until `act` returns, and then restored. */
 export function runAs<T>(runner: Runner, act: () => T): T {
-  const before = current;
+  const previous = current;
   current = runner;
-  if (before === null) {
+  if (previous === null) {
     outerWatch = THREAD.watch;
-    takeOver();
+    routeToRunner();
   }
   setHooks(runner);
   beforeCode?.();
   try {
     return outside(act);
   } finally {
-    current = before;
-    setHooks(before);
-    if (before === null) giveBack();
+    current = previous;
+    setHooks(previous);
+    if (previous === null) routeToHost();
   }
 }
 
@@ -76,26 +76,26 @@ export function mayWait(): boolean {
   return !isInCall;
 }
 
-/** Suspends the current process, in a system call or a blocking call, and calls `act`, which runs other events. */
-export function meanwhile(why: 'call' | 'blocked', act: () => void): void {
-  const before = current;
+/** Suspends the current process in a system call or a blocking call, and calls `act`, which runs other events. */
+export function meanwhile(reason: 'call' | 'blocked', act: () => void): void {
+  const previous = current;
   const wasInCall = isInCall;
-  const around = outerWatch;
-  isInCall = why === 'call';
+  const savedWatch = outerWatch;
+  isInCall = reason === 'call';
   suspended++;
   current = null;
-  if (before !== null) giveBack();
+  if (previous !== null) routeToHost();
   setHooks(null);
   try {
-    if (before === null) act();
-    else as(around, act);
+    if (previous === null) act();
+    else as(savedWatch, act);
   } finally {
     suspended--;
     isInCall = wasInCall;
-    outerWatch = around;
-    current = before;
-    if (before !== null) takeOver();
-    setHooks(before);
+    outerWatch = savedWatch;
+    current = previous;
+    if (previous !== null) routeToRunner();
+    setHooks(previous);
     if (!isInCall) for (const act of afterCalls.splice(0)) act();
   }
 }
@@ -107,9 +107,11 @@ export function afterCall(act: () => void): void {
   afterCalls.push(act);
 }
 
-/** The real Node.js process, with the function to which its native code passes uncaught exceptions. */
-const REAL = process as unknown as { _fatalException: (error: unknown, isRejection: boolean) => boolean };
-const realFatalException = REAL._fatalException;
+/** The real Node.js process. Native code passes uncaught exceptions to its `_fatalException`. */
+const REAL_PROCESS = process as unknown as {
+  _fatalException: (error: unknown, isRejection: boolean) => boolean;
+};
+const realFatalException = REAL_PROCESS._fatalException;
 
 function fail(error: unknown): boolean {
   current!.fail(error);
@@ -117,8 +119,8 @@ function fail(error: unknown): boolean {
 }
 
 /** Routes this thread's V8 callbacks to the current runner. */
-function takeOver(): void {
-  REAL._fatalException = fail;
+function routeToRunner(): void {
+  REAL_PROCESS._fatalException = fail;
   THREAD.host = () => current?.host ?? null;
   const { binding } = internals();
   binding('task_queue').setPromiseRejectCallback(reportRejection);
@@ -129,8 +131,8 @@ function takeOver(): void {
 }
 
 /** Routes V8's callbacks back to the real Node.js process. */
-function giveBack(): void {
-  REAL._fatalException = realFatalException;
+function routeToHost(): void {
+  REAL_PROCESS._fatalException = realFatalException;
   const { binding, require } = internals();
   binding('errors').setPrepareStackTraceCallback(require('internal/errors').prepareStackTraceCallback);
   require('internal/process/promises').listenForRejections();
@@ -168,14 +170,14 @@ function describeStack(global: unknown, error: unknown, trace: readonly NodeJS.C
   return current!.describeStack(global, error, trace);
 }
 
-let hooked: readonly Untyped[] | null = null;
+let installedHooks: readonly Untyped[] | null = null;
 
 /** Installs the promise hooks of `runner` in V8. */
 export function setHooks(runner: Runner | null): void {
-  const wanted = runner?.promiseHooks ?? null;
-  if (wanted === hooked) return;
-  hooked = wanted;
+  const hooks = runner?.promiseHooks ?? null;
+  if (hooks === installedHooks) return;
+  installedHooks = hooks;
   internals()
     .binding('async_wrap')
-    .setPromiseHooks(...(wanted ?? NO_HOOKS));
+    .setPromiseHooks(...(hooks ?? NO_HOOKS));
 }

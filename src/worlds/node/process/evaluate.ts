@@ -4,7 +4,7 @@ import { type Scope, scopesOf } from '../modules/scopes.ts';
 import type { Untyped } from '../realm/internals.ts';
 import type { Process } from './process.ts';
 
-const MISSING = /^\S+ is not defined$/;
+const UNDEFINED_VARIABLE = /^\S+ is not defined$/;
 
 /**
  * Evaluates an expression in the simulated Node.js program on a host. It uses the scope of the main file, or of the
@@ -24,17 +24,21 @@ function evaluate({ realm }: Process, expression: string, done: (result: Evaluat
   const settle = realm.evaluate(
     '((answer, done, failed) => void answer.then((value) => done(value), (error) => failed(error)))',
   );
-  const text = (value: Untyped) => (typeof value === 'string' ? value : inspect(value, { depth: 4 }));
+  const format = (value: Untyped) => (typeof value === 'string' ? value : inspect(value, { depth: 4 }));
   // Reverse the order, because the main file finishes last, after its imports.
   const scopes = [...scopesOf(realm.global).values()].reverse();
-  const tryIn = ([scope = realm.evaluate, ...others]: readonly Scope[]) =>
+  const tryIn = ([scope = realm.evaluate, ...remainingScopes]: readonly Scope[]) =>
     settle(
       begin(scope, expression),
-      (value: Untyped) => done({ text: text(value), isError: false }),
+      (value: Untyped) => done({ text: format(value), isError: false }),
       (error: Untyped) => {
-        if (others.length > 0 && error?.name === 'ReferenceError' && MISSING.test(error.message))
-          tryIn(others);
-        else done({ text: error instanceof realm.global.Error ? `${error}` : text(error), isError: true });
+        if (
+          remainingScopes.length > 0 &&
+          error?.name === 'ReferenceError' &&
+          UNDEFINED_VARIABLE.test(error.message)
+        )
+          tryIn(remainingScopes);
+        else done({ text: error instanceof realm.global.Error ? `${error}` : format(error), isError: true });
       },
     );
   tryIn(scopes);
@@ -45,11 +49,11 @@ function begin(scope: Scope, text: string): Untyped {
   try {
     return scope(`(async () => (${text}\n))()`);
   } catch {
-    const failed = (error: Untyped) => scope('(async (error) => { throw error; })')(error);
+    const rejectWith = (error: Untyped) => scope('(async (error) => { throw error; })')(error);
     try {
       return scope(`(async () => { ${text}\n })()`);
     } catch (error) {
-      return failed(error);
+      return rejectWith(error);
     }
   }
 }

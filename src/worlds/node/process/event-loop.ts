@@ -5,7 +5,7 @@ import type { Owner, OwnerLoop } from '../bindings/owner.ts';
 import type { Untyped } from '../realm/internals.ts';
 
 /** Time until the next loop iteration, which runs immediates. */
-const ROUND: Nanos = 1_000;
+const ITERATION_DELAY: Nanos = 1_000;
 
 /** A process's event loop. It runs timers, immediates and ticks as libuv and Node's C++ do. */
 export class EventLoop implements OwnerLoop {
@@ -23,7 +23,7 @@ export class EventLoop implements OwnerLoop {
   /** False until the library refs the timer, as in libuv. */
   private timersKeepAlive = false;
   private immediatesAreQueued = false;
-  private readonly later: (() => void)[] = [];
+  private readonly afterTickQueue: (() => void)[] = [];
 
   constructor(owner: Owner) {
     this.owner = owner;
@@ -73,8 +73,8 @@ export class EventLoop implements OwnerLoop {
   private arm(): void {
     const { kernel } = this.owner;
     this.cancel();
-    const wait = Math.max(0, this.timerAt - this.owner.clock.loopTime()) * 1e6;
-    const timer = kernel.at(kernel.now + trueDuration(kernel.clock, wait), () =>
+    const delay = Math.max(0, this.timerAt - this.owner.clock.loopTime()) * 1e6;
+    const timer = kernel.at(kernel.now + trueDuration(kernel.clock, delay), () =>
       this.owner.enter(() => {
         // The timer may have been replaced while the process was busy.
         if (this.timer !== timer) return;
@@ -99,7 +99,7 @@ export class EventLoop implements OwnerLoop {
 
   /**
    * Runs all pending ticks and microtasks, as Node does after each callback. `hostTasks` settles promises on V8's
-   * behalf, and returns true if it settled any, which may have queued more microtasks.
+   * behalf. It returns true if it settled a promise, which may have queued more microtasks.
    */
   settle(hostTasks: () => boolean): void {
     const { owner, tickInfo } = this;
@@ -110,7 +110,7 @@ export class EventLoop implements OwnerLoop {
           if (hostTasks()) owner.realm.drain();
         }
         if (tickInfo[0] === 0 && tickInfo[1] === 0) {
-          const next = this.later.shift();
+          const next = this.afterTickQueue.shift();
           if (next === undefined) break;
           next();
           continue;
@@ -124,14 +124,14 @@ export class EventLoop implements OwnerLoop {
   }
 
   afterTicks(act: () => void): void {
-    this.later.push(act);
+    this.afterTickQueue.push(act);
   }
 
   private queueImmediates(): void {
     if (this.immediateInfo[0] === 0 || this.immediatesAreQueued) return;
     const { owner } = this;
     this.immediatesAreQueued = true;
-    owner.kernel.at(owner.kernel.now + ROUND, () => {
+    owner.kernel.at(owner.kernel.now + ITERATION_DELAY, () => {
       this.immediatesAreQueued = false;
       owner.enter(() => {
         // Each iteration starts with the timers that are due, since the process may have been busy or paused.

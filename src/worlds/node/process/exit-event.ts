@@ -3,7 +3,7 @@ import type { Untyped } from '../realm/internals.ts';
 /** Exit code of a process whose event loop emptied with a top-level await still pending. */
 const UNSETTLED_AWAIT = 13;
 
-/** Whether `exit` listeners see that code. Earlier versions set it only after the event. */
+/** Whether `exit` listeners see `UNSETTLED_AWAIT`. Before Node 22, the exit code is set only after the event. */
 const IS_SET_BEFORE_EVENT = Number.parseInt(process.versions.node, 10) >= 22;
 
 /** Emits `exit` when the event loop is empty. `isUnfinished` means that a top-level await is pending. */

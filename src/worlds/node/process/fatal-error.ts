@@ -17,12 +17,12 @@ export interface FatalError {
 /** The line of Node's library that throws an `error` event that has no listener. */
 const THROWS_EVENT = "throw er; // Unhandled 'error' event";
 /** Matches the position at the end of a stack line of a `node -e` program. */
-const IN_TEXT = /\[eval\]:(\d+):(\d+)\)?$/;
+const EVAL_POSITION = /\[eval\]:(\d+):(\d+)\)?$/;
 const EMITTED = /^Emitted 'error' event( on .* instance)? at:$/m;
 
 /**
- * Formats an uncaught error as Node prints it, using its library: the source line, message, stack, where it was
- * emitted, causes and other fields. As in Node, this also modifies the error's own stack.
+ * Formats an uncaught error as Node prints it, using Node's library. The text has the source line, message, stack, emit
+ * site, causes and other fields. As in Node, this also modifies the error's own stack.
  */
 export function describeFatal(owner: Owner, error: unknown, isRejection: boolean): FatalError {
   const realm = owner.realm as Realm;
@@ -30,19 +30,20 @@ export function describeFatal(owner: Owner, error: unknown, isRejection: boolean
   if (Object(error) !== error) return { text: textOf(realm, error), how };
   const { beforeInspector, afterInspector } =
     realm.requireBuiltin('internal/errors').fatalExceptionStackEnhancers;
-  const stack = quietly(() => String(beforeInspector(error))) ?? '';
+  const stack = tryOrUndefined(() => String(beforeInspector(error))) ?? '';
   const emitted = EMITTED.exec(stack);
-  const text = quietly(() => String(afterInspector(error))) ?? stack;
-  let place = arrowMessage(error);
-  if (place === undefined) place = emitted === null ? sourceLine(owner, error, stack) : lineOfLibrary();
+  const text = tryOrUndefined(() => String(afterInspector(error))) ?? stack;
+  let excerpt = arrowMessage(error);
+  if (excerpt === undefined)
+    excerpt = emitted === null ? sourceLine(owner, error, stack) : unhandledEventExcerpt();
   return {
-    text: place == null ? text : `${place}\n${text}`,
+    text: excerpt == null ? text : `${excerpt}\n${text}`,
     how: emitted === null ? how : `unhandled 'error' event${emitted[1] ?? ''}`,
   };
 }
 
 /** Calls `act`, which reads fields of the program's objects. Returns undefined if a getter throws. */
-function quietly<T>(act: () => T): T | undefined {
+function tryOrUndefined<T>(act: () => T): T | undefined {
   try {
     return act();
   } catch {
@@ -53,7 +54,8 @@ function quietly<T>(act: () => T): T | undefined {
 function textOf({ requireBuiltin }: Realm, value: unknown): string {
   const { inspect } = requireBuiltin('internal/util/inspect');
   return (
-    quietly(() => (typeof value === 'string' ? value : inspect(value))) ?? 'a value that cannot be shown'
+    tryOrUndefined(() => (typeof value === 'string' ? value : inspect(value))) ??
+    'a value that cannot be shown'
   );
 }
 
@@ -62,37 +64,38 @@ function textOf({ requireBuiltin }: Realm, value: unknown): string {
  * there is none; null if the stack already starts with it.
  */
 function arrowMessage(error: unknown): string | null | undefined {
-  const { arrow_message_private_symbol: PLACE, decorated_private_symbol: IS_IN_STACK } =
+  const { arrow_message_private_symbol: ARROW_MESSAGE, decorated_private_symbol: IS_IN_STACK } =
     internals().binding('util').privateSymbols;
-  const { [PLACE]: place, [IS_IN_STACK]: isInStack } = error as Record<symbol, unknown>;
+  const { [ARROW_MESSAGE]: excerpt, [IS_IN_STACK]: isInStack } = error as Record<symbol, unknown>;
   if (isInStack === true) return null;
-  return place === undefined ? undefined : String(place);
+  return excerpt === undefined ? undefined : String(excerpt);
 }
 
-function lineOfLibrary(): string | undefined {
+/** Returns the source excerpt that Node prints for an unhandled `error` event. */
+function unhandledEventExcerpt(): string | undefined {
   const lines = internals().sources.events!.split('\n');
   const i = lines.findIndex((line) => line.includes(THROWS_EVENT));
-  return i < 0 ? undefined : marked(`node:events:${i + 1}`, lines[i]!, lines[i]!.indexOf(THROWS_EVENT));
+  return i < 0 ? undefined : withCaret(`node:events:${i + 1}`, lines[i]!, lines[i]!.indexOf(THROWS_EVENT));
 }
 
 /** Returns the program's source line that created the error, or undefined if it came from Node's library. */
 function sourceLine({ kernel, program }: Owner, error: unknown, stack: string): string | undefined {
-  const message = quietly(() => String((error as Error).message)) ?? '';
-  const [first = ''] = /^ +at .*/m.exec(stack.slice(message.length)) ?? [];
-  const [, row, column] = IN_TEXT.exec(first) ?? [];
+  const message = tryOrUndefined(() => String((error as Error).message)) ?? '';
+  const [topFrame = ''] = /^ +at .*/m.exec(stack.slice(message.length)) ?? [];
+  const [, row, column] = EVAL_POSITION.exec(topFrame) ?? [];
   const [frame] =
-    row === undefined ? framesOf(first, '') : [{ file: EVAL, line: Number(row), column: Number(column) }];
+    row === undefined ? framesOf(topFrame, '') : [{ file: EVAL, line: Number(row), column: Number(column) }];
   if (frame === undefined) return undefined;
   const { file, line } = frame;
   const source = file === EVAL ? program.text?.code : new ModuleFiles(kernel.files).read(file);
   const text = source?.split('\n')[line - 1];
   if (text === undefined) return undefined;
-  return marked(`${file}:${line}`, text, text.slice(0, frame.column - 1).replace(/throw\s+$/, '').length);
+  return withCaret(`${file}:${line}`, text, text.slice(0, frame.column - 1).replace(/throw\s+$/, '').length);
 }
 
 /** Formats a source line with a caret under the character at index `at`. */
-function marked(place: string, line: string, at: number): string {
-  return `${place}\n${line}\n${line.slice(0, at).replace(/[^\t]/g, ' ')}^\n`;
+function withCaret(location: string, line: string, at: number): string {
+  return `${location}\n${line}\n${line.slice(0, at).replace(/[^\t]/g, ' ')}^\n`;
 }
 
 /** Whether the program handles uncaught exceptions itself, instead of letting them end the process. */

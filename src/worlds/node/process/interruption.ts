@@ -4,12 +4,13 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { internals, type Untyped } from '../realm/internals.ts';
 import { Ended } from './ended.ts';
 
-/**
- * After a process has ended, its calls throw. If it catches more than this many and keeps running, it is interrupted.
- */
+/** After a process has ended, its calls to bindings throw. If it catches more than this many of those errors, it is interrupted. */
 const MAX_CALLS = 100;
 
-/** Calls the current event. The script is named after the module at which programs' stack traces are cut off. */
+/**
+ * A script that calls the current event. It is named after `current-process`, because programs' stack traces are cut off
+ * at that name.
+ */
 const SCRIPT = new Script(`globalThis[Symbol.for('momus.event')]()`, {
   filename: fileURLToPath(new URL('./current-process.script', import.meta.url)),
 });
@@ -19,16 +20,14 @@ const EVENT = Symbol.for('momus.event');
 let isOwnInterrupt = false;
 
 /** Whether Node's SIGINT watchdog thread is being kept alive. */
-let isListening = false;
+let isWatchdogKept = false;
 
-/**
- * Keeps or releases the watchdog thread. Node would otherwise start and stop it for each event, at about 0.2 ms each.
- */
-function listen(wanted: boolean): void {
-  if (isListening === wanted) return;
-  isListening = wanted;
+/** Keeps or releases the watchdog thread. Node would otherwise start and stop it for each event, which costs about 0.2 ms. */
+function keepWatchdog(keep: boolean): void {
+  if (isWatchdogKept === keep) return;
+  isWatchdogKept = keep;
   const { startSigintWatchdog, stopSigintWatchdog } = internals().binding('contextify');
-  wanted ? startSigintWatchdog() : stopSigintWatchdog();
+  keep ? startSigintWatchdog() : stopSigintWatchdog();
 }
 
 /**
@@ -40,14 +39,14 @@ export class Interruption {
 
   /** Runs an event of the process in an interruptible script. */
   run(event: () => void): void {
-    listen(true);
+    keepWatchdog(true);
     (globalThis as Untyped)[EVENT] = event;
     try {
       SCRIPT.runInThisContext({ breakOnSigint: true });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
       if (!isOwnInterrupt) {
-        listen(false);
+        keepWatchdog(false);
         outside(() => process.kill(process.pid, 'SIGINT'));
       }
       isOwnInterrupt = false;

@@ -13,9 +13,9 @@ const CALLER = /[\\/]current-process\.\w+/;
 const REALM = /[\\/]realm\.\w+/;
 
 /**
- * Removes the simulator's frames from a stack, so that a program sees what it would on a real machine. Below the point
- * where the simulator called the program, only async frames are kept, and only during a microtask of the program's
- * realm. They are the program's own functions that await the current one.
+ * Removes the simulator's frames from a stack, so that a program sees the same stack as on a real machine. Frames below
+ * the simulator's call into the program are dropped, with one exception: during a microtask of the program's realm,
+ * async frames are kept, because they are the program's own functions that await the current function.
  */
 export function withoutSimulator(
   trace: readonly NodeJS.CallSite[],
@@ -23,25 +23,25 @@ export function withoutSimulator(
   paths: ProgramPaths,
 ): NodeJS.CallSite[] {
   // Modules of Momus that a program imports have fixed paths.
-  const imported = paths.seen(MOMUS);
+  const fixedMomusPath = paths.seen(MOMUS);
   const kept: NodeJS.CallSite[] = [];
-  let isBelow = false;
+  let isBelowEntry = false;
   let inMicrotask = false;
   for (const frame of trace) {
     const file = fileOf(frame);
-    const isOwn = file.startsWith(MOMUS) || file.startsWith(imported);
-    isBelow ||= isOwn && CALLER.test(file);
-    inMicrotask ||= isOwn && REALM.test(file) && frame.getFunctionName() === 'drain';
-    if (isBelow) {
+    const isMomus = file.startsWith(MOMUS) || file.startsWith(fixedMomusPath);
+    isBelowEntry ||= isMomus && CALLER.test(file);
+    inMicrotask ||= isMomus && REALM.test(file) && frame.getFunctionName() === 'drain';
+    if (isBelowEntry) {
       if (inMicrotask && (frame as AsyncCallSite).isAsync()) kept.push(frame);
-    } else if (!isOwn) kept.push(frame);
+    } else if (!isMomus) kept.push(frame);
     // Also drop the `node:vm` frame of the empty script that drains microtasks.
     else if (fileOf(kept.at(-1)) === 'node:vm') kept.pop();
   }
   return limit === INITIAL_STACK_LIMIT ? kept.slice(0, VISIBLE_STACK_DEPTH) : kept;
 }
 
-/** Formats a stack with the realm's own function, or as V8 does if there is none yet. */
+/** Formats a stack with the realm's own formatter, or as V8 does if the realm has not set a formatter yet. */
 export function formatStack(
   describe: Untyped,
   global: unknown,
@@ -54,13 +54,13 @@ export function formatStack(
 }
 
 /** Cuts a stack where the simulator called the innermost program. The frames below belong to suspended processes. */
-export function withoutOthers(stack: string): string {
+export function withoutSuspendedFrames(stack: string): string {
   const lines = stack.split('\n');
   const end = lines.findIndex(
     (line) => line.includes('at runAs ') && line.includes(MOMUS) && CALLER.test(line),
   );
-  const own = lines.slice(0, end < 0 ? undefined : end);
-  return own.filter((line) => !line.includes(MOMUS)).join('\n');
+  const innermost = lines.slice(0, end < 0 ? undefined : end);
+  return innermost.filter((line) => !line.includes(MOMUS)).join('\n');
 }
 
 /** `isAsync` is missing from the types of Node 20. */

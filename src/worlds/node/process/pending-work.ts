@@ -6,10 +6,11 @@ export function pendingWorkOf({ alive, loop, handles, isPending }: Process, exce
   if (!alive) return [];
   const kinds = new Set<string | null>();
   if (loop.keepsAlive) kinds.add('a timer');
-  if (isPending) kinds.add(CALL);
+  if (isPending) kinds.add(ASYNC_CALL);
   for (const handle of handles)
-    if (handle !== except && handle.keepsAlive) kinds.add(handle.awaits === undefined ? CALL : handle.awaits);
+    if (handle !== except && handle.keepsAlive)
+      kinds.add(handle.awaits === undefined ? ASYNC_CALL : handle.awaits);
   return [...kinds].filter((kind) => kind !== null);
 }
 
-const CALL = 'an asynchronous call';
+const ASYNC_CALL = 'an asynchronous call';

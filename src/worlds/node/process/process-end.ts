@@ -20,13 +20,13 @@ export interface ProcessEnd {
   readonly code: number;
   /** The terminating signal. */
   readonly signal?: number;
-  /** The uncaught exception that ended it, an object of the process's realm. */
+  /** The uncaught exception that ended the process. It is an object of the process's realm. */
   readonly error?: unknown;
   /** How the error became fatal; absent for an ordinary `throw`. */
   readonly how?: Unhandled | undefined;
-  /** The machine on whose behalf its code was running. */
+  /** The machine on whose behalf the process's code was running. */
   readonly on?: string;
-  /** The cause as found in its output, if no exception was seen. */
+  /** The cause of the exit as parsed from the process's output, if no exception was seen. */
   readonly printed?: { readonly error: string; readonly log: readonly string[] };
   /** The unsupported API that caused the exit. */
   readonly unsupported?: string;
@@ -38,7 +38,7 @@ export interface ProcessEnd {
 export interface ProcessObserver<P> {
   /** Called before the first line of its program runs. */
   onStart?(process: P): void;
-  /** Called when the stack of an error is first formatted. `node:assert` does that as it creates the error. */
+  /** Called when the stack of an error is first formatted. For `node:assert`, that happens when the error is created. */
   onStack?(process: P, error: unknown, stack: unknown): void;
   /** Called with an error that no `catch` handled. `isFatal` is false if an `uncaughtException` handler gets it. */
   onUncaught(process: P, error: unknown, isFatal: boolean): void;

@@ -6,7 +6,7 @@ export function processFields(program: ProgramToRun, pid: number): object {
   const { file, args, env, flags, text, thread } = program;
   // A thread receives its file through its port, and `node -e` has no file.
   const main = thread === undefined && text === undefined ? [file] : [];
-  const isFirst = program.parent === undefined && thread === undefined;
+  const isTopLevel = program.parent === undefined && thread === undefined;
   return {
     version: process.version,
     versions: { ...process.versions },
@@ -16,7 +16,7 @@ export function processFields(program: ProgramToRun, pid: number): object {
     argv: [NODE, ...main, ...args],
     argv0: 'node',
     execArgv: [...(flags?.typed ?? [])],
-    env: thread?.sharedEnv ?? { ...(isFirst && ENVIRONMENT), ...env },
+    env: thread?.sharedEnv ?? { ...(isTopLevel && DEFAULT_ENV), ...env },
     pid,
     ppid: program.parent ?? 1,
     execPath: NODE,
@@ -26,8 +26,9 @@ export function processFields(program: ProgramToRun, pid: number): object {
 }
 
 /**
- * The architecture that programs see. It is x64 everywhere, for determinism, except on arm64 Linux. There, packages
- * must find their native addons, because only an attempt to load one makes the program run as a real process instead.
+ * The architecture that programs see. For determinism it is x64 everywhere, except on arm64 Linux. There it is arm64, so
+ * that packages find their native addons: the attempt to load an addon is what makes Momus run the program as a traced
+ * process.
  */
 export const ARCH = process.platform === 'linux' && process.arch === 'arm64' ? 'arm64' : 'x64';
 
@@ -37,7 +38,7 @@ export const NODE = '/usr/bin/node';
 /** The default PATH of simulated machines. */
 export const PATH = '/usr/local/bin:/usr/bin:/bin';
 
-const ENVIRONMENT = {
+const DEFAULT_ENV = {
   PATH,
   HOME: '/home',
   TMPDIR: '/tmp',

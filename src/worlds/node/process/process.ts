@@ -20,7 +20,7 @@ import { EventLoop } from './event-loop.ts';
 import { emitExit } from './exit-event.ts';
 import { describeFatal, handlesUncaught } from './fatal-error.ts';
 import { Interruption } from './interruption.ts';
-import { formatStack, withoutOthers, withoutSimulator } from './own-frames.ts';
+import { formatStack, withoutSimulator, withoutSuspendedFrames } from './own-frames.ts';
 import type { ProcessEnd, ProcessListener, ProcessObserver } from './process-end.ts';
 import { processFields } from './process-fields.ts';
 import type { ProgramToRun } from './program.ts';
@@ -29,7 +29,7 @@ import { runProgram } from './run-program.ts';
 import { effectOf } from './signals.ts';
 import { Waits } from './waits.ts';
 
-/** If an event works for longer than this, later events wait until the process is done. */
+/** If an event takes longer than this in virtual time, later events wait until the process is done. */
 const BUSY_THRESHOLD: Nanos = 1_000_000;
 
 /** Exit code of a process whose `uncaughtException` handler itself threw. */
@@ -67,9 +67,9 @@ export class Process implements Owner, Runner {
   private readonly waits: Waits;
   /** Number of pending requests, which keep the process alive. */
   private pending = 0;
-  /** Whether a fault or a signal has paused it. */
+  /** Whether a fault or a signal has paused the process. */
   isStopped = false;
-  /** Whether it is still working on the previous event. */
+  /** Whether the process is still working on the previous event. */
   private busy = false;
   private backlog: (() => void)[] = [];
   readonly refusals: Refusals;
@@ -89,7 +89,7 @@ export class Process implements Owner, Runner {
     this.listener = this.refusals.listener;
     this.program = program;
     const { thread } = program;
-    this.group = thread?.group ?? new ThreadGroup(program.cwd, (what) => this.refuse(what));
+    this.group = thread?.group ?? new ThreadGroup(program.cwd, (feature) => this.refuse(feature));
     this.random = kernel.random.fork(`process/${pid}${thread === undefined ? '' : `/thread/${thread.id}`}`);
     this.waits = new Waits(this);
     this.clock = new ProcessClock(kernel, () => isRunning(this));
@@ -118,7 +118,7 @@ export class Process implements Owner, Runner {
     this.async.begin(this.realm);
   }
 
-  /** Runs its program. */
+  /** Runs the process's program. */
   start(): void {
     this.observer?.onStart?.(this);
     this.hasBegun = true;
@@ -204,8 +204,8 @@ export class Process implements Owner, Runner {
     this.listener.onListening();
   }
 
-  refused(what: string | null, isMissed?: () => boolean): void {
-    this.refusals.add(what, isMissed);
+  refused(feature: string | null, isMissed?: () => boolean): void {
+    this.refusals.add(feature, isMissed);
   }
 
   fail(error: unknown, isRejection = false): void {
@@ -216,9 +216,9 @@ export class Process implements Owner, Runner {
     this.observer?.onUncaught(this, error, !handlesUncaught(this.realm));
     try {
       if (this.realm.process._fatalException(error, isRejection) === true) return;
-    } catch (later) {
-      if (later instanceof Ended) return;
-      uncaught = later;
+    } catch (handlerError) {
+      if (handlerError instanceof Ended) return;
+      uncaught = handlerError;
       code = HANDLER_FAILED;
     }
     if (!this.alive) return;
@@ -228,10 +228,10 @@ export class Process implements Owner, Runner {
     this.end({ code: code ?? (Number(this.realm.process.exitCode) || 1), error: uncaught, how, on });
   }
 
-  /** Ends the process with an uncatchable error, for an unsupported feature that only later events revealed. */
-  private refuse(what: string): void {
-    const error = outside(() => refusal(this, what));
-    error.stack = withoutOthers(String(error.stack));
+  /** Ends the process with an uncatchable error. Used when an unsupported feature is detected only after the call has begun. */
+  private refuse(feature: string): void {
+    const error = outside(() => refusal(this, feature));
+    error.stack = withoutSuspendedFrames(String(error.stack));
     this.print('stderr', `${error.message}\n`);
     this.end({ code: 1, error });
   }
@@ -271,8 +271,8 @@ export class Process implements Owner, Runner {
   describeStack(global: unknown, error: unknown, trace: readonly NodeJS.CallSite[]): unknown {
     // Code that is still unwinding after the process has ended can also read a stack.
     const { stackTraceLimit } = this.alive ? this.realm.global.Error : Error;
-    const seen = withoutSimulator(trace, stackTraceLimit, this.kernel.files.paths);
-    const stack = formatStack(this.stackDescriber, global, error, seen);
+    const frames = withoutSimulator(trace, stackTraceLimit, this.kernel.files.paths);
+    const stack = formatStack(this.stackDescriber, global, error, frames);
     this.observer?.onStack?.(this, error, stack);
     return stack;
   }
@@ -324,10 +324,10 @@ export class Process implements Owner, Runner {
     this.handles.clear();
     this.backlog = [];
     // Disable the bindings, so that remaining code (`catch`, `finally`) cannot reach the machine.
-    const ended = () => this.interruption.leave();
+    const throwEnded = () => this.interruption.leave();
     for (const binding of this.bindings)
       for (const name of Object.keys(binding))
-        if (typeof binding[name] === 'function' && !/^[A-Z]/.test(name)) binding[name] = ended;
+        if (typeof binding[name] === 'function' && !/^[A-Z]/.test(name)) binding[name] = throwEnded;
     this.bindings.length = 0;
     this.modules.close();
     this.async.end();
@@ -335,7 +335,7 @@ export class Process implements Owner, Runner {
     this.observer?.onGone?.(this);
   }
 
-  /** Closes the handles that it opened on behalf of another machine, after a fault killed that machine. */
+  /** Closes the handles that the process opened on behalf of another machine, after a fault killed that machine. */
   lose(machine: Kernel): void {
     for (const handle of [...this.handles]) handle.lose?.(machine);
   }
@@ -355,10 +355,10 @@ export class Process implements Owner, Runner {
 
   /** Ends the process once nothing keeps its event loop alive, after `beforeExit`. */
   private endIfIdle(): void {
-    if (this.isBusy()) return;
+    if (this.hasWork()) return;
     this.catchingErrors(() => this.realm.process.emit('beforeExit', this.realm.process.exitCode ?? 0));
     this.loop.settle(() => this.modules.settle());
-    if (this.isBusy()) return;
+    if (this.hasWork()) return;
     const { isUnfinished } = this.modules;
     if (isUnfinished)
       this.print('stderr', `Warning: Detected unsettled top-level await in ${this.program.file}\n`);
@@ -376,7 +376,7 @@ export class Process implements Owner, Runner {
     }
   }
 
-  private isBusy(): boolean {
+  private hasWork(): boolean {
     if (!this.alive || this.pending > 0 || this.loop.keepsAlive) return true;
     for (const handle of this.handles) if (handle.keepsAlive) return true;
     return false;

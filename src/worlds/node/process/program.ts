@@ -22,7 +22,7 @@ export interface ProgramToRun {
   readonly group?: number | undefined;
   /** Inherited files and pipes, keyed by descriptor. By default, the standard streams go to the machine's output. */
   readonly inherited?: ReadonlyMap<number, OpenFile | SocketPairEnd> | undefined;
-  /** The source of a traced program's standard input. Default: none. */
+  /** The source of a traced program's standard input. Default: no input. */
   readonly input?: AskForInput | undefined;
   /** Whether the test awaits the program's exit. A command is not restarted after a fault. */
   readonly isCommand?: boolean | undefined;
@@ -30,14 +30,14 @@ export interface ProgramToRun {
   readonly thread?: ThreadToRun | undefined;
 }
 
-/** Replaces the real paths of a program with the ones that simulated programs see. */
+/** Replaces the real paths in a program's command line and environment with fixed paths. */
 export function withSeenPaths(program: ProgramToRun, paths: ProgramPaths): ProgramToRun {
   if (paths.view === null) return program;
   const { file, cwd, args, env, flags } = program;
   return { ...program, ...paths.seenIn({ args, env, flags }), file: paths.seen(file), cwd: paths.seen(cwd) };
 }
 
-/** Replaces the fixed paths in a command line with the real ones, so that Momus can find its files. */
+/** Replaces the fixed paths in a command line with real paths, so that Momus can find the program's files. */
 export function withRealPaths(program: ProgramToRun, paths: ProgramPaths): ProgramToRun {
   const args = program.args.map((argument) => paths.realArgument(argument));
   return { ...program, file: paths.real(program.file), args };

@@ -5,22 +5,22 @@ import { unexpectedExit } from '../../servers/unexpected-exit.ts';
 import { diagnosisLine, FinalOutput, UnsupportedUses } from '../../servers/unsupported-features.ts';
 import type { ProcessEnd, ProcessListener } from './process-end.ts';
 
-/** Matches errors that a missing addon could cause: they mention it, or are type errors on an undefined value. */
+/** Matches errors that a missing addon could cause: errors that mention an addon, and any `TypeError`. */
 const MISSING_ADDON_ERROR = /\bTypeError|in a simulation|\.node\b|\bnative|\bbinding|\baddon/i;
 
 function isReportedIn(output: string): boolean {
   return output.includes(UNSUPPORTED_API);
 }
 
-/** Decides whether a process needs an unsupported feature that it used. Many programs only probe for features. */
+/** Decides whether a process really needed an unsupported feature that it used. Many programs only probe for features. */
 export class Refusals {
   /** Wraps the process's listener to observe its events. */
   readonly listener: ProcessListener;
   /** Whether the program has finished loading. Until then, it may still find a fallback, or exit. */
-  private hasBegun = false;
+  private hasLoaded = false;
   /** The `isMissed` callbacks of the features used in the current event. */
   private pendingChecks: (() => boolean)[] = [];
-  private hasTried = false;
+  private hasProbed = false;
   private readonly uses = new UnsupportedUses();
   private readonly output = new FinalOutput();
   private readonly now: () => Nanos;
@@ -34,54 +34,57 @@ export class Refusals {
         listener.onOutput(stream, text);
       },
       onLoaded: () => {
-        this.hasBegun = true;
+        this.hasLoaded = true;
         listener.onLoaded();
       },
       onListening: () => {
-        this.hasBegun = true;
+        this.hasLoaded = true;
         this.uses.tolerate();
         listener.onListening();
       },
       onExit: (end) => {
-        if (this.hasTried && this.mayLackFeature(end)) listener.onRefused?.();
-        listener.onExit(this.diagnosed(end));
+        if (this.hasProbed && this.mayLackFeature(end)) listener.onRefused?.();
+        listener.onExit(this.withDiagnosis(end));
       },
     };
   }
 
   /**
-   * Records the use of an unsupported feature. `what` names it, or is null if a child process used it. For optional
-   * features, `isMissed` is called after the current event to decide whether the program needed it.
+   * Records the use of an unsupported feature. `feature` is null if a child process used it. For an optional feature,
+   * `isMissed` is called after the current event to decide whether the program needed it.
    */
-  add(what: string | null, isMissed?: () => boolean): void {
-    if (what !== null)
-      this.uses.add({ what, isEssential: isMissed === undefined, isReportedIn }, { time: this.now() });
+  add(feature: string | null, isMissed?: () => boolean): void {
+    if (feature !== null)
+      this.uses.add(
+        { what: feature, isEssential: isMissed === undefined, isReportedIn },
+        { time: this.now() },
+      );
     if (isMissed === undefined) {
       this.listener.onRefused?.();
       return;
     }
-    this.hasTried = true;
-    if (this.hasBegun) this.pendingChecks.push(isMissed);
+    this.hasProbed = true;
+    if (this.hasLoaded) this.pendingChecks.push(isMissed);
   }
 
   /** Records a feature that a child died of. A parent that exits right afterwards is assumed to have the same cause. */
-  addOfChild(what: string): void {
-    this.uses.add({ what, isEssential: true, isReportedIn: () => false }, { time: this.now() });
+  addOfChild(feature: string): void {
+    this.uses.add({ what: feature, isEssential: true, isReportedIn: () => false }, { time: this.now() });
   }
 
   /** Call after each event. */
   settle(): void {
     if (this.pendingChecks.length === 0) return;
-    const asked = this.pendingChecks;
+    const checks = this.pendingChecks;
     this.pendingChecks = [];
-    if (asked.some((isMissed) => isMissed())) this.listener.onRefused?.();
+    if (checks.some((isMissed) => isMissed())) this.listener.onRefused?.();
   }
 
   /**
    * Adds a diagnosis if the program caught the error of an unsupported feature and then exited. An uncaught error needs
-   * none.
+   * no diagnosis, because its message names the feature.
    */
-  private diagnosed(end: ProcessEnd): ProcessEnd {
+  private withDiagnosis(end: ProcessEnd): ProcessEnd {
     const { code, signal, error } = end;
     if (code === 0 || signal !== undefined || this.uses.isEmpty) return end;
     const cause = this.uses.causeOfDeath({ time: this.now() }, this.output, true);
@@ -94,11 +97,11 @@ export class Refusals {
   }
 
   /**
-   * Whether a feature that the program probed for may have caused its exit. Other crashes are what tests look for, so
-   * they must not abandon the run: a retry might not reproduce them.
+   * Whether a feature that the program probed for may have caused its exit. Any other crash may be the bug that the test
+   * looks for, so it must not abandon the run: a retry might not reproduce it.
    */
   private mayLackFeature({ code, signal, error }: ProcessEnd): boolean {
     if (code === 0 || signal !== undefined) return false;
-    return !this.hasBegun || error === undefined || MISSING_ADDON_ERROR.test(thrownBy(error).error);
+    return !this.hasLoaded || error === undefined || MISSING_ADDON_ERROR.test(thrownBy(error).error);
   }
 }

@@ -4,8 +4,8 @@ import { beforeMain, NO_FLAGS, type ProgramText } from './node-command.ts';
 import type { ProgramToRun } from './program.ts';
 
 /**
- * Runs a program, and calls `onLoaded` when its main code has finished. A thread instead receives its file through its
- * port. Call it as code of the process.
+ * Runs a program, and calls `onLoaded` when its main code has finished. A worker thread is only prepared here, because
+ * it receives its file through its port. Call this inside `Process.enter`.
  */
 export function runProgram(
   realm: Realm,

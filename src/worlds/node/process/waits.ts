@@ -22,8 +22,8 @@ import { afterCall, isRunning, mayWait, meanwhile, type Runner } from './current
 import { Ended } from './ended.ts';
 
 /**
- * A file call takes `MAX_FILE_CALL`, halved a random number of times below `HALVINGS`: at least a microsecond. The duration is drawn only if
- * another event is due within `MAX_FILE_CALL`; otherwise it makes no difference.
+ * A file call takes `MAX_FILE_CALL / 2 ** n` for a random n below `HALVINGS`, so at least a microsecond. The duration is
+ * chosen only if another event is due within `MAX_FILE_CALL`; otherwise it makes no difference.
  */
 const MAX_FILE_CALL: Nanos = 512_000;
 const HALVINGS = 10;
@@ -31,10 +31,10 @@ const HALVINGS = 10;
 /** Limit on the events within one file call, so that the call always returns. */
 const MAX_EVENTS = 10_000;
 
-/** Limit on the consecutive file calls of other processes for which an event is postponed: about 20 ms. */
+/** An event is postponed for at most this many consecutive file calls of other processes, which take about 20 ms. */
 const MAX_POSTPONEMENTS = 200;
 
-/** How late an outer call may return because of an inner one, as on a busy machine. */
+/** How late an outer call may return because of an inner call. A busy real machine causes similar delays. */
 const MAX_DELAY: Nanos = 20_000_000;
 
 /**
@@ -51,7 +51,7 @@ interface PendingCall {
   readonly name: string;
   /** Whether the call could return now, if no inner call were in its way. */
   canReturn(): boolean;
-  /** The time at which `canReturn` was first seen to hold. */
+  /** The time at which `canReturn` first returned true. */
   dueSince?: Nanos;
 }
 
@@ -60,7 +60,7 @@ const pendingCalls: PendingCall[] = [];
 
 /** The part of a process that its calls use. */
 export interface WaitingProcess extends Owner, Runner {
-  /** Whether a fault or a signal has paused it. */
+  /** Whether a fault or a signal has paused the process. */
   readonly isStopped: boolean;
   readonly async: AsyncContext;
   kill(): void;
@@ -71,10 +71,10 @@ export class Waits {
   /** Whether the process's own code is inside a synchronous call. Calls by its thread pool do not count. */
   isInCall = false;
   private state: BlockingState = 'starting';
-  /** How often its events were postponed since it last ran outside any file call. */
+  /** How often the process's events were postponed since it last ran outside any file call. */
   private postponements = 0;
   private readonly process: WaitingProcess;
-  /** Durations of file calls. */
+  /** RNG for the durations of file calls. */
   private readonly delays: RandomStream;
 
   constructor(process: WaitingProcess) {
@@ -88,8 +88,8 @@ export class Waits {
   }
 
   /**
-   * Whether the process cannot handle an event now: it is inside a call itself, or it may block and would delay the file call of another process. In the
-   * second case `resume` is called when that call has returned.
+   * Whether the process cannot handle an event now. Either it is inside a call itself, or it may block and would delay
+   * another process's file call. In the second case, `resume` is called when that file call has returned.
    */
   mustWait(resume: () => void): boolean {
     if (this.isInCall) return true;
@@ -109,7 +109,7 @@ export class Waits {
       this.state = this.process.program.thread === undefined ? 'nonblocking' : 'blocking';
   }
 
-  /** Spends the duration of a file call: until `done`, or a random time. */
+  /** Runs other events for the duration of a file call, which ends at `done` or after a random time. */
   forFiles(done?: Nanos): void {
     if (!mayWait()) return;
     const { process } = this;
@@ -125,7 +125,7 @@ export class Waits {
     });
   }
 
-  /** Blocks the process in the function `name` until `isOver`. */
+  /** Blocks the process until `isOver` returns true. `name` is the blocking function, for messages. */
   block(name: string, isOver: () => boolean): void {
     const { process } = this;
     const { kernel } = process;
@@ -145,7 +145,7 @@ export class Waits {
     });
   }
 
-  /** Performs other events within a call. Throws if one of them has ended the process. */
+  /** Runs other events within a call. Throws if one of those events has ended the process. */
   private during(
     kind: 'call' | 'blocked',
     call: PendingCall,
@@ -160,7 +160,8 @@ export class Waits {
     try {
       process.async.apart(() => meanwhile(kind, act));
     } catch (error) {
-      // An error of the simulation must not reach the program, which cannot continue before its call is over.
+      // Rethrow a simulator error in a later event, so that the program cannot catch it. A blocked process is killed, because
+      // it cannot continue before its call is over.
       if (kind === 'blocked') process.kill();
       process.kernel.at(process.kernel.now, () => {
         throw error;
@@ -178,7 +179,7 @@ function overdueCall(kernel: Kernel): PendingCall | undefined {
     if (!call.canReturn()) return false;
     if (call.dueSince === undefined) {
       call.dueSince = kernel.now;
-      // Without this event, the next check might come much later.
+      // Schedule an empty event, or the next check might come much later.
       kernel.at(kernel.now + MAX_DELAY, () => {});
     }
     return kernel.now >= call.dueSince + MAX_DELAY;

@@ -18,7 +18,7 @@ export interface AtomicsSources {
  */
 export function virtualiseAtomics({ wait, waitLater, notify, pause }: AtomicsSources): void {
   const { wait: realWait, notify: realNotify, waitAsync } = Atomics as Untyped;
-  const LOOKS = 1_000;
+  const POLLS_PER_YIELD = 1_000;
   const define = (name: string, length: number, call: Untyped) => {
     Object.defineProperty(call, 'name', { value: name });
     Object.defineProperty(call, 'length', { value: length });
@@ -51,16 +51,17 @@ export function virtualiseAtomics({ wait, waitLater, notify, pause }: AtomicsSou
   define('notify', 3, (array: Untyped, index: unknown, count?: unknown) => {
     realNotify(array, index, 0);
     if (Object.prototype.toString.call(array.buffer) !== '[object SharedArrayBuffer]') return 0;
-    const most = count === undefined ? Number.POSITIVE_INFINITY : Math.max(0, Math.trunc(Number(count) || 0));
-    return notify(array.buffer, byteOf(array, index), most);
+    const maxWaiters =
+      count === undefined ? Number.POSITIVE_INFINITY : Math.max(0, Math.trunc(Number(count) || 0));
+    return notify(array.buffer, byteOf(array, index), maxWaiters);
   });
   // A thread that keeps polling a value is spinning on another thread, so yield periodically.
-  let looks = 0;
+  let polls = 0;
   for (const name of ['load', 'exchange', 'compareExchange'] as const) {
     const real = Atomics[name] as Untyped;
     define(name, real.length, (...args: unknown[]) => {
-      if (++looks === LOOKS) {
-        looks = 0;
+      if (++polls === POLLS_PER_YIELD) {
+        polls = 0;
         pause();
       }
       return real(...args);

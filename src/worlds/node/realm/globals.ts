@@ -27,13 +27,15 @@ export function virtualiseGlobals({ now, random, isNativeError, stackTraceLimit 
 
   Error.stackTraceLimit = stackTraceLimit;
 
-  // Native code makes its errors in the host's realm. `error instanceof Error` must hold for them, too.
-  const ordinary = Function.prototype[Symbol.hasInstance];
+  // Native code creates its errors in the host's realm. `error instanceof Error` must be true for those errors too.
+  const defaultHasInstance = Function.prototype[Symbol.hasInstance];
   for (const kind of [Error, TypeError, RangeError, SyntaxError]) {
     const hasInstance = function (this: unknown, value: unknown): boolean {
-      if (ordinary.call(this as never, value)) return true;
+      if (defaultHasInstance.call(this as never, value)) return true;
       if (this !== kind || typeof value !== 'object' || value === null || !isNativeError(value)) return false;
-      return !ordinary.call(Error, value) && (kind === Error || (value as Error).name === kind.name);
+      return (
+        !defaultHasInstance.call(Error, value) && (kind === Error || (value as Error).name === kind.name)
+      );
     };
     Object.defineProperty(kind, Symbol.hasInstance, { configurable: true, value: hasInstance });
   }
@@ -54,7 +56,7 @@ export function virtualiseGlobals({ now, random, isNativeError, stackTraceLimit 
   define(globalThis, 'Date', VirtualDate);
   define(Math, 'random', { random: () => random() }.random);
 
-  // Formatters show the present time if they are given none.
+  // Formatters use the current time when they are called without a date.
   const { prototype } = Intl.DateTimeFormat;
   const format = Object.getOwnPropertyDescriptor(prototype, 'format')!.get!;
   Object.defineProperty(prototype, 'format', {
@@ -71,17 +73,17 @@ export function virtualiseGlobals({ now, random, isNativeError, stackTraceLimit 
   const { Temporal } = globalThis as Untyped;
   if (Temporal !== undefined) {
     const { Now, Instant } = Temporal;
-    const zone = (given?: string) => given ?? Now.timeZoneId();
+    const zone = (timeZone?: string) => timeZone ?? Now.timeZoneId();
     const instant = () => Instant.fromEpochMilliseconds(now());
-    const zoned = (given?: string) => instant().toZonedDateTimeISO(zone(given));
+    const zoned = (timeZone?: string) => instant().toZonedDateTimeISO(zone(timeZone));
     define(Now, 'instant', instant);
     define(Now, 'zonedDateTimeISO', zoned);
-    define(Now, 'plainDateTimeISO', (given?: string) => zoned(given).toPlainDateTime());
-    define(Now, 'plainDateISO', (given?: string) => zoned(given).toPlainDate());
-    define(Now, 'plainTimeISO', (given?: string) => zoned(given).toPlainTime());
+    define(Now, 'plainDateTimeISO', (timeZone?: string) => zoned(timeZone).toPlainDateTime());
+    define(Now, 'plainDateISO', (timeZone?: string) => zoned(timeZone).toPlainDate());
+    define(Now, 'plainTimeISO', (timeZone?: string) => zoned(timeZone).toPlainTime());
   }
 
-  // A program must not notice when the engine collects garbage.
+  // Garbage collection is not deterministic, so finalizers never run and weak references are strong.
   class EternalRegistry {
     register(): void {}
     unregister(): boolean {

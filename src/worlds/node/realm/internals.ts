@@ -34,15 +34,15 @@ export function seesInternals(): boolean {
   return process.execArgv.includes(INTERNALS_FLAGS[0]);
 }
 
-let known: Internals | undefined;
+let cached: Internals | undefined;
 
 /** Returns Node's internals. Requires `INTERNALS_FLAGS`. Throws a `UsageError` on an unsupported version of Node. */
 export function internals(): Internals {
-  known ??= open();
-  return known;
+  cached ??= loadInternals();
+  return cached;
 }
 
-function open(): Internals {
+function loadInternals(): Internals {
   refuseUnknownNode(process.versions.node);
   const require = createRequire(import.meta.url);
   const { internalBinding } = require('internal/test/binding') as {
@@ -52,7 +52,7 @@ function open(): Internals {
     disableAsyncHooks(internalBinding('inspector'), require('internal/inspector_async_hook'));
   const builtins = { ...internalBinding('builtins') };
   const { natives, builtinIds } = builtins;
-  // In newer versions only the deprecated `process.binding` gives the sources.
+  // In newer Node versions, only the deprecated `process.binding` returns the sources.
   const sources = natives ?? (process as unknown as OldProcess).binding('natives');
   return { binding: internalBinding, require: memoize(require), sources, ids: builtinIds, builtins };
 }

@@ -3,10 +3,10 @@ import { memoize } from './memoize.ts';
 import type { Source } from './scripts.ts';
 
 /** Replacements in the source text of a module of Node's library. */
-type Changes = readonly (readonly [from: string, to: string])[];
+type Patches = readonly (readonly [from: string, to: string])[];
 
 /** Makes TLS always use `JSStreamSocket`, which works on any stream. Otherwise it would expect a native stream. */
-const TLS: Changes = [
+const TLS_PATCHES: Patches = [
   [
     'socket instanceof net.Socket && socket._handle',
     'socket instanceof net.Socket && socket._handle && socket._handle.isStreamBase',
@@ -18,7 +18,7 @@ const TLS: Changes = [
  * Like a kernel, rejects writes after a shutdown and drops writes after the peer has closed. TLS and HTTP/2 send a
  * final message in both situations.
  */
-const LAST_WRITE: Changes = [
+const LAST_WRITE_PATCHES: Patches = [
   ['doWrite(req, bufs) {', '$& if (this[kCurrentShutdownRequest] !== null) return uv.UV_EPIPE;'],
   [
     'let pending = bufs.length;',
@@ -32,7 +32,7 @@ const LAST_WRITE: Changes = [
 ];
 
 /** Makes an HTTP/2 session wait until its socket is connected, as it does for a native socket. */
-const SESSION: Changes = [
+const HTTP2_SESSION_PATCHES: Patches = [
   [
     'socket = new JSStreamSocket(socket);',
     `const { connecting } = socket;
@@ -47,12 +47,12 @@ const SESSION: Changes = [
 ];
 
 /**
- * Code that resolves TypeScript imports. `LOADERS` makes the module loaders treat TypeScript as JavaScript, which is
- * compiled when it reaches the engine. `modules/module-files.ts` adds `meantFile` and the other helpers to
- * `internalBinding('fs')`.
+ * A source fragment that resolves TypeScript imports. `LOADER_PATCHES` makes the module loaders treat TypeScript as
+ * JavaScript; it is compiled when it reaches the engine. `modules/module-files.ts` adds `meantFile` and the other
+ * helpers to `internalBinding('fs')`.
  */
-const MEANT = "specifier = internalBinding('fs').meantFile";
-const LOADERS: Readonly<Record<string, Changes>> = {
+const RESOLVE_TYPESCRIPT = "specifier = internalBinding('fs').meantFile";
+const LOADER_PATCHES: Readonly<Record<string, Patches>> = {
   'internal/modules/esm/get_format': [
     [
       'const ext = extname(url);',
@@ -71,22 +71,22 @@ const LOADERS: Readonly<Record<string, Changes>> = {
   'internal/modules/esm/resolve': [
     [
       'function moduleResolve(specifier, base, conditions, preserveSymlinks) {',
-      `$& ${MEANT}(specifier, base) ?? specifier;`,
+      `$& ${RESOLVE_TYPESCRIPT}(specifier, base) ?? specifier;`,
     ],
   ],
   'internal/modules/cjs/loader': [
     [
       'Module._resolveFilename = function(request, parent, isMain, options) {',
-      `$& ${MEANT.replace('specifier', 'request')}(request, parent?.filename) ?? request;`,
+      `$& ${RESOLVE_TYPESCRIPT.replace('specifier', 'request')}(request, parent?.filename) ?? request;`,
     ],
   ],
 };
 
 /**
- * Optional patches that speed up the loaders, by doing once per thread what some versions repeat per process. Node 20
- * alone reads modules asynchronously; here it reads them synchronously, one event loop iteration later.
+ * Optional patches that speed up the loaders: work that some Node versions repeat per process is done once per thread.
+ * Only Node 20 reads modules asynchronously; the patch reads them synchronously, one event loop iteration later.
  */
-const SPEEDUPS: Readonly<Record<string, Changes>> = {
+const SPEEDUPS: Readonly<Record<string, Patches>> = {
   'internal/modules/esm/translators': [
     ["require('internal/deps/cjs-module-lexer/lexer').parse", "internalBinding('fs').exportedNames"],
   ],
@@ -100,24 +100,24 @@ const SPEEDUPS: Readonly<Record<string, Changes>> = {
 };
 
 /**
- * Module loaders read files in no virtual time, since the number of reads depends on the project's location and its
- * installed packages.
+ * Matches the library modules that load user code. Their reads take no virtual time, because the number of reads depends
+ * on the project's location and its installed packages.
  */
-const READS_MODULES = /^internal\/(modules|source_map)\//;
+const LOADER_MODULE_ID = /^internal\/(modules|source_map)\//;
 const REQUIRES_FS = /\brequire\('fs'\)/;
-const LOADERS_FILES = "internalBinding('fs').forLoaders(require('fs'))";
+const LOADER_FS = "internalBinding('fs').forLoaders(require('fs'))";
 
-const CHANGES: Readonly<Record<string, Changes>> = {
-  _tls_wrap: TLS,
-  'internal/tls/wrap': TLS,
-  'internal/js_stream_socket': LAST_WRITE,
-  'internal/http2/core': SESSION,
-  ...LOADERS,
+const PATCHES: Readonly<Record<string, Patches>> = {
+  _tls_wrap: TLS_PATCHES,
+  'internal/tls/wrap': TLS_PATCHES,
+  'internal/js_stream_socket': LAST_WRITE_PATCHES,
+  'internal/http2/core': HTTP2_SESSION_PATCHES,
+  ...LOADER_PATCHES,
 };
 
 /**
- * A module up to this length may lack the text to replace. In newer versions, one of the two TLS modules only
- * re-exports the other.
+ * A module up to this length may lack the text to replace. In newer Node versions, one of the two TLS modules is a stub
+ * that only re-exports the other.
  */
 const MAX_STUB_LENGTH = 3_000;
 
@@ -128,13 +128,13 @@ const MAX_STUB_LENGTH = 3_000;
 export const libraryScript = memoize((id): Source => {
   let text = internals().sources[id];
   if (text === undefined) throw new Error(`Node ${process.version} has no module ${id}`);
-  for (const [from, to] of CHANGES[id] ?? []) {
+  for (const [from, to] of PATCHES[id] ?? []) {
     if (text.includes(from)) text = text.replace(from, to);
     else if (text.length > MAX_STUB_LENGTH)
       throw new Error(`node:${id} of Node ${process.version} has changed: ${from}`);
   }
   for (const [from, to] of SPEEDUPS[id] ?? []) text = text.replace(from, to);
-  if (READS_MODULES.test(id)) text = text.replace(REQUIRES_FS, LOADERS_FILES);
+  if (LOADER_MODULE_ID.test(id)) text = text.replace(REQUIRES_FS, LOADER_FS);
   return { text, parameters: parametersOf(id), filename: `node:${id}` };
 });
 

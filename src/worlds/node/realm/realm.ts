@@ -80,7 +80,8 @@ const THREAD_BOOTSTRAP = [
 
 /** Boots Node's own library in a new context, with the given bindings. */
 export function bootRealm(options: RealmOptions): Realm {
-  // A separate microtask queue can be drained at any moment, and never runs again after the process has ended.
+  // The context gets its own microtask queue, which can be drained at any moment and never runs again after the process has
+  // ended.
   const settings = { microtaskMode: 'afterEvaluate', name: options.name } as const;
   const context = vm.createContext((PLAIN_GLOBAL ?? {}) as vm.Context, settings);
   const scripts = new Scripts(context, options.program);
@@ -119,7 +120,7 @@ class AdoptedContexts {
   private readonly options: RealmOptions;
   /** New contexts, held strongly because they may have microtasks even if the program has dropped them. */
   private fresh: vm.Context[] = [];
-  private readonly others = new Set<WeakRef<vm.Context>>();
+  private readonly weakContexts = new Set<WeakRef<vm.Context>>();
 
   constructor(options: RealmOptions) {
     this.options = options;
@@ -134,17 +135,17 @@ class AdoptedContexts {
     this.fresh.push(context);
   }
 
-  /** Drains their microtasks. Returns false if there are no contexts. */
+  /** Drains the microtasks of all contexts. Returns false if there are no contexts. */
   drain(): boolean {
-    if (this.fresh.length === 0 && this.others.size === 0) return false;
-    for (const other of this.others) {
-      const context = other.deref();
-      if (context === undefined) this.others.delete(other);
+    if (this.fresh.length === 0 && this.weakContexts.size === 0) return false;
+    for (const ref of this.weakContexts) {
+      const context = ref.deref();
+      if (context === undefined) this.weakContexts.delete(ref);
       else EMPTY_SCRIPT.runInContext(context);
     }
     for (const context of this.fresh) {
       EMPTY_SCRIPT.runInContext(context);
-      this.others.add(new WeakRef(context));
+      this.weakContexts.add(new WeakRef(context));
     }
     this.fresh = [];
     return true;
@@ -154,7 +155,7 @@ class AdoptedContexts {
 type Library = Pick<Realm, 'process' | 'primordials' | 'perContext' | 'requireBuiltin' | 'internalBinding'>;
 
 function startLibrary(realm: BootingRealm, scripts: Scripts, options: RealmOptions): Library {
-  const { binding, builtins: known, ids, sources } = internals();
+  const { binding, builtins: realBuiltins, ids, sources } = internals();
   const compile = (id: string) => scripts.ofLibrary(libraryScript(id));
   const run = (id: string, ...args: unknown[]) => compile(id)(...args);
   const perContext: Untyped = {};
@@ -163,17 +164,17 @@ function startLibrary(realm: BootingRealm, scripts: Scripts, options: RealmOptio
   const { privateSymbols } = binding('util');
   for (const id of perContextIds(ids)) run(id, perContext, primordials, privateSymbols, binding('symbols'));
 
-  const program = Object.assign(
+  const processObject = Object.assign(
     Object.create(realm.evaluate('(class process {}).prototype')),
     options.process,
   );
-  for (const name of ['argv', 'execArgv']) program[name] = realm.global.Array.from(program[name]);
-  program[privateSymbols.exit_info_private_symbol] = new Int32Array(3);
-  Object.assign(realm, { process: program });
+  for (const name of ['argv', 'execArgv']) processObject[name] = realm.global.Array.from(processObject[name]);
+  processObject[privateSymbols.exit_info_private_symbol] = new Int32Array(3);
+  Object.assign(realm, { process: processObject });
 
   let loaders: Untyped;
   const builtins = {
-    ...known,
+    ...realBuiltins,
     natives: sources,
     builtinIds: ids,
     compileFunction: compile,
@@ -187,18 +188,18 @@ function startLibrary(realm: BootingRealm, scripts: Scripts, options: RealmOptio
   };
   const getInternalBinding = (name: string) =>
     name === 'builtins' ? builtins : options.binding(name, realm);
-  run('internal/bootstrap/realm', program, getLinkedBinding, getInternalBinding, primordials);
+  run('internal/bootstrap/realm', processObject, getLinkedBinding, getInternalBinding, primordials);
   const { internalBinding, requireBuiltin } = loaders;
   Object.assign(realm, { requireBuiltin, internalBinding });
   for (const id of options.isThread ? THREAD_BOOTSTRAP : BOOTSTRAP)
-    run(id, program, requireBuiltin, internalBinding, primordials);
+    run(id, processObject, requireBuiltin, internalBinding, primordials);
   if (!options.isThread)
     requireBuiltin('internal/process/pre_execution').prepareMainThreadExecution(false, true);
-  return { process: program, primordials, perContext, requireBuiltin, internalBinding };
+  return { process: processObject, primordials, perContext, requireBuiltin, internalBinding };
 }
 
 /** Lists the modules that run once per context. The primordials come first, since the others use them. */
 function perContextIds(ids: readonly string[]): string[] {
-  const all = ids.filter((id) => id.startsWith('internal/per_context/'));
-  return all.sort((a, b) => Number(b.endsWith('primordials')) - Number(a.endsWith('primordials')));
+  const matching = ids.filter((id) => id.startsWith('internal/per_context/'));
+  return matching.sort((a, b) => Number(b.endsWith('primordials')) - Number(a.endsWith('primordials')));
 }

@@ -25,13 +25,13 @@ interface SharedScript {
 }
 
 /** This thread's latest script for each file. */
-const shared = new Map<string, SharedScript>();
+const sharedScripts = new Map<string, SharedScript>();
 
-/** The files that each program has used, which its next process binds up front. */
-const needed = new Map<string, Set<string>>();
+/** Maps each program to the files that it has used. The program's next process binds them before it starts. */
+const filesByProgram = new Map<string, Set<string>>();
 
 /** This thread's scripts for the modules of Node's library. */
-const library = new Map<Source, Untyped>();
+const libraryScripts = new Map<Source, Untyped>();
 
 /**
  * The compiled code of one realm. Binding a shared script to a context immediately runs that context's microtasks,
@@ -46,44 +46,55 @@ export class Scripts {
   /** `program` is the main file that will run in the realm. */
   constructor(context: Context, program: string) {
     this.context = context;
-    this.usedFiles = needed.get(program) ?? new Set();
-    needed.set(program, this.usedFiles);
+    this.usedFiles = filesByProgram.get(program) ?? new Set();
+    filesByProgram.set(program, this.usedFiles);
     for (const name of this.usedFiles) {
-      const of = shared.get(name)!;
-      this.bound.set(name, { of, compiled: this.bind(of) });
+      const shared = sharedScripts.get(name)!;
+      this.bound.set(name, { of: shared, compiled: this.bind(shared) });
     }
   }
 
   /** Compiles a function, or returns the one that is already bound. */
   compile(source: Source): Compiled {
     const { text, filename } = source;
-    const known = this.bound.get(filename);
-    if (known?.of.source.text === text) return known.compiled;
-    const before = shared.get(filename);
-    const of: SharedScript = before?.source.text === text ? before : { source, script: undefined };
+    const bound = this.bound.get(filename);
+    if (bound?.of.source.text === text) return bound.compiled;
+    const latest = sharedScripts.get(filename);
+    const shared: SharedScript = latest?.source.text === text ? latest : { source, script: undefined };
     const compiled = this.compileHere(source);
-    shared.set(filename, of);
-    this.bound.set(filename, { of, compiled });
+    sharedScripts.set(filename, shared);
+    this.bound.set(filename, { of: shared, compiled });
     this.usedFiles.add(filename);
     return compiled;
   }
 
   private compileHere({ text, parameters, filename }: Source): Compiled {
     const { binding } = internals();
-    const { vm_dynamic_import_default_internal: ordinary } = binding('symbols');
+    const { vm_dynamic_import_default_internal: defaultImportOption } = binding('symbols');
     return binding('contextify').compileFunction(
-      ...[text, filename, 0, 0, undefined, false, this.context, [], parameters.split(', '), ordinary],
+      ...[
+        text,
+        filename,
+        0,
+        0,
+        undefined,
+        false,
+        this.context,
+        [],
+        parameters.split(', '),
+        defaultImportOption,
+      ],
     );
   }
 
   /**
-   * Returns the function of a library module. The script throws the function, because Node runs no microtasks after a
-   * script that throws. This lets all realms share the code from the start. Program files are not loaded this way,
-   * because debuggers would stop at the exception.
+   * Returns the function of a library module. The script throws the function instead of returning it, because Node runs
+   * no microtasks after a script that throws. All realms can therefore share the code from the start. Program files are
+   * not loaded this way, because debuggers would stop at the exception.
    */
   ofLibrary(source: Source): Untyped {
-    let script = library.get(source);
-    if (script === undefined) library.set(source, (script = scriptOf(source, 'throw ')));
+    let script = libraryScripts.get(source);
+    if (script === undefined) libraryScripts.set(source, (script = scriptOf(source, 'throw ')));
     try {
       return script.runInContext(this.context, -1, false, false, false);
     } catch (thrown) {
@@ -92,9 +103,9 @@ export class Scripts {
     }
   }
 
-  private bind(of: SharedScript): Compiled {
-    of.script ??= scriptOf(of.source);
-    const { script } = of;
+  private bind(shared: SharedScript): Compiled {
+    shared.script ??= scriptOf(shared.source);
+    const { script } = shared;
     const { sourceMapURL, sourceURL } = script;
     return { function: script.runInContext(this.context, -1, true, false, false), sourceMapURL, sourceURL };
   }
@@ -104,10 +115,10 @@ export class Scripts {
 function scriptOf({ text, parameters, filename }: Source, keyword = ''): Untyped {
   const head = `${keyword}(function (${parameters}) {`;
   const { binding } = internals();
-  const { vm_dynamic_import_default_internal: ordinary } = binding('symbols');
+  const { vm_dynamic_import_default_internal: defaultImportOption } = binding('symbols');
   // The negative column offset hides the wrapper. A shebang is valid only at the start of a file, so comment it out.
   const body = text.replace(/^#!/, '//');
   return new (binding('contextify').ContextifyScript)(
-    ...[`${head}${body}\n})`, filename, 0, -head.length, undefined, false, undefined, ordinary],
+    ...[`${head}${body}\n})`, filename, 0, -head.length, undefined, false, undefined, defaultImportOption],
   );
 }

@@ -7,17 +7,17 @@ const MIN_SHARED_BYTES = 30_000;
 const { WebAssembly } = globalThis as Untyped;
 
 /** This thread's compiled modules, keyed by a hash of their bytes. */
-const compiled = new Map<string, Untyped>();
+const moduleCache = new Map<string, Untyped>();
 
 /** Compiles a module once for all realms of this thread. Returns undefined for a module too small to share. */
 export function compiledModule(bytes: ArrayBufferView | ArrayBuffer): unknown {
-  const all = ArrayBuffer.isView(bytes)
+  const data = ArrayBuffer.isView(bytes)
     ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : new Uint8Array(bytes);
-  if (all.length < MIN_SHARED_BYTES) return undefined;
-  const key = createHash('sha256').update(all).digest('hex');
-  if (!compiled.has(key)) compiled.set(key, new WebAssembly.Module(all));
-  return structuredClone(compiled.get(key));
+  if (data.length < MIN_SHARED_BYTES) return undefined;
+  const key = createHash('sha256').update(data).digest('hex');
+  if (!moduleCache.has(key)) moduleCache.set(key, new WebAssembly.Module(data));
+  return structuredClone(moduleCache.get(key));
 }
 
 /** The host functions that a realm's WebAssembly support needs. */
@@ -34,8 +34,8 @@ export interface WebAssemblyFiles {
    */
   opening(open: () => number): readonly [answer: number, descriptor: number | null];
   /**
-   * Syncs a descriptor; or with null, all directory entries; or with undefined, everything. Returns false on an I/O
-   * error.
+   * Syncs one descriptor. With null, syncs all directory entries; with undefined, syncs everything. Returns false on an
+   * I/O error.
    */
   sync(descriptor: number | null | undefined): boolean;
 }
@@ -49,12 +49,12 @@ export function virtualiseWebAssembly({ compiledModule, files }: WebAssemblySour
   if (WebAssembly === undefined) return;
   const EIO = 29;
   /** Wraps the file imports. `opened` maps the module's descriptors to Node's. */
-  const syncing = (imports: object, opened: Map<number, number | null>) => {
+  const wrapFileImports = (imports: object, opened: Map<number, number | null>) => {
     const syncOr = (error: number) => (call: Untyped) => (descriptor: number) => {
-      const failed = call(descriptor);
-      return failed || files.sync(opened.get(descriptor)) ? failed : error;
+      const errno = call(descriptor);
+      return errno || files.sync(opened.get(descriptor)) ? errno : error;
     };
-    const around: Untyped = {
+    const wrappers: Untyped = {
       __syscall_openat:
         (call: Untyped) =>
         (...args: unknown[]) => {
@@ -73,7 +73,7 @@ export function virtualiseWebAssembly({ compiledModule, files }: WebAssemblySour
     return new Proxy(imports, {
       get(target: Untyped, name) {
         const call = target[name];
-        return typeof call === 'function' && Object.hasOwn(around, name) ? around[name](call) : call;
+        return typeof call === 'function' && Object.hasOwn(wrappers, name) ? wrappers[name](call) : call;
       },
     });
   };
@@ -86,14 +86,15 @@ export function virtualiseWebAssembly({ compiledModule, files }: WebAssemblySour
   });
   const Instance = new Proxy(WebAssembly.Instance, {
     construct(target, [module, imports]) {
-      const given = { ...imports };
+      const wrappedImports = { ...imports };
       const opened = new Map<number, number | null>();
       for (const name of ['env', 'wasi_snapshot_preview1'])
-        if (given[name] !== undefined) given[name] = syncing(given[name], opened);
-      return Reflect.construct(target, [module, imports && given], target);
+        if (wrappedImports[name] !== undefined)
+          wrappedImports[name] = wrapFileImports(wrappedImports[name], opened);
+      return Reflect.construct(target, [module, imports && wrappedImports], target);
     },
   });
-  /** V8's streaming compiler would finish on the real event loop, and accept the responses of only one realm. */
+  /** Replaces V8's streaming compiler, which would finish on the real event loop and accept only one realm's `Response` class. */
   const compileStreaming = async (source: unknown) => {
     const response = await source;
     if (!(response instanceof Response)) throw new TypeError('the source of WebAssembly must be a Response');

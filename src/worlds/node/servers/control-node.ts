@@ -8,10 +8,10 @@ import type { ProcessEnd } from '../process/process-end.ts';
 import { plainError } from './control-process/plain-error.ts';
 import type { ControlCalls, Done, PlainError, SimulationCalls } from './control-process/protocol.ts';
 
-/** Program that the machine runs. */
+/** The program that the control node runs. */
 export const CONTROL = fileURLToPath(new URL('./control-process/main.js', import.meta.url));
 
-/** The part of a simulation that the machine uses. */
+/** The part of a simulation that the control node uses. */
 interface Surroundings {
   readonly now: Nanos;
   at(time: Nanos, act: () => void): Alarm;
@@ -19,7 +19,7 @@ interface Surroundings {
 }
 
 /**
- * Machine that starts and watches the servers, and on which their clients run, like the control node of Jepsen. Its simulated
+ * The machine that starts and monitors the servers and runs their clients, like Jepsen's control node. Its simulated
  * process loads the module that declares the system, so that the system's functions run in virtual time.
  */
 export class ControlNode {
@@ -28,69 +28,71 @@ export class ControlNode {
   private remote: ControlCalls | null = null;
   private running!: Running;
   private clients = 0;
-  private begun: () => void = () => {};
+  private onReady: () => void = () => {};
   private fail: (error: Error) => void = () => {};
   /** Rejects when the process has ended; never resolves. */
   readonly failure = new Promise<never>((_, reject) => {
     this.fail = reject;
   });
 
-  /** `portable` rewrites the responses of the process, which enter the history. */
+  /** `portable` replaces real paths in the process's responses, because the responses enter the history. */
   constructor(sim: Surroundings, portable: (text: string) => string) {
     this.portable = portable;
     this.sim = sim;
-    // Runs await this promise; until then a rejection must not be reported as unhandled.
+    // The run awaits this promise only later. Until then, a rejection must not be reported as unhandled.
     this.failure.catch(() => {});
   }
 
-  /** Starts the process, and resolves once it has loaded the system. `folder`: its working folder. */
-  start(host: Host, folder: string): Promise<void> {
-    this.running = host.run({ file: CONTROL, args: [], env: {}, cwd: folder });
+  /** Starts the process in the working directory `cwd`, and resolves once it has loaded the system. */
+  start(host: Host, cwd: string): Promise<void> {
+    this.running = host.run({ file: CONTROL, args: [], env: {}, cwd });
     return new Promise((resolve) => {
-      this.begun = resolve;
+      this.onReady = resolve;
     });
   }
 
-  /** Gives the process its access to the simulation, before it begins. */
+  /** Provides the `momus/simulation` module to the process. Call it before the program's first line runs. */
   equip(simulation: Omit<SimulationCalls, 'ready'>): void {
     const ready = (remote: ControlCalls) => {
       this.remote = remote;
-      this.sim.wakeAt(this.sim.now, this.begun);
+      this.sim.wakeAt(this.sim.now, this.onReady);
     };
     const { process } = this.running;
     process!.modules.provide('momus/simulation', () => ({ simulation: { ...simulation, ready } }));
-    // The process stays alive while it has no connections.
+    // This handle keeps the process alive even while it has no connections.
     process!.handles.add({ keepsAlive: true, abandon() {} });
   }
 
   onEnd({ code, error }: ProcessEnd): void {
-    const why = error === undefined ? new Error(`it ended with code ${code}`) : ownError(plainError(error));
-    const what = this.remote === null ? 'the system could not be loaded' : 'the process of the clients ended';
-    this.sim.wakeAt(this.sim.now, () => this.fail(new StartError(`${what}: ${why.message}`, { cause: why })));
+    const cause =
+      error === undefined ? new Error(`it ended with code ${code}`) : toHostError(plainError(error));
+    const summary =
+      this.remote === null ? 'the system could not be loaded' : 'the process of the clients ended';
+    this.sim.wakeAt(this.sim.now, () => this.fail(new StartError(`${summary}: ${cause.message}`, { cause })));
   }
 
-  /** Calls the process, in an event of its own: its microtasks can't run within those of the host. */
-  send(say: (remote: ControlCalls) => void): void {
-    this.sim.at(this.sim.now, () => this.running.process?.enter(() => say(this.remote!)));
+  /** Calls into the process in a separate event, because the process's microtasks cannot run inside a microtask of the host. */
+  send(call: (remote: ControlCalls) => void): void {
+    this.sim.at(this.sim.now, () => this.running.process?.enter(() => call(this.remote!)));
   }
 
-  /** Calls the process and returns its answer. Rejects with the error that was thrown there. */
-  ask(question: (remote: ControlCalls, done: Done) => void): Promise<unknown> {
+  /** Calls into the process and returns the result. Rejects with the error that the process threw. */
+  ask(request: (remote: ControlCalls, done: Done) => void): Promise<unknown> {
     return new Promise((resolve, reject) =>
       this.send((remote) =>
-        question(remote, (error, answer) =>
+        request(remote, (error, result) =>
           // Promises of the host may settle only between two events.
           this.sim.wakeAt(this.sim.now, () =>
             error === null
-              ? resolve(JSON.parse(this.portable(answer!)))
-              : reject(ownError(this.withoutPaths(JSON.parse(error)))),
+              ? resolve(JSON.parse(this.portable(result!)))
+              : reject(toHostError(this.withoutPaths(JSON.parse(error)))),
           ),
         ),
       ),
     );
   }
 
-  /** The stack keeps its real paths: histories use only its file names. */
+  /** Replaces real paths in an error's messages. The stack is left unchanged, because histories use only its file names. */
   private withoutPaths({ message, cause, ...rest }: PlainError): PlainError {
     return { ...rest, message: this.portable(message), ...(cause && { cause: this.withoutPaths(cause) }) };
   }
@@ -108,7 +110,7 @@ export class ControlNode {
   }
 }
 
-function ownError({ name, message, stack, cause }: PlainError): Error {
-  const error = cause === undefined ? new Error(message) : new Error(message, { cause: ownError(cause) });
+function toHostError({ name, message, stack, cause }: PlainError): Error {
+  const error = cause === undefined ? new Error(message) : new Error(message, { cause: toHostError(cause) });
   return Object.assign(error, { name, stack });
 }

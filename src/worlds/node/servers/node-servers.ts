@@ -27,7 +27,7 @@ export interface NodeServers {
   kill(): boolean;
   /** Returns a server's output since its last start. */
   printed(name: string): string;
-  /** Releases its resources when the run is over. */
+  /** Releases the node's resources when the run is over. */
   close(): void;
 }
 

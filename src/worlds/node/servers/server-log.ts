@@ -5,7 +5,7 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 /** Maximum number of characters of a server's output kept in memory. */
 const MAX_OUTPUT = 1_000_000;
 
-/** The output of a node's servers. The tail is kept in memory, and all of it in files on the real disk. */
+/** The output of a node's servers. The most recent output is kept in memory; the full output goes to files on the real disk. */
 export class ServerLog {
   private readonly folder: string | null;
   private readonly printed = new Map<string, string>();

@@ -38,38 +38,38 @@ import { SimulatedServers } from './simulated-servers.ts';
 
 export interface ServersOptions
   extends Pick<ControlTask, 'module' | 'system' | 'workload' | 'bugs' | 'parameters'> {
-  /** Deployment of the system. Here only its commands are read, to find the programs' files. */
+  /** The system's deployment. Only its commands are read here, to find the programs' files. */
   readonly deployment: ProcessDeployment;
-  /** Whether `module` is the user's, and so locates the project. */
+  /** Whether `module` is a user's file rather than a built-in system. If so, it determines the project directory. */
   readonly isOfUser?: boolean;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   readonly semantics: Semantics;
   readonly fileSystem?: FileSystemKind | undefined;
-  /** Whether nodes are polled for leaders, which nemeses aim at and reports show; default: yes. */
+  /** Whether to poll the nodes for leaders. Nemeses target leaders, and reports show them. Default: true. */
   readonly watchesLeaders?: boolean | undefined;
-  /** Whether nodes leave the cluster and join it again; default: no. */
+  /** Whether nodes leave and rejoin the cluster. Default: false. */
   readonly changesMembers?: boolean | undefined;
-  /** Time limit of an operation, ns. */
+  /** Timeout of an operation, in ns. */
   readonly timeout: Nanos;
-  /** Whether delay and loss of a packet depend on its link and time alone (`SteadyChance`). */
+  /** Whether a packet's delay and loss depend only on its link and send time (see `SteadyChance`). */
   readonly steady?: boolean | undefined;
   readonly onHappening?: HappeningListener | undefined;
   readonly coverage?: Coverage | undefined;
   readonly halt?: Halt | undefined;
-  /** Whether network faults of the first node hit the clients, too. Otherwise clients reach every node at any time. */
+  /** Whether the first node's network faults also hit the clients. Otherwise clients can always reach every node. */
   readonly faultyClients?: boolean | undefined;
-  /** Folder for the servers' logs; null: they are not kept. */
+  /** Directory for the servers' logs, or null to discard them. */
   readonly folder: string | null;
   /** Creates the servers of a node; default: `SimulatedServers`. */
   readonly machine?: ((options: NodeServersOptions) => NodeServers) | undefined;
 }
 
-/** Folders of a node on its machine. The real disk is unlikely to have such paths, which programs would see there. */
+/** A node's directories on its simulated machine. These paths are unlikely to collide with mounted directories of the real disk. */
 const DATA = '/node/data';
 const HOME = '/node/home';
 
-/** World of unmodified servers, each node on a simulated machine and in virtual time. */
+/** Creates a world of unmodified servers. Each node runs on its own simulated machine, in virtual time. */
 export function serversWorld(options: ServersOptions): World {
   const run = new ServersRun(options);
   return run.world();
@@ -82,11 +82,11 @@ class ServersRun {
   private readonly controlHost: Host;
   private readonly machines = new Map<NodeId, NodeServers>();
   private readonly sites: readonly NodeSite[];
-  private readonly trouble = new DiskFaultLog();
+  private readonly diskFaults = new DiskFaultLog();
   private leaders: readonly NodeId[] = [];
   private readonly tracedRoles = new Map<NodeId, boolean>();
   private exits = 0;
-  /** Replaces the real machine's paths in a text that enters the history. */
+  /** Replaces real paths with fixed paths in text that enters the history. */
   private readonly portable: (text: string) => string;
 
   constructor(options: ServersOptions) {
@@ -112,15 +112,15 @@ class ServersRun {
     }));
     const visible = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.sites));
     const { folders } = fixPaths(sim, visible, sim.semantics.showsHost ? null : inputs.paths);
-    const { machine = (one) => new SimulatedServers(one, folders) } = options;
+    const { machine = (nodeOptions) => new SimulatedServers(nodeOptions, folders) } = options;
     for (const [i, site] of this.sites.entries()) {
       const logs = folder === null ? null : join(folder, 'logs', site.id);
-      const made = machine({
+      const servers = machine({
         ...{ sim, site, logs, network: networks[i]!, listener: this.nodeListener() },
         ...{ random: sim.random.fork(`machine/${site.id}`), date: BEGINNING },
         restart: () => this.control.send((remote) => remote.start(site.id)),
       });
-      this.machines.set(site.id, made);
+      this.machines.set(site.id, servers);
     }
     this.controlHost = new Host(sim, {
       ...{ name: CLIENTS, network: networks.at(-1)!, random: sim.random.fork(`machine/${CLIENTS}`) },
@@ -133,7 +133,7 @@ class ServersRun {
   }
 
   world(): World {
-    const { sim, control, options, trouble } = this;
+    const { sim, control, options, diskFaults } = this;
     const world = worldOf(sim, {
       nodes: options.nodes,
       client: (process) => control.client(process),
@@ -148,7 +148,7 @@ class ServersRun {
       }),
       primaries: () => this.leaders,
       inject: async (fault) => {
-        trouble.inject(fault);
+        diskFaults.inject(fault);
         if (isMaintenance(fault)) return this.maintain(fault);
         if (fault.kind === 'members/leave' || fault.kind === 'members/join') {
           await world.inject(fault);
@@ -158,7 +158,7 @@ class ServersRun {
           const hasLeft = await control.ask((remote, done) => remote.hasLeft(fault.node, done));
           if (hasLeft) return HAS_LEFT;
         }
-        // The supervisor must not restart a server that ended by itself shortly before.
+        // Notify the supervisor, so that it does not restart a server that exited by itself shortly before the fault.
         if (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced')
           control.send((remote) => remote.killed(fault.node));
         const { nodes, faultyClients } = options;
@@ -166,7 +166,7 @@ class ServersRun {
       },
       healAll: async () => {
         healAll(sim, { starts: false });
-        trouble.healAll();
+        diskFaults.healAll();
         await control.ask((remote, done) => remote.recover(done));
       },
       start: () => this.start(),
@@ -270,7 +270,7 @@ class ServersRun {
     };
   }
 
-  /** Records whether a node leads, if that has changed since the last poll or its last start. */
+  /** Adds a node's role to the trace, if the role has changed since the last poll or the node has restarted. */
   private traceRole(node: NodeId, leads: boolean): void {
     if (this.tracedRoles.get(node) === leads) return;
     this.tracedRoles.set(node, leads);
@@ -293,15 +293,15 @@ class ServersRun {
     };
   }
 
-  /** Functions of the simulation that the control process calls. */
+  /** Returns the functions of the simulation that the control process calls. */
   private simulationCalls(): Omit<SimulationCalls, 'ready'> {
-    const { sim, control, trouble } = this;
+    const { sim, control, diskFaults } = this;
     const machine = (node: NodeId) => this.machines.get(node)!;
     return {
       task: JSON.stringify(this.task),
       write: (node, path, content) => machine(node).write(join(HOME, path), content),
       start(node, processes) {
-        trouble.start(node);
+        diskFaults.start(node);
         machine(node).start(JSON.parse(processes));
       },
       kill: (node) => machine(node).kill(),
@@ -310,12 +310,12 @@ class ServersRun {
       isAlive: (node) => machine(node).alive,
       isPaused: (node) => machine(node).paused,
       isGone: (node) => machine(node).gone,
-      run: (node, command, how, done) =>
-        machine(node).perform(JSON.parse(command), JSON.parse(how), (ended) =>
+      run: (node, command, commandOptions, done) =>
+        machine(node).perform(JSON.parse(command), JSON.parse(commandOptions), (ended) =>
           control.send(() => done(JSON.stringify(ended))),
         ),
       printed: (node, process) => machine(node).printed(process),
-      explains: (node) => trouble.of(node) ?? '',
+      explains: (node) => diskFaults.of(node) ?? '',
       leads: (nodes) => {
         this.leaders = JSON.parse(nodes);
         for (const node of this.machines.keys()) this.traceRole(node, this.leaders.includes(node));
@@ -326,12 +326,12 @@ class ServersRun {
   }
 }
 
-/** Files that the commands of the nodes run. Every machine sees their projects. */
+/** Lists the scripts that the nodes' commands run. Their projects are mounted on every machine. */
 function programsOf(deployment: ProcessDeployment, sites: readonly NodeSite[]): string[] {
   return sites.flatMap((site) =>
     deployment.processes(site, sites, { bootstrap: true }).flatMap(({ command, folder = site.home }) => {
       const script = nodeScript(command);
-      // The node's own folders are not on the real disk.
+      // Skip scripts in the node's home directory, which is not on the real disk.
       return script === null || folder === HOME ? [] : resolve(folder, script.file);
     }),
   );

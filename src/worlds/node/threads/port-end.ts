@@ -27,7 +27,7 @@ export class PortEnd {
   readonly queue: Message[] = [];
   holder: PortHolder | null = null;
   isClosed = false;
-  /** Whether it belongs to a `BroadcastChannel`, which stays open when one of its ends closes. */
+  /** Whether this end belongs to a `BroadcastChannel`, which stays open when one of its ends closes. */
   readonly isOfGroup: boolean;
   private readonly others: Set<PortEnd>;
 

@@ -19,22 +19,22 @@ const SPIN_YIELD_NS = 10_000;
 const WAKE_DELAY_NS = 1_000;
 
 /**
- * Whether two buffers share their memory; each realm has its own object for it. The test writes a byte through one
- * buffer and reads it through the other. It restores the byte before any other thread can run.
+ * Whether two buffers share their memory. Identity cannot decide this, because each realm has its own buffer object. The
+ * check writes a byte through one buffer, reads it through the other, and restores it before any other thread can run.
  */
-function isSame(a: SharedArrayBuffer, b: SharedArrayBuffer): boolean {
+function sharesMemory(a: SharedArrayBuffer, b: SharedArrayBuffer): boolean {
   if (a === b) return true;
   if (a.byteLength !== b.byteLength || a.byteLength === 0) return false;
   const viewOfA = new Uint8Array(a);
   const viewOfB = new Uint8Array(b);
-  const before = viewOfA[0]!;
+  const original = viewOfA[0]!;
   try {
-    return [before ^ 1, before ^ 2].every((value) => {
+    return [original ^ 1, original ^ 2].every((value) => {
       viewOfA[0] = value;
       return viewOfB[0] === value;
     });
   } finally {
-    viewOfA[0] = before;
+    viewOfA[0] = original;
   }
 }
 
@@ -51,8 +51,8 @@ export function atomicsOf(owner: Owner): AtomicsSources {
     wait(memory, byte, ms) {
       if (!owner.alive) owner.exit(1);
       let state: 'waits' | 'woken' | 'late' = 'waits';
-      const end = (how: 'woken' | 'late') => {
-        if (state === 'waits') state = how;
+      const end = (outcome: 'woken' | 'late') => {
+        if (state === 'waits') state = outcome;
         waiters.delete(waiter);
       };
       const waiter: Waiter = { memory, byte, wake: () => end('woken') };
@@ -86,7 +86,7 @@ export function atomicsOf(owner: Owner): AtomicsSources {
       let woken = 0;
       for (const waiter of waiters) {
         if (woken >= count) break;
-        if (waiter.byte !== byte || !isSame(waiter.memory, memory)) continue;
+        if (waiter.byte !== byte || !sharesMemory(waiter.memory, memory)) continue;
         waiter.wake();
         woken++;
       }

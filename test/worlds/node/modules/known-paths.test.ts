@@ -7,7 +7,7 @@ import { FileSystem } from '../../../../src/worlds/node/files/file-system.ts';
 import { HostFolder } from '../../../../src/worlds/node/files/host-folder.ts';
 import { REGULAR } from '../../../../src/worlds/node/files/inode.ts';
 import { find } from '../../../../src/worlds/node/files/lookup.ts';
-import { PathMemory } from '../../../../src/worlds/node/modules/known-paths.ts';
+import { ResolutionCache } from '../../../../src/worlds/node/modules/known-paths.ts';
 import { project } from '../project.ts';
 import { type Ran, runFiles, runPrograms } from '../world.ts';
 
@@ -60,10 +60,10 @@ test('a machine on which something has changed searches by itself', () => {
     files.mount(folder);
     return files;
   };
-  new PathMemory(machine(), { [key]: join(cwd, 'settings/index.js') }, main).learn();
+  new ResolutionCache(machine(), { [key]: join(cwd, 'settings/index.js') }, main).learn();
   const recalled = (files: FileSystem) => {
     const cache = {};
-    new PathMemory(files, cache, main).recall();
+    new ResolutionCache(files, cache, main).recall();
     return Object.keys(cache);
   };
   expect(recalled(machine())).toEqual([key]);

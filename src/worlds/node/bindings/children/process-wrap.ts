@@ -2,15 +2,12 @@ import { constants } from 'node:os';
 import type { Child } from '../../machine/kernel.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { OK } from '../errno.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { Referenced } from '../referenced.ts';
 import { type ChildEnd, startChild } from './start-child.ts';
 
-/**
- * Delay from a child's exit to the `exit` event, so that its last output and the closing of its connections arrive
- * first.
- */
+/** Delay between a child's exit and the `exit` event. It lets the child's last output and connection closes arrive first. */
 const EXIT_DELAY_NS = 40_000;
 
 /** `internalBinding('process_wrap')`: runs child processes as simulated processes on the same machine. */
@@ -26,13 +23,15 @@ export function processWrap(owner: Owner, real: Binding): Binding {
     }
 
     /** Recent versions of Node pass the options as separate arguments. */
-    spawn(given: Untyped, ...more: readonly Untyped[]): number {
-      const [args, cwd, envPairs, stdio, flags] = more;
+    spawn(fileOrOptions: Untyped, ...rest: readonly Untyped[]): number {
+      const [args, cwd, envPairs, stdio, flags] = rest;
       const options =
-        typeof given === 'string' ? { file: given, args, cwd, envPairs, stdio, detached: flags & 1 } : given;
+        typeof fileOrOptions === 'string'
+          ? { file: fileOrOptions, args, cwd, envPairs, stdio, detached: flags & 1 }
+          : fileOrOptions;
       const child = startChild(owner, options, {
         connect: (end, { handle }) => handle.become(end),
-        ended: (end) => this.ended(end),
+        ended: (end) => this.onChildExit(end),
       });
       if (typeof child === 'number') return child;
       this.child = child;
@@ -41,7 +40,7 @@ export function processWrap(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    private ended({ code, signal }: ChildEnd): void {
+    private onChildExit({ code, signal }: ChildEnd): void {
       this.child = null;
       if (!owner.alive) return;
       owner.later(EXIT_DELAY_NS, () => {
@@ -55,13 +54,13 @@ export function processWrap(owner: Owner, real: Binding): Binding {
       return exists ? OK : -constants.errno.ESRCH;
     }
 
-    close(closed?: () => void): void {
+    close(onClosed?: () => void): void {
       owner.handles.delete(this);
-      if (closed !== undefined) owner.later(0, () => closed.call(this));
+      if (onClosed !== undefined) owner.later(0, () => onClosed.call(this));
     }
 
     abandon(): void {}
   }
 
-  return changed(real, { Process });
+  return withOverrides(real, { Process });
 }

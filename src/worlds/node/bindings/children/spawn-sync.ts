@@ -3,7 +3,7 @@ import type { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { errnoOf } from '../errno.ts';
 import { bytesOf } from '../fs/contents.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { type ChildEnd, startChild } from './start-child.ts';
 import type { Stdio } from './stdio.ts';
@@ -21,27 +21,27 @@ interface Output {
  */
 export function spawnSync(owner: Owner, real: Binding): Binding {
   const { kernel, realm } = owner;
-  return changed(real, {
+  return withOverrides(real, {
     spawn(options: Untyped) {
       const outputs = new Map<number, Output>();
-      let end: ChildEnd | null = null;
+      let exitStatus: ChildEnd | null = null;
       let error: number | undefined;
-      const stop = (why: number) => {
-        if (end !== null || error !== undefined || typeof child === 'number') return;
-        error = why;
+      const stop = (errno: number) => {
+        if (exitStatus !== null || error !== undefined || typeof child === 'number') return;
+        error = errno;
         kernel.signal(child.pid, options.killSignal || constants.signals.SIGTERM);
       };
       const child = startChild(owner, options, {
         connect(pipe, stdio, fd) {
-          if (fd === 0) giveInput(pipe, stdio);
+          if (fd === 0) writeInput(pipe, stdio);
           else
             outputs.set(
               fd,
               collect(pipe, options.maxBuffer, () => stop(errnoOf('ENOBUFS'))),
             );
         },
-        ended: (how) => {
-          end = how;
+        ended: (status) => {
+          exitStatus = status;
         },
       });
       if (typeof child === 'number')
@@ -50,13 +50,14 @@ export function spawnSync(owner: Owner, real: Binding): Binding {
         kernel.at(kernel.now + options.timeout * 1e6, () => stop(errnoOf('ETIMEDOUT')));
       owner.block(
         'spawnSync',
-        () => end !== null && [...outputs.values()].every(({ isOver }) => isOver || error !== undefined),
+        () =>
+          exitStatus !== null && [...outputs.values()].every(({ isOver }) => isOver || error !== undefined),
       );
-      const { code, signal } = end as unknown as ChildEnd;
-      const { Buffer: OwnBuffer } = realm.requireBuiltin!('buffer');
+      const { code, signal } = exitStatus as unknown as ChildEnd;
+      const { Buffer: RealmBuffer } = realm.requireBuiltin!('buffer');
       const output = options.stdio.map((_: Stdio, fd: number) => {
-        const from = outputs.get(fd);
-        return from === undefined ? null : OwnBuffer.from(Buffer.concat(from.pieces));
+        const collected = outputs.get(fd);
+        return collected === undefined ? null : RealmBuffer.from(Buffer.concat(collected.pieces));
       });
       return {
         ...(error !== undefined && { error }),
@@ -69,7 +70,7 @@ export function spawnSync(owner: Owner, real: Binding): Binding {
   });
 }
 
-function giveInput(pipe: SocketPairEnd, { input }: Stdio): void {
+function writeInput(pipe: SocketPairEnd, { input }: Stdio): void {
   if (input !== undefined) pipe.writeAll(bytesOf(input));
   pipe.close();
 }
@@ -79,11 +80,11 @@ function collect(pipe: SocketPairEnd, maxBytes: number | undefined, onOverflow: 
   const output: Output = { pieces: [], size: 0, isOver: false };
   pipe.onReady = () => {
     while (pipe.isReadable && !output.isOver) {
-      const got = pipe.read(65_536);
-      if (typeof got === 'string') output.isOver = true;
+      const chunk = pipe.read(65_536);
+      if (typeof chunk === 'string') output.isOver = true;
       else {
-        output.pieces.push(got);
-        output.size += got.length;
+        output.pieces.push(chunk);
+        output.size += chunk.length;
         if (!maxBytes || output.size <= maxBytes) continue;
         output.isOver = true;
         onOverflow();

@@ -35,27 +35,29 @@ export function startChild(
   { connect, ended }: ChildCallbacks,
 ): Child | number {
   const { kernel, program, pid } = owner;
-  const cwd = folderFor(owner, options.cwd);
+  const cwd = resolveCwd(owner, options.cwd);
   if (typeof cwd === 'number') return cwd;
-  const place = {
+  const context = {
     cwd,
-    env: environment(options.envPairs ?? []),
+    env: parseEnvPairs(options.envPairs ?? []),
     installedIn: kernel.installedIn,
     real: (path: string) => kernel.files.paths.real(path),
   };
   const [, ...args] = [...options.args].map(String);
-  const found = outside(() => commandOf(new ModuleFiles(kernel.files), String(options.file), args, place));
-  if (typeof found !== 'string' && 'refused' in found)
-    throw refusal(owner, `child_process: ${found.refused}`);
+  const command = outside(() =>
+    commandOf(new ModuleFiles(kernel.files), String(options.file), args, context),
+  );
+  if (typeof command !== 'string' && 'refused' in command)
+    throw refusal(owner, `child_process: ${command.refused}`);
   const inherited = openStdio(owner, options.stdio ?? [], connect);
-  if (found === 'ENOENT') {
+  if (command === 'ENOENT') {
     // Close the child's ends of the pipes, so that the parent sees EOF.
     for (const end of inherited.values()) if (end instanceof SocketPairEnd) end.close();
     return errnoOf('ENOENT');
   }
   const group = options.detached ? undefined : (program.group ?? pid);
   return kernel.spawn(
-    { ...found, parent: pid, group, inherited },
+    { ...command, parent: pid, group, inherited },
     {
       onOutput: (stream, text) => printTo(inherited.get(stream === 'stdout' ? 1 : 2), text),
       onListening: () => owner.listening(),
@@ -63,23 +65,23 @@ export function startChild(
       onExit({ code, signal, unsupported }) {
         if (unsupported !== undefined) owner.refusals.addOfChild(unsupported);
         // An exit status has only 8 bits.
-        ended({ code: code & 255, signal: signal === undefined ? '' : nameOf(signal) });
+        ended({ code: code & 255, signal: signal === undefined ? '' : signalName(signal) });
       },
     },
   );
 }
 
 /** Resolves a child's working directory, which defaults to the parent's. Returns an errno if it does not exist. */
-function folderFor(owner: Owner, given: unknown): string | number {
-  return given == null ? owner.group.cwd : orErrno(() => filesOf(owner).folderAt(String(given)));
+function resolveCwd(owner: Owner, cwd: unknown): string | number {
+  return cwd == null ? owner.group.cwd : orErrno(() => filesOf(owner).folderAt(String(cwd)));
 }
 
-function environment(pairs: readonly string[]): Record<string, string> {
+function parseEnvPairs(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]),
   );
 }
 
-function nameOf(signal: number): string {
+function signalName(signal: number): string {
   return Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? '';
 }

@@ -19,13 +19,13 @@ export interface Stdio {
 /** Opens the descriptors of a new process. `connect` receives the parent's end of each pipe. */
 export function openStdio(
   owner: Owner,
-  all: readonly Stdio[],
+  entries: readonly Stdio[],
   connect: (end: SocketPairEnd, stdio: Stdio, fd: number) => void,
 ): Map<number, OpenFile | SocketPairEnd> {
   const files = filesOf(owner);
   const opened = new Map<number, OpenFile | SocketPairEnd>();
-  all.forEach((stdio, fd) => {
-    const { type, handle, fd: own = fd } = stdio;
+  entries.forEach((stdio, fd) => {
+    const { type, handle, fd: parentFd = fd } = stdio;
     if (type === 'pipe' || type === 'overlapped') {
       const [parentEnd, childEnd] = SocketPairEnd.pair(owner.kernel);
       connect(parentEnd, stdio, fd);
@@ -36,7 +36,7 @@ export function openStdio(
       const end: SocketPairEnd | null = handle.end ?? null;
       if (end === null) throw refusal(owner, 'a socket as the standard input or output of another process');
       opened.set(fd, end.share());
-    } else opened.set(fd, (files.pipeAt(own) ?? files.file(own)).share());
+    } else opened.set(fd, (files.pipeAt(parentFd) ?? files.file(parentFd)).share());
   });
   return opened;
 }

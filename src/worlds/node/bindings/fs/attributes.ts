@@ -11,46 +11,58 @@ import type { PathArgument, ProcessFiles } from './process-files.ts';
 export const STATS_FIELDS = 18;
 
 /**
- * The statfs result for a half-full 100 GB disk: type, block size, blocks, free, available, files, free files, fragment
- * size.
+ * The statfs result for a half-full 100 GB disk. The fields are type, block size, total blocks, free blocks, available
+ * blocks, total inodes, free inodes and fragment size.
  */
-const FILE_SYSTEM = [0xef53, 4096, 25e6, 12.5e6, 12.5e6, 6.5e6, 6e6, 4096];
+const STATFS_RESULT = [0xef53, 4096, 25e6, 12.5e6, 12.5e6, 6.5e6, 6e6, 4096];
 
 /** Returns the file system calls that read and change file attributes. */
 export function attributeCalls(files: ProcessFiles): FileCalls {
-  const at = (path: PathArgument, lastLink: LastLink = 'follow') =>
+  const inodeAt = (path: PathArgument, lastLink: LastLink = 'follow') =>
     find(files.disk.root, files.absolute(path), lastLink);
-  const opened = (fd: number) => files.file(fd).inode;
+  const inodeOfFd = (fd: number) => files.file(fd).inode;
   const stat =
     (lastLink: LastLink) => (path: PathArgument, bigint: boolean, _: unknown, mustExist: unknown) => {
       try {
-        return statsOf(at(path, lastLink), bigint);
+        return statsOf(inodeAt(path, lastLink), bigint);
       } catch (error) {
         if (mustExist === false && isMissing(error, lastLink)) return undefined;
         throw error;
       }
     };
-  const times = (inode: Inode, accessed: number, modified: number) =>
+  const setTimesInSeconds = (inode: Inode, accessed: number, modified: number) =>
     setTimes(files.disk, inode, accessed * 1000, modified * 1000);
   return {
     access: {
-      ...fileCall('access', 2, 'path', (path, mode) => requirePermission(at(path), mode ?? constants.F_OK)),
+      ...fileCall('access', 2, 'path', (path, mode) =>
+        requirePermission(inodeAt(path), mode ?? constants.F_OK),
+      ),
       mode: 1,
     },
     stat: fileCall('stat', 2, 'path', stat('follow')),
     lstat: fileCall('lstat', 2, 'path', stat('keep')),
-    fstat: fileCall('fstat', 2, 'fd', (fd, bigint) => statsOf(opened(fd), bigint)),
-    chmod: fileCall('chmod', 2, 'path', (path, mode) => chmod(files.disk, at(path), mode)),
-    fchmod: fileCall('fchmod', 2, 'fd', (fd, mode) => chmod(files.file(fd).files, opened(fd), mode)),
-    chown: fileCall('chown', 3, 'path', (path, uid, gid) => chown(files.disk, at(path), uid, gid)),
-    lchown: fileCall('lchown', 3, 'path', (path, uid, gid) => chown(files.disk, at(path, 'keep'), uid, gid)),
-    fchown: fileCall('fchown', 3, 'fd', (fd, uid, gid) => chown(files.file(fd).files, opened(fd), uid, gid)),
-    utimes: fileCall('utime', 3, 'path', (path, atime, mtime) => times(at(path), atime, mtime)),
-    lutimes: fileCall('lutime', 3, 'path', (path, atime, mtime) => times(at(path, 'keep'), atime, mtime)),
-    futimes: fileCall('futime', 3, 'fd', (fd, atime, mtime) => times(opened(fd), atime, mtime)),
+    fstat: fileCall('fstat', 2, 'fd', (fd, bigint) => statsOf(inodeOfFd(fd), bigint)),
+    chmod: fileCall('chmod', 2, 'path', (path, mode) => chmod(files.disk, inodeAt(path), mode)),
+    fchmod: fileCall('fchmod', 2, 'fd', (fd, mode) => chmod(files.file(fd).files, inodeOfFd(fd), mode)),
+    chown: fileCall('chown', 3, 'path', (path, uid, gid) => chown(files.disk, inodeAt(path), uid, gid)),
+    lchown: fileCall('lchown', 3, 'path', (path, uid, gid) =>
+      chown(files.disk, inodeAt(path, 'keep'), uid, gid),
+    ),
+    fchown: fileCall('fchown', 3, 'fd', (fd, uid, gid) =>
+      chown(files.file(fd).files, inodeOfFd(fd), uid, gid),
+    ),
+    utimes: fileCall('utime', 3, 'path', (path, atime, mtime) =>
+      setTimesInSeconds(inodeAt(path), atime, mtime),
+    ),
+    lutimes: fileCall('lutime', 3, 'path', (path, atime, mtime) =>
+      setTimesInSeconds(inodeAt(path, 'keep'), atime, mtime),
+    ),
+    futimes: fileCall('futime', 3, 'fd', (fd, atime, mtime) =>
+      setTimesInSeconds(inodeOfFd(fd), atime, mtime),
+    ),
     statfs: fileCall('statfs', 2, 'path', (path, bigint) => {
-      at(path);
-      return bigint ? BigInt64Array.from(FILE_SYSTEM, BigInt) : Float64Array.from(FILE_SYSTEM);
+      inodeAt(path);
+      return bigint ? BigInt64Array.from(STATFS_RESULT, BigInt) : Float64Array.from(STATFS_RESULT);
     }),
   };
 }

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { open } from '../../files/open-file.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { callable, fileCall } from './call.ts';
 import { readAll } from './contents.ts';
@@ -20,7 +20,7 @@ export function blob(owner: Owner, real: Binding): Binding {
     return [real.createBlob([bytes], length), length];
   };
   const { Uint8Array: Bytes } = owner.realm.global;
-  return changed(real, {
+  return withOverrides(real, {
     createBlobFromFilePath: callable(files, fileCall('stat', 1, 'path', create)),
     // Return an `ArrayBuffer` of the program's realm.
     concat: (parts: unknown) => new Bytes(new Uint8Array(real.concat(parts))).buffer,

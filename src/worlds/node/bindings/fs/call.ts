@@ -12,9 +12,7 @@ export interface FileCall {
   readonly count: number;
   /** The system call name for error messages. */
   readonly syscall: string;
-  /**
-   * The type of the leading arguments: a descriptor, which is validated, or one or two paths, which appear in errors.
-   */
+  /** The kind of the leading arguments. A descriptor is validated before the call; paths appear in error messages. */
   readonly subject: Subject;
   /** Index of an access mode argument (0 to 7) to validate, if any. */
   readonly mode?: number;
@@ -37,14 +35,14 @@ export function fileCall(
 
 const MAX_DESCRIPTORS = 2 ** 31 - 1;
 
-/** Throws Node's error for a bad argument. Newer versions leave this check to C++. */
+/** Throws Node's error for an invalid integer argument. Newer Node versions leave this check to the binding. */
 function requireInteger({ realm }: Owner, value: unknown, name: string, max: number): void {
   if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max) return;
   realm.requireBuiltin!('internal/validators').validateInteger(value, name, 0, max);
 }
 
 /** Latency of a system call that does not touch the disk. */
-const SYSCALL: Latency = { base: 2_000, tail: 3_000 };
+const SYSCALL_LATENCY: Latency = { base: 2_000, tail: 3_000 };
 
 /**
  * Creates the function that Node's library calls. It returns its result synchronously, as a promise, or through the
@@ -58,15 +56,17 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
     if (call.mode !== undefined && args[call.mode] !== undefined)
       requireInteger(owner, args[call.mode], 'mode', 7);
     const request = args[call.count];
-    const isFree = call.syscall === 'write' && files.isFreePrint(args[0]);
-    const act = files.here(() => (isFree ? files.inNoTime(() => call.run(...args)) : call.run(...args)));
-    const run = isFree ? pool.runAtOnce.bind(pool) : pool.run.bind(pool);
-    const fault = (error: unknown) => errorFor(owner, error, namesOf(call, args));
+    const isLogWrite = call.syscall === 'write' && files.isFreePrint(args[0]);
+    const operation = files.here(() =>
+      isLogWrite ? files.inNoTime(() => call.run(...args)) : call.run(...args),
+    );
+    const run = isLogWrite ? pool.runAtOnce.bind(pool) : pool.run.bind(pool);
+    const toNodeError = (error: unknown) => errorFor(owner, error, namesOf(call, args));
     if (request === undefined) {
-      const outcome = isFree ? outcomeOf(act) : unlessCutOff(files, act);
+      const outcome = isLogWrite ? outcomeOf(operation) : callUnlessHostCrashed(files, operation);
       if ('value' in outcome) return outcome.value;
-      const error = fault(outcome.error) as Untyped;
-      // Older versions pass a context object to receive the error.
+      const error = toNodeError(outcome.error) as Untyped;
+      // Older Node versions pass a context object to receive the error.
       const context = args[call.count + 1];
       if (typeof context !== 'object' || context === null)
         throw withStackOf(callee, error, owner.realm.global);
@@ -74,11 +74,13 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
     }
     if (request === kUsePromises)
       return new owner.realm.global.Promise((resolve: Untyped, reject: Untyped) =>
-        run(act, (outcome) => ('value' in outcome ? resolve(outcome.value) : reject(fault(outcome.error)))),
+        run(operation, (outcome) =>
+          'value' in outcome ? resolve(outcome.value) : reject(toNodeError(outcome.error)),
+        ),
       );
-    run(act, (outcome) =>
+    run(operation, (outcome) =>
       owner.async.as(request, () => {
-        if ('error' in outcome) request.oncomplete(fault(outcome.error));
+        if ('error' in outcome) request.oncomplete(toNodeError(outcome.error));
         else if (outcome.value === undefined) request.oncomplete(null);
         else request.oncomplete(null, outcome.value);
       }),
@@ -89,23 +91,23 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
 }
 
 /**
- * Performs a synchronous call, which fails with EIO if the calling function's host has crashed. The call takes effect
- * only if it began before the crash.
+ * Performs a synchronous call, which fails with EIO if the host of the calling test function has crashed. The call takes
+ * effect only if it began before the crash.
  */
-function unlessCutOff(files: ProcessFiles, act: () => unknown): Outcome {
-  const isCutOff = files.takesTime ? files.owner.cutOff?.() : undefined;
-  if (isCutOff === undefined) return atOnce(files, act);
-  const outcome = atOnce(files, () => isCutOff() || act());
-  return isCutOff() ? { error: new FileError('EIO') } : outcome;
+function callUnlessHostCrashed(files: ProcessFiles, operation: () => unknown): Outcome {
+  const hasHostCrashed = files.takesTime ? files.owner.cutOff?.() : undefined;
+  if (hasHostCrashed === undefined) return callSynchronously(files, operation);
+  const outcome = callSynchronously(files, () => hasHostCrashed() || operation());
+  return hasHostCrashed() ? { error: new FileError('EIO') } : outcome;
 }
 
 /** Performs a synchronous call. The process blocks for its duration, including any sync to disk. */
-function atOnce({ owner, takesTime }: ProcessFiles, act: () => unknown): Outcome {
-  if (!takesTime) return outcomeOf(act);
-  owner.clock.work(drawLatency(SYSCALL, owner.random));
+function callSynchronously({ owner, takesTime }: ProcessFiles, operation: () => unknown): Outcome {
+  if (!takesTime) return outcomeOf(operation);
+  owner.clock.work(drawLatency(SYSCALL_LATENCY, owner.random));
   owner.kernel.called();
   if (!owner.alive) owner.exit(1);
-  const outcome = outcomeOf(act);
+  const outcome = outcomeOf(operation);
   if (!owner.alive) owner.exit(1);
   if (!isSyncing(outcome)) {
     owner.wait();

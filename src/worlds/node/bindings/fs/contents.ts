@@ -23,12 +23,12 @@ export function contentCalls(files: ProcessFiles): FileCalls {
       files.file(fd).read(bytesOf(buffer).subarray(offset, offset + length), offsetOf(position)),
     ),
     readBuffers: fileCall('read', 3, 'fd', (fd, buffers: readonly ArrayBufferView[], position) => {
-      const whole = new Uint8Array(buffers.reduce((sum, { byteLength }) => sum + byteLength, 0));
-      const count = files.file(fd).read(whole, offsetOf(position));
+      const combined = new Uint8Array(buffers.reduce((sum, { byteLength }) => sum + byteLength, 0));
+      const count = files.file(fd).read(combined, offsetOf(position));
       let from = 0;
       for (const buffer of buffers) {
         const end = Math.min(count, from + buffer.byteLength);
-        if (end > from) bytesOf(buffer).set(whole.subarray(from, end));
+        if (end > from) bytesOf(buffer).set(combined.subarray(from, end));
         from += buffer.byteLength;
       }
       return count;
@@ -73,19 +73,24 @@ function offsetOf(position: Position): number | null {
 const PIECE_BYTES = 65_536;
 
 /** Writes as many bytes as fit on the disk, and returns the count. */
-function writeSome(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, at: number | null): number {
-  for (let done = 0; ; files.nextCall()) {
-    const piece = bytes.subarray(done, done + PIECE_BYTES);
-    const count = file.write(piece, at === null ? null : at + done);
-    done += count;
-    if (count < piece.length || done === bytes.length) return done;
+function writeSome(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, offset: number | null): number {
+  for (let written = 0; ; files.nextCall()) {
+    const piece = bytes.subarray(written, written + PIECE_BYTES);
+    const count = file.write(piece, offset === null ? null : offset + written);
+    written += count;
+    if (count < piece.length || written === bytes.length) return written;
   }
 }
 
 /** Writes all bytes, or throws. */
-export function writeAll(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, at: number | null): void {
-  const done = writeSome(files, file, bytes, at);
-  file.writeFully(bytes.subarray(done), at === null ? null : at + done);
+export function writeAll(
+  files: ProcessFiles,
+  file: OpenFile,
+  bytes: Uint8Array,
+  offset: number | null,
+): void {
+  const written = writeSome(files, file, bytes, offset);
+  file.writeFully(bytes.subarray(written), offset === null ? null : offset + written);
 }
 
 /** Calls `use` with an open file. `path` is either a descriptor, or a path that is opened and then closed. */
@@ -129,8 +134,8 @@ function readPipe(file: OpenFile): Uint8Array {
   }
 }
 
-/** Copies proceed in pieces of this many bytes. Other events can happen between pieces. */
-const CHUNK = 2 ** 20;
+/** `copyFile` copies this many bytes per system call. Other events can happen between the calls. */
+const COPY_CHUNK_BYTES = 2 ** 20;
 
 /** Copies a file as libuv does, including its mode. */
 export function copyFile(files: ProcessFiles, from: PathArgument, to: PathArgument, mode: number): void {
@@ -148,10 +153,10 @@ export function copyFile(files: ProcessFiles, from: PathArgument, to: PathArgume
       chmod(files.disk, copy.inode, inode.mode);
       copy.truncate(0);
       files.nextCall();
-      for (let at = 0; at < inode.data!.size; at += CHUNK) {
-        const bytes = new Uint8Array(Math.min(CHUNK, inode.data!.size - at));
-        inode.data!.read(bytes, at);
-        copy.writeFully(bytes, at);
+      for (let offset = 0; offset < inode.data!.size; offset += COPY_CHUNK_BYTES) {
+        const bytes = new Uint8Array(Math.min(COPY_CHUNK_BYTES, inode.data!.size - offset));
+        inode.data!.read(bytes, offset);
+        copy.writeFully(bytes, offset);
         files.nextCall();
       }
     } finally {

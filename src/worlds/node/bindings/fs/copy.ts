@@ -36,25 +36,25 @@ export function checkCopy(
   const link = dereference ? 'follow' : 'keep';
   const names = { syscall: dereference ? 'stat' : 'lstat', path: source };
   const inode = step(names, () => find(disk.root, files.absolute(source), link));
-  const existingTarget = existing(files, target, link);
-  const refuse = (code: string, message: string): never => {
+  const existingTarget = findOrNull(files, target, link);
+  const fail = (code: string, message: string): never => {
     throw copyError(files, `ERR_FS_${code}`, message);
   };
-  const isFolder = isDirectory(inode);
+  const isSourceDirectory = isDirectory(inode);
   if (existingTarget !== null) {
-    if (existing(files, target) === find(disk.root, files.absolute(source)))
-      refuse('CP_EINVAL', `src and dest cannot be the same ${target}`);
-    if (isFolder && !isDirectory(existingTarget))
-      refuse('CP_DIR_TO_NON_DIR', `Cannot overwrite non-directory ${target} with directory ${source}`);
-    if (!isFolder && isDirectory(existingTarget))
-      refuse('CP_NON_DIR_TO_DIR', `Cannot overwrite directory ${target} with non-directory ${source}`);
+    if (findOrNull(files, target) === find(disk.root, files.absolute(source)))
+      fail('CP_EINVAL', `src and dest cannot be the same ${target}`);
+    if (isSourceDirectory && !isDirectory(existingTarget))
+      fail('CP_DIR_TO_NON_DIR', `Cannot overwrite non-directory ${target} with directory ${source}`);
+    if (!isSourceDirectory && isDirectory(existingTarget))
+      fail('CP_NON_DIR_TO_DIR', `Cannot overwrite directory ${target} with non-directory ${source}`);
   }
-  const shown = source.endsWith('/') ? source : `${source}/`;
-  if (isFolder && isBelow(files, target, inode))
-    refuse('CP_EINVAL', `Cannot copy ${shown} to a subdirectory of self ${target}`);
-  if (isFolder && !recursive)
-    refuse('EISDIR', `Recursive option not enabled, cannot copy a directory: ${shown}`);
-  makeFolders(files, dirname(files.absolute(target)));
+  const sourceWithSlash = source.endsWith('/') ? source : `${source}/`;
+  if (isSourceDirectory && isInside(files, target, inode))
+    fail('CP_EINVAL', `Cannot copy ${sourceWithSlash} to a subdirectory of self ${target}`);
+  if (isSourceDirectory && !recursive)
+    fail('EISDIR', `Recursive option not enabled, cannot copy a directory: ${sourceWithSlash}`);
+  makeDirectories(files, dirname(files.absolute(target)));
 }
 
 /** Copies the contents of a directory into another, which is created if needed. */
@@ -66,13 +66,14 @@ export function copyFolder(
 ): void {
   const { disk } = files;
   const [source, target] = [files.absolute(from), files.absolute(to)];
-  const folder = find(disk.root, source);
-  makeFolders(files, target);
-  for (const name of [...namesIn(folder).keys()]) {
+  const directory = find(disk.root, source);
+  makeDirectories(files, target);
+  for (const name of [...namesIn(directory).keys()]) {
     files.nextCall();
     copyEntry(files, join(source, name), join(target, name), options);
   }
-  if (options.preserveTimestamps) setTimes(disk, find(disk.root, target), folder.accessed, folder.modified);
+  if (options.preserveTimestamps)
+    setTimes(disk, find(disk.root, target), directory.accessed, directory.modified);
 }
 
 function copyEntry(files: ProcessFiles, from: string, to: string, options: CopyOptions): void {
@@ -120,13 +121,13 @@ export function overwrite(
   setTimes(disk, find(disk.root, files.absolute(to)), accessed, modified);
 }
 
-function makeFolders(files: ProcessFiles, path: string): void {
-  if (existing(files, path) !== null) return;
-  makeFolders(files, dirname(path));
+function makeDirectories(files: ProcessFiles, path: string): void {
+  if (findOrNull(files, path) !== null) return;
+  makeDirectories(files, dirname(path));
   mkdir(files.disk, path, 0o777 & ~files.umask);
 }
 
-function existing(files: ProcessFiles, path: string, lastLink: LastLink = 'follow'): Inode | null {
+function findOrNull(files: ProcessFiles, path: string, lastLink: LastLink = 'follow'): Inode | null {
   try {
     return find(files.disk.root, files.absolute(path), lastLink);
   } catch {
@@ -135,10 +136,10 @@ function existing(files: ProcessFiles, path: string, lastLink: LastLink = 'follo
 }
 
 /** Whether a path, which need not exist yet, is inside a directory. */
-function isBelow(files: ProcessFiles, path: string, folder: Inode): boolean {
+function isInside(files: ProcessFiles, path: string, directory: Inode): boolean {
   let ancestor = files.absolute(path);
-  while (existing(files, ancestor) === null) ancestor = dirname(ancestor);
-  for (let at: Untyped = existing(files, ancestor); at !== null; at = at.parent)
-    if (at === folder) return true;
+  while (findOrNull(files, ancestor) === null) ancestor = dirname(ancestor);
+  for (let inode: Untyped = findOrNull(files, ancestor); inode !== null; inode = inode.parent)
+    if (inode === directory) return true;
   return false;
 }

@@ -22,19 +22,19 @@ export class StepError extends Error {
   }
 }
 
-/** Runs `act` as one system call of a larger operation. An error is labelled with `names`. */
-export function step<T>(names: CallNames, act: () => T): T {
+/** Runs `operation` as one system call of a larger operation. An error is labelled with `names`. */
+export function step<T>(names: CallNames, operation: () => T): T {
   try {
-    return act();
+    return operation();
   } catch (error) {
     throw error instanceof FileError ? new StepError(error.code, names) : error;
   }
 }
 
-/** Returns the result of `act`, or the errno of the `FileError` that it throws. */
-export function orErrno<T>(act: () => T): T | number {
+/** Returns the result of `operation`, or the errno of the `FileError` that it throws. */
+export function orErrno<T>(operation: () => T): T | number {
   try {
-    return act();
+    return operation();
   } catch (error) {
     if (error instanceof FileError) return errnoOf(error.code);
     throw error;
@@ -48,8 +48,8 @@ export function errorFor({ realm }: Owner, error: unknown, call: CallNames): unk
   const { code } = error;
   const errno = errnoOf(code);
   const [, text] = internals().binding('uv').getErrorMap().get(errno);
-  const where = path === undefined ? '' : ` '${path}'${dest === undefined ? '' : ` -> '${dest}'`}`;
-  const converted = new realm.global.Error(`${code}: ${text}, ${syscall}${where}`);
+  const pathSuffix = path === undefined ? '' : ` '${path}'${dest === undefined ? '' : ` -> '${dest}'`}`;
+  const converted = new realm.global.Error(`${code}: ${text}, ${syscall}${pathSuffix}`);
   Object.assign(converted, { errno, code, syscall });
   if (path !== undefined) converted.path = path;
   if (dest !== undefined) converted.dest = dest;

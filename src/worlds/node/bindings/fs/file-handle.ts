@@ -14,13 +14,13 @@ export function fileHandleClass(files: ProcessFiles): Untyped {
     fd: number;
     onread?: Untyped;
     /** The next read position when the file is streamed, and the number of bytes remaining. */
-    private at: number | null;
-    private left: number;
+    private position: number | null;
+    private remaining: number;
 
     constructor(fd: number, offset = -1, length = -1) {
       this.fd = fd;
-      this.at = offset < 0 ? null : offset;
-      this.left = length < 0 ? Number.POSITIVE_INFINITY : length;
+      this.position = offset < 0 ? null : offset;
+      this.remaining = length < 0 ? Number.POSITIVE_INFINITY : length;
       files.owner.async.captured(this);
     }
 
@@ -40,10 +40,10 @@ export function fileHandleClass(files: ProcessFiles): Untyped {
 
     /** Reads the next chunk for a stream. Returns an empty array at the end. */
     readChunk(maxBytes: number): Uint8Array {
-      const bytes = new Uint8Array(Math.min(maxBytes, this.left));
-      const count = files.file(this.fd).read(bytes, this.at);
-      if (this.at !== null) this.at += count;
-      this.left -= count;
+      const bytes = new Uint8Array(Math.min(maxBytes, this.remaining));
+      const count = files.file(this.fd).read(bytes, this.position);
+      if (this.position !== null) this.position += count;
+      this.remaining -= count;
       return bytes.subarray(0, count);
     }
 

@@ -13,27 +13,27 @@ const { O_RDONLY, O_RDWR, O_WRONLY } = constants;
  * Opens a process's initial descriptors: the files and pipes inherited from its parent, or else standard streams
  * connected to its machine's output.
  */
-export function firstFiles(owner: Owner, disk: FileSystem): Map<number, OpenFile> {
+export function initialDescriptors(owner: Owner, disk: FileSystem): Map<number, OpenFile> {
   const { inherited } = owner.program;
   const fileFor = (device: Device, mode: number, flags: number) =>
     new OpenFile(disk, disk.newInode(mode, { device }), flags);
   if (inherited === undefined) {
-    const nothing: Device = { read: () => 0, write() {} };
+    const nullDevice: Device = { read: () => 0, write() {} };
     return new Map([
-      [0, fileFor(nothing, CHARACTER_DEVICE | 0o666, O_RDONLY)],
-      [1, fileFor(output(owner, 'stdout'), REGULAR | 0o644, O_WRONLY)],
-      [2, fileFor(output(owner, 'stderr'), REGULAR | 0o644, O_WRONLY)],
+      [0, fileFor(nullDevice, CHARACTER_DEVICE | 0o666, O_RDONLY)],
+      [1, fileFor(outputDevice(owner, 'stdout'), REGULAR | 0o644, O_WRONLY)],
+      [2, fileFor(outputDevice(owner, 'stderr'), REGULAR | 0o644, O_WRONLY)],
     ]);
   }
   return new Map(
     [...inherited].map(([fd, file]) => [
       fd,
-      file instanceof SocketPairEnd ? fileFor(pipe(owner, file), FIFO | 0o600, O_RDWR) : file,
+      file instanceof SocketPairEnd ? fileFor(pipeDevice(owner, file), FIFO | 0o600, O_RDWR) : file,
     ]),
   );
 }
 
-function output(owner: Owner, stream: OutputStream): Device {
+function outputDevice(owner: Owner, stream: OutputStream): Device {
   const decoder = new TextDecoder();
   return {
     isOutput: true,
@@ -46,7 +46,7 @@ function output(owner: Owner, stream: OutputStream): Device {
  * Wraps a pipe as a device for the `fs` functions. A read waits for data, blocking either the program or a pool thread.
  * A write always accepts all bytes.
  */
-function pipe(owner: Owner, end: SocketPairEnd): Device {
+function pipeDevice(owner: Owner, end: SocketPairEnd): Device {
   return {
     read(out) {
       if (!end.isReadable) {

@@ -1,13 +1,13 @@
 import { readdir } from '../../files/names.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { callable, fileCall } from './call.ts';
 import { direntType, inRealm } from './names.ts';
 import { encoded, filesOf, type PathArgument } from './process-files.ts';
 
 /** `internalBinding('fs_dir')`: incremental directory reads for `fs.opendir`. */
-export function folders(owner: Owner, real: Binding): Binding {
+export function fsDir(owner: Owner, real: Binding): Binding {
   const files = filesOf(owner);
 
   class DirHandle {
@@ -19,11 +19,11 @@ export function folders(owner: Owner, real: Binding): Binding {
       this.read = callable(
         files,
         fileCall('scandir', 2, 'nothing', (encoding, count) => {
-          const next = entries.splice(0, count);
-          if (next.length === 0) return null;
+          const batch = entries.splice(0, count);
+          if (batch.length === 0) return null;
           return inRealm(
             files,
-            next.flatMap(([name, inode]) => [encoded(owner, name, encoding), direntType(inode)]),
+            batch.flatMap(([name, inode]) => [encoded(owner, name, encoding), direntType(inode)]),
           );
         }),
       );
@@ -39,7 +39,7 @@ export function folders(owner: Owner, real: Binding): Binding {
   }
 
   const open = (path: PathArgument) => new DirHandle(files.absolute(path));
-  return changed(real, {
+  return withOverrides(real, {
     DirHandle,
     opendir: callable(files, fileCall('opendir', 2, 'path', open)),
     // In Node, errors of `opendirSync` have no `path`.

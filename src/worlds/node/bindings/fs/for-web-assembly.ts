@@ -3,8 +3,8 @@ import type { Owner } from '../owner.ts';
 import { filesOf } from './process-files.ts';
 
 /**
- * Returns the file hooks for a process's WebAssembly. Emscripten's runtime ignores fsync, so the simulator syncs the
- * files itself.
+ * Returns the file system hooks for WebAssembly modules. Emscripten's runtime ignores fsync, so these hooks sync the
+ * files instead.
  */
 export function filesForWebAssembly(owner: Owner): WebAssemblyFiles {
   return {

@@ -1,9 +1,9 @@
 import type { Nanos } from '../../../../core/world/nanos.ts';
 import { FileError } from '../../files/file-error.ts';
 import { isDirectory } from '../../files/inode.ts';
-import { find, glance } from '../../files/lookup.ts';
+import { fastLookup, find } from '../../files/lookup.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { refusal } from '../refused.ts';
 import { attributeCalls, STATS_FIELDS } from './attributes.ts';
@@ -16,7 +16,7 @@ import { nameCalls, removeAll } from './names.ts';
 import { filesOf, type PathArgument, type ProcessFiles } from './process-files.ts';
 import { statWatcherClass } from './watch.ts';
 
-/** Virtual duration of one `existsSync` call, and the number of calls that are charged together. */
+/** Virtual duration of one `existsSync` call. For speed, the time is charged once every `LOOKUPS_PER_CHARGE` calls. */
 const LOOKUP_NS: Nanos = 1_000;
 const LOOKUPS_PER_CHARGE = 1_000;
 
@@ -31,7 +31,7 @@ export function fs(owner: Owner, real: Binding): Binding {
     ...attributeCalls(files),
     ...nameCalls(files),
     ...contentCalls(files),
-    ...wholeTrees(files),
+    ...treeCalls(files),
     openFileHandle: fileCall(
       'open',
       3,
@@ -48,7 +48,7 @@ export function fs(owner: Owner, real: Binding): Binding {
     }
   }
 
-  const made: Binding = {
+  const simulated: Binding = {
     ...Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, callable(files, call)])),
     ...jobClasses(files),
     ...lookups(files),
@@ -58,24 +58,24 @@ export function fs(owner: Owner, real: Binding): Binding {
     statValues: new Float64Array(2 * STATS_FIELDS),
     bigintStatValues: new BigInt64Array(2 * STATS_FIELDS),
   };
-  const offered = Object.getOwnPropertyNames(real).filter((name) => typeof real[name] === 'function');
-  return changed(
+  const functionNames = Object.getOwnPropertyNames(real).filter((name) => typeof real[name] === 'function');
+  return withOverrides(
     real,
     Object.fromEntries([
-      ...offered.map((name) => [name, made[name] ?? refused(owner, name)]),
-      ...Object.entries(made).filter(([name]) => name in real),
+      ...functionNames.map((name) => [name, simulated[name] ?? unsupportedCall(owner, name)]),
+      ...Object.entries(simulated).filter(([name]) => name in real),
     ]),
   );
 }
 
-function refused(owner: Owner, name: string): () => never {
+function unsupportedCall(owner: Owner, name: string): () => never {
   return () => {
     throw refusal(owner, `fs.${name}`);
   };
 }
 
-/** Returns the calls on whole directory trees that newer versions of Node have. */
-function wholeTrees(files: ProcessFiles): FileCalls {
+/** Returns the recursive `rm` and `cp` calls, which newer Node versions implement natively. */
+function treeCalls(files: ProcessFiles): FileCalls {
   return {
     rmSync: fileCall('rm', 4, 'path', (path) => removeAll(files, files.absolute(path))),
     cpSyncCheckPaths: fileCall('cp', 4, 'paths', (from, to, dereference, recursive) =>
@@ -102,11 +102,11 @@ function wholeTrees(files: ProcessFiles): FileCalls {
 
 /** Returns the lookup functions, which do not throw for missing files. */
 function lookups(files: ProcessFiles): Binding {
-  const found = (path: PathArgument) => {
+  const findOrNull = (path: PathArgument) => {
     const { root } = files.disk;
     const absolute = files.absolute(path);
-    const seen = glance(root, absolute);
-    if (seen !== undefined) return seen;
+    const inode = fastLookup(root, absolute);
+    if (inode !== undefined) return inode;
     try {
       return find(root, absolute);
     } catch (error) {
@@ -118,9 +118,9 @@ function lookups(files: ProcessFiles): Binding {
   let lookupCount = 0;
   return {
     existsSync(path: PathArgument) {
-      const exists = found(path) !== null;
+      const exists = findOrNull(path) !== null;
       if (!files.takesTime) return exists;
-      // Charge time, because some programs busy-wait for a file.
+      // The call must take virtual time, or a program that busy-waits for a file would spin forever.
       if (++lookupCount % LOOKUPS_PER_CHARGE === 0) owner.clock.work(LOOKUPS_PER_CHARGE * LOOKUP_NS);
       owner.wait();
       return exists;
@@ -130,7 +130,7 @@ function lookups(files: ProcessFiles): Binding {
      * pass the binding before the path.
      */
     internalModuleStat(...args: Untyped[]) {
-      const inode = found(args.at(-1));
+      const inode = findOrNull(args.at(-1));
       if (inode === null) return -2;
       return isDirectory(inode) ? 1 : 0;
     },

@@ -13,17 +13,21 @@ export function jobClasses(files: ProcessFiles): Untyped {
   const { owner, pool } = files;
 
   class Job {
-    ondone?: (...answer: unknown[]) => void;
+    ondone?: (...results: unknown[]) => void;
 
     constructor() {
       owner.async.captured(this);
     }
 
-    protected begin(names: CallNames, act: () => unknown, answer: (value: Untyped) => unknown[]): void {
-      pool.run(files.here(act), (outcome: Outcome) =>
+    protected begin(
+      names: CallNames,
+      operation: () => unknown,
+      toResults: (value: Untyped) => unknown[],
+    ): void {
+      pool.run(files.here(operation), (outcome: Outcome) =>
         owner.async.as(this, () => {
           if ('error' in outcome) this.ondone?.(errorFor(owner, outcome.error, names));
-          else this.ondone?.(null, ...answer(outcome.value));
+          else this.ondone?.(null, ...toResults(outcome.value));
         }),
       );
     }
@@ -40,7 +44,7 @@ export function jobClasses(files: ProcessFiles): Untyped {
     /** Reads a small file. For a larger or empty file, the result is its descriptor and size instead. */
     run(): void {
       const [path, flags, maxBytes] = this.args;
-      const act = () => {
+      const operation = () => {
         const fd = step({ syscall: 'open', path: textOf(path) }, () => files.open(path, flags, 0o666));
         const file = files.file(fd);
         const size = file.inode.data?.size ?? 0;
@@ -54,7 +58,7 @@ export function jobClasses(files: ProcessFiles): Untyped {
         }
         return [bytes, -1];
       };
-      this.begin({ syscall: 'read' }, act, ([bytes, ...rest]) => [
+      this.begin({ syscall: 'read' }, operation, ([bytes, ...rest]) => [
         bytes && owner.realm.requireBuiltin!('buffer').Buffer.from(bytes),
         ...rest,
       ]);
@@ -71,7 +75,7 @@ export function jobClasses(files: ProcessFiles): Untyped {
 
     run(): void {
       const [path, flags, mode, data] = this.args;
-      const act = () => {
+      const operation = () => {
         const fd = step({ syscall: 'open', path: textOf(path) }, () => files.open(path, flags, mode));
         try {
           const file = files.file(fd);
@@ -83,7 +87,7 @@ export function jobClasses(files: ProcessFiles): Untyped {
           files.close(fd);
         }
       };
-      this.begin({ syscall: 'write' }, act, () => []);
+      this.begin({ syscall: 'write' }, operation, () => []);
     }
   }
 

@@ -4,12 +4,12 @@
  */
 const ESCAPE = 0xdc00;
 
-const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Converts a path from bytes to text. `bytesOfPath` restores it exactly, even if it is not UTF-8. */
 export function pathOfBytes(bytes: Uint8Array): string {
   try {
-    return STRICT.decode(bytes);
+    return STRICT_UTF8.decode(bytes);
   } catch {
     return Buffer.from(bytes).toString('latin1').split('/').map(textOfName).join('/');
   }
@@ -17,7 +17,7 @@ export function pathOfBytes(bytes: Uint8Array): string {
 
 function textOfName(latin1: string): string {
   try {
-    return STRICT.decode(Buffer.from(latin1, 'latin1'));
+    return STRICT_UTF8.decode(Buffer.from(latin1, 'latin1'));
   } catch {
     return latin1.replace(/[\x80-\xff]/g, (byte) => String.fromCharCode(ESCAPE + byte.charCodeAt(0)));
   }
@@ -25,11 +25,13 @@ function textOfName(latin1: string): string {
 
 export function bytesOfPath(path: string): Buffer {
   if (!/\p{Surrogate}/u.test(path)) return Buffer.from(path);
-  const name = (text: string) =>
+  const bytesOfName = (text: string) =>
     /^[\0-\x7f\udc80-\udcff]*$/.test(text)
       ? Buffer.from(Array.from({ length: text.length }, (_, i) => text.charCodeAt(i) & 0xff))
       : Buffer.from(text);
-  return Buffer.concat(path.split('/').flatMap((part, i) => (i === 0 ? [name(part)] : [SLASH, name(part)])));
+  return Buffer.concat(
+    path.split('/').flatMap((part, i) => (i === 0 ? [bytesOfName(part)] : [SLASH, bytesOfName(part)])),
+  );
 }
 
 const SLASH = Buffer.from('/');

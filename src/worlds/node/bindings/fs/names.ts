@@ -14,41 +14,46 @@ const { O_CREAT, O_EXCL, O_RDWR } = constants;
 /** Returns the file system calls that create, list, rename and remove directory entries. */
 export function nameCalls(files: ProcessFiles): FileCalls {
   const { owner } = files;
-  const at = files.absolute.bind(files);
-  const make = (path: PathArgument, mode: number) => mkdir(files.disk, at(path), mode & ~files.umask);
+  const absolute = files.absolute.bind(files);
+  const makeDirectory = (path: PathArgument, mode: number) =>
+    mkdir(files.disk, absolute(path), mode & ~files.umask);
   return {
-    rename: fileCall('rename', 2, 'paths', (from, to) => rename(files.disk, at(from), at(to))),
-    unlink: fileCall('unlink', 1, 'path', (path) => unlink(files.disk, at(path))),
-    rmdir: fileCall('rmdir', 1, 'path', (path) => rmdir(files.disk, at(path))),
-    link: fileCall('link', 2, 'paths', (from, to) => link(files.disk, at(from), at(to))),
-    symlink: fileCall('symlink', 3, 'paths', (target, path) => symlink(files.disk, textOf(target), at(path))),
+    rename: fileCall('rename', 2, 'paths', (from, to) => rename(files.disk, absolute(from), absolute(to))),
+    unlink: fileCall('unlink', 1, 'path', (path) => unlink(files.disk, absolute(path))),
+    rmdir: fileCall('rmdir', 1, 'path', (path) => rmdir(files.disk, absolute(path))),
+    link: fileCall('link', 2, 'paths', (from, to) => link(files.disk, absolute(from), absolute(to))),
+    symlink: fileCall('symlink', 3, 'paths', (target, path) =>
+      symlink(files.disk, textOf(target), absolute(path)),
+    ),
     readlink: fileCall('readlink', 2, 'path', (path, encoding) =>
-      encoded(owner, readlink(files.disk, at(path)), encoding),
+      encoded(owner, readlink(files.disk, absolute(path)), encoding),
     ),
     realpath: fileCall('realpath', 2, 'path', (path, encoding) =>
-      encoded(owner, realpath(files.disk.root, at(path)), encoding),
+      encoded(owner, realpath(files.disk.root, absolute(path)), encoding),
     ),
     mkdir: fileCall('mkdir', 3, 'path', (path, mode, recursive) =>
-      recursive ? makeAll(files, textOf(path), (folder) => make(folder, mode)) : make(path, mode),
+      recursive
+        ? mkdirRecursive(files, textOf(path), (directory) => makeDirectory(directory, mode))
+        : makeDirectory(path, mode),
     ),
     mkdtemp: fileCall('mkdtemp', 2, 'path', (prefix, encoding) => {
-      const path = withFreeName(files, 'mkdtemp', textOf(prefix), (path) =>
-        mkdir(files.disk, at(path), 0o700),
+      const path = createWithUniqueName(files, 'mkdtemp', textOf(prefix), (path) =>
+        mkdir(files.disk, absolute(path), 0o700),
       );
       return encoded(owner, path, encoding);
     }),
     mkstemp: fileCall('mkstemp', 2, 'path', (prefix, encoding) => {
       let fd = 0;
-      const path = withFreeName(files, 'mkstemp', textOf(prefix), (path) => {
+      const path = createWithUniqueName(files, 'mkstemp', textOf(prefix), (path) => {
         fd = files.open(path, O_CREAT | O_EXCL | O_RDWR, 0o600);
       });
       return inRealm(files, [encoded(owner, path, encoding), fd]);
     }),
     readdirRecursive: fileCall('scandir', 3, 'path', (path, encoding, withTypes) =>
-      readTree(files, at(path), encoding, withTypes),
+      readTree(files, absolute(path), encoding, withTypes),
     ),
     readdir: fileCall('scandir', 3, 'path', (path, encoding, withTypes) => {
-      const entries = sorted(readdir(files.disk, at(path)));
+      const entries = sorted(readdir(files.disk, absolute(path)));
       const names = inRealm(
         files,
         entries.map(([name]) => encoded(owner, name, encoding)),
@@ -65,30 +70,35 @@ export function nameCalls(files: ProcessFiles): FileCalls {
  */
 function readTree(files: ProcessFiles, path: string, encoding: string, withTypes: boolean): unknown {
   const { disk, owner } = files;
-  const folders = [''];
+  const directories = [''];
   const paths: string[] = [];
   const names: string[] = [];
   const types: number[] = [];
   const counts: number[] = [];
-  for (const folder of folders) {
-    if (folder !== '') files.nextCall();
-    const entries = sorted(readdir(disk, `${path}/${folder}`));
+  for (const directory of directories) {
+    if (directory !== '') files.nextCall();
+    const entries = sorted(readdir(disk, `${path}/${directory}`));
     counts.push(entries.length);
     for (const [name, inode] of entries) {
-      const relative = folder === '' ? name : `${folder}/${name}`;
+      const relative = directory === '' ? name : `${directory}/${name}`;
       paths.push(relative);
       names.push(name);
       types.push(direntType(inode));
-      if (isDirectory(inode)) folders.push(relative);
+      if (isDirectory(inode)) directories.push(relative);
     }
   }
-  const shown = (texts: string[]) =>
+  const encodeAll = (strings: string[]) =>
     inRealm(
       files,
-      texts.map((text) => encoded(owner, text, encoding)),
+      strings.map((text) => encoded(owner, text, encoding)),
     );
-  if (!withTypes) return shown(paths);
-  return inRealm(files, [shown(names), Uint8Array.from(types), Uint32Array.from(counts), shown(folders)]);
+  if (!withTypes) return encodeAll(paths);
+  return inRealm(files, [
+    encodeAll(names),
+    Uint8Array.from(types),
+    Uint32Array.from(counts),
+    encodeAll(directories),
+  ]);
 }
 
 /** Returns the canonical path, without symbolic links, `.` or `..`. */
@@ -100,13 +110,17 @@ function realpath(root: Inode, path: string): string {
 }
 
 /** Creates a directory and its missing ancestors. Returns the first directory created. */
-function makeAll(files: ProcessFiles, path: string, make: (path: string) => void): string | undefined {
+function mkdirRecursive(
+  files: ProcessFiles,
+  path: string,
+  create: (path: string) => void,
+): string | undefined {
   const todo = [path];
   const { disk, absolute } = files;
   let first: string | undefined;
   for (let next = todo.pop(); next !== undefined; next = todo.pop()) {
     try {
-      make(next);
+      create(next);
       first ??= next;
       if (todo.length > 0) files.nextCall();
     } catch (error) {
@@ -124,18 +138,18 @@ function makeAll(files: ProcessFiles, path: string, make: (path: string) => void
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
 /** Creates a file or directory whose name is `prefix` plus six random characters, and returns its path. */
-function withFreeName(
+function createWithUniqueName(
   { owner }: ProcessFiles,
   syscall: string,
   prefix: string,
-  make: (path: string) => void,
+  create: (path: string) => void,
 ): string {
   return step({ syscall, path: `${prefix}XXXXXX` }, () => {
     for (;;) {
       const letters = Array.from({ length: 6 }, () => LETTERS[owner.random.int(LETTERS.length)]);
       const path = prefix + letters.join('');
       try {
-        make(path);
+        create(path);
         return path;
       } catch (error) {
         if (!(error instanceof FileError && error.code === 'EEXIST')) throw error;

@@ -7,7 +7,7 @@ import { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { ThreadGroup } from '../../threads/thread-group.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { errorFor } from './errors.ts';
-import { firstFiles } from './first-files.ts';
+import { initialDescriptors } from './first-files.ts';
 import { bytesOfPath, pathOfBytes } from './names-as-text.ts';
 import { ThreadPool } from './thread-pool.ts';
 
@@ -31,8 +31,8 @@ export class ProcessFiles implements Handle {
   takesTime = true;
   /** The most recently opened descriptor. */
   lastOpened: number | null = null;
-  /** The disk of the call in progress, as captured by `here`; null between calls. */
-  private acting: FileSystem | null = null;
+  /** The disk that `here` captured for the call in progress; null between calls. */
+  private boundDisk: FileSystem | null = null;
   private readonly descriptors: Map<number, OpenFile>;
 
   constructor(owner: Owner) {
@@ -40,37 +40,37 @@ export class ProcessFiles implements Handle {
     this.pool = new ThreadPool(owner);
     owner.handles.add(this);
     const shared = descriptorsOf.get(owner.group);
-    this.descriptors = shared ?? firstFiles(owner, this.disk);
+    this.descriptors = shared ?? initialDescriptors(owner, this.disk);
     if (shared === undefined) descriptorsOf.set(owner.group, this.descriptors);
   }
 
   /** The disk of the machine on whose behalf the process is running. */
   get disk(): FileSystem {
-    return this.acting ?? this.owner.here.files;
+    return this.boundDisk ?? this.owner.here.files;
   }
 
-  /** Binds `act` to the current `disk`, which may have changed by the time a pool thread runs it. */
+  /** Binds `act` to the current `disk`. By the time a pool thread runs `act`, the process may be acting for another machine. */
   here<T>(act: () => T): () => T {
     const { disk } = this;
     return () => {
-      const before = this.acting;
-      this.acting = disk;
+      const previous = this.boundDisk;
+      this.boundDisk = disk;
       try {
         return act();
       } finally {
-        this.acting = before;
+        this.boundDisk = previous;
       }
     };
   }
 
   /** Runs `act` so that its file calls use no virtual time and no random numbers. */
   inNoTime<T>(act: () => T): T {
-    const before = this.takesTime;
+    const previous = this.takesTime;
     this.takesTime = false;
     try {
       return act();
     } finally {
-      this.takesTime = before;
+      this.takesTime = previous;
     }
   }
 
@@ -80,14 +80,14 @@ export class ProcessFiles implements Handle {
    */
   nextCall(): void {
     if (!this.takesTime) return;
-    const { owner, acting } = this;
-    this.acting = null;
-    const isCutOff = owner.cutOff?.();
+    const { owner, boundDisk } = this;
+    this.boundDisk = null;
+    const hasHostCrashed = owner.cutOff?.();
     owner.wait();
-    this.acting = acting;
+    this.boundDisk = boundDisk;
     owner.kernel.called();
     if (!owner.alive) owner.exit(1);
-    if (isCutOff?.()) throw new FileError('EIO');
+    if (hasHostCrashed?.()) throw new FileError('EIO');
   }
 
   get keepsAlive(): boolean {
@@ -106,7 +106,7 @@ export class ProcessFiles implements Handle {
     return device?.isOutput === true && this.owner.clock.isFreeLook();
   }
 
-  /** Returns the pipe to another process that is behind a descriptor, or null. */
+  /** Returns the inter-process pipe that a descriptor refers to, or null if it refers to something else. */
   pipeAt(fd: number): SocketPairEnd | null {
     const end = this.owner.program.inherited?.get(fd);
     return end instanceof SocketPairEnd && isPipe(this.descriptors.get(fd)) ? end : null;
@@ -131,9 +131,9 @@ export class ProcessFiles implements Handle {
 
   /** Returns the canonical path of a directory. Throws a `FileError` if it does not exist. */
   folderAt(path: string): string {
-    const folder = find(this.disk.root, this.absolute(path));
-    if (!isDirectory(folder)) throw new FileError('ENOTDIR');
-    return pathOf(folder);
+    const directory = find(this.disk.root, this.absolute(path));
+    if (!isDirectory(directory)) throw new FileError('ENOTDIR');
+    return pathOf(directory);
   }
 
   /** Changes the working directory, as chdir(2) does. */

@@ -1,12 +1,12 @@
 import { FileError } from '../../files/file-error.ts';
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf } from '../errno.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { filesOf } from './process-files.ts';
 import type { Outcome } from './thread-pool.ts';
 
-const CHUNK = 65_536;
+const CHUNK_BYTES = 65_536;
 
 /** `internalBinding('stream_pipe')`: sends a file through a native stream, for http2's `respondWithFile`. */
 export function streamPipe(owner: Owner, real: Binding): Binding {
@@ -18,7 +18,7 @@ export function streamPipe(owner: Owner, real: Binding): Binding {
     onunpipe?: () => void;
     readonly source: Untyped;
     readonly sink: Untyped;
-    private isOver = false;
+    private isUnpiped = false;
 
     constructor(source: Untyped, sink: Untyped) {
       this.source = source;
@@ -28,27 +28,27 @@ export function streamPipe(owner: Owner, real: Binding): Binding {
 
     start(): void {
       files.pool.run(
-        files.here(() => this.source.readChunk(CHUNK)),
-        (outcome) => owner.async.as(this, () => this.pass(outcome)),
+        files.here(() => this.source.readChunk(CHUNK_BYTES)),
+        (outcome) => owner.async.as(this, () => this.forward(outcome)),
       );
     }
 
     unpipe(): void {
-      if (this.isOver) return;
-      this.isOver = true;
+      if (this.isUnpiped) return;
+      this.isUnpiped = true;
       this.onunpipe?.();
     }
 
     isClosed(): boolean {
-      return this.isOver;
+      return this.isUnpiped;
     }
 
     pendingWrites(): number {
       return 0;
     }
 
-    private pass(outcome: Outcome): void {
-      if (this.isOver) return;
+    private forward(outcome: Outcome): void {
+      if (this.isUnpiped) return;
       if ('error' in outcome) {
         if (!(outcome.error instanceof FileError)) throw outcome.error;
         // Node's library reads the source's error from this shared array.
@@ -69,5 +69,5 @@ export function streamPipe(owner: Owner, real: Binding): Binding {
     }
   }
 
-  return changed(real, { StreamPipe });
+  return withOverrides(real, { StreamPipe });
 }

@@ -46,19 +46,19 @@ export class EmptyPipe extends Error {
     this.pipe = pipe;
   }
 
-  whenReady(act: () => void): void {
+  whenReady(operation: () => void): void {
     const { pipe } = this;
     const previous = pipe.onReady;
-    pipe.onReady = (what) => {
+    pipe.onReady = (readiness) => {
       pipe.onReady = previous;
-      previous(what);
-      act();
+      previous(readiness);
+      operation();
     };
   }
 }
 
 /** libuv's default pool size, unless `UV_THREADPOOL_SIZE` is set. */
-const THREADS = 4;
+const DEFAULT_THREADS = 4;
 
 /**
  * Simulates libuv's thread pool, which runs a process's asynchronous file calls. The pool is small, so slow syncs delay
@@ -68,67 +68,67 @@ export class ThreadPool {
   /** Number of calls whose callback has not run yet. */
   underWay = 0;
   private readonly owner: Owner;
-  private free: number;
+  private idleThreads: number;
   private readonly waiting: (() => void)[] = [];
 
   constructor(owner: Owner) {
     this.owner = owner;
-    this.free = Number(owner.program.env.UV_THREADPOOL_SIZE) || THREADS;
+    this.idleThreads = Number(owner.program.env.UV_THREADPOOL_SIZE) || DEFAULT_THREADS;
   }
 
-  /** Runs `act` on a pool thread, then calls `done` in the process with the outcome. */
-  run(act: () => unknown, done: (outcome: Outcome) => void): void {
+  /** Runs `operation` on a pool thread, then calls `done` in the process with the outcome. */
+  run(operation: () => unknown, done: (outcome: Outcome) => void): void {
     this.underWay++;
-    const isCutOff = this.owner.cutOff?.();
-    // If the calling function's host has crashed, the call has no effect and never completes.
+    const hasHostCrashed = this.owner.cutOff?.();
+    // If the host of the calling test function has crashed, the call has no effect and never completes.
     const begin =
-      isCutOff === undefined
-        ? () => this.begin(act, done)
+      hasHostCrashed === undefined
+        ? () => this.begin(operation, done)
         : () =>
             this.begin(
-              () => isCutOff() || act(),
-              (outcome) => isCutOff() || done(outcome),
+              () => hasHostCrashed() || operation(),
+              (outcome) => hasHostCrashed() || done(outcome),
             );
-    if (this.free > 0) begin();
+    if (this.idleThreads > 0) begin();
     else this.waiting.push(begin);
   }
 
   /**
-   * Runs `act` immediately and calls `done` later in the same event. For calls that take no time and must not affect
-   * other calls.
+   * Runs `operation` immediately and calls `done` later in the same event. Log writes use this, because they must not take
+   * time or occupy a pool thread.
    */
-  runAtOnce(act: () => unknown, done: (outcome: Outcome) => void): void {
+  runAtOnce(operation: () => unknown, done: (outcome: Outcome) => void): void {
     this.underWay++;
-    const outcome = outcomeOf(act);
+    const outcome = outcomeOf(operation);
     this.owner.loop.afterTicks(() => {
       this.underWay--;
       done(outcome);
     });
   }
 
-  private begin(act: () => unknown, done: (outcome: Outcome) => void): void {
+  private begin(operation: () => unknown, done: (outcome: Outcome) => void): void {
     const { kernel, random } = this.owner;
-    this.free--;
+    this.idleThreads--;
     kernel.at(kernel.now + drawLatency(kernel.fileCalls, random), () => {
       if (this.owner.alive) kernel.called();
-      this.carryOut(act, done);
+      this.execute(operation, done);
     });
   }
 
-  private carryOut(act: () => unknown, done: (outcome: Outcome) => void): void {
+  private execute(operation: () => unknown, done: (outcome: Outcome) => void): void {
     if (!this.owner.alive) return;
-    const outcome = outcomeOf(act);
+    const outcome = outcomeOf(operation);
     if (!this.owner.alive) return;
     if (isSyncing(outcome)) {
       const syncing = outcome.value;
-      this.owner.kernel.at(syncing.sync.done, () => this.end(syncing.finish(), done));
+      this.owner.kernel.at(syncing.sync.done, () => this.complete(syncing.finish(), done));
     } else if ('error' in outcome && outcome.error instanceof EmptyPipe)
-      outcome.error.whenReady(() => this.carryOut(act, done));
-    else this.end(outcome, done);
+      outcome.error.whenReady(() => this.execute(operation, done));
+    else this.complete(outcome, done);
   }
 
-  private end(outcome: Outcome, done: (outcome: Outcome) => void): void {
-    this.free++;
+  private complete(outcome: Outcome, done: (outcome: Outcome) => void): void {
+    this.idleThreads++;
     this.waiting.shift()?.();
     this.owner.enter(() => {
       this.underWay--;
@@ -141,9 +141,9 @@ export function isSyncing(outcome: Outcome): outcome is { readonly value: Syncin
   return 'value' in outcome && outcome.value instanceof Syncing;
 }
 
-export function outcomeOf(act: () => unknown): Outcome {
+export function outcomeOf(operation: () => unknown): Outcome {
   try {
-    return { value: act() };
+    return { value: operation() };
   } catch (error) {
     return { error };
   }

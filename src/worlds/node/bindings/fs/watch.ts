@@ -4,8 +4,8 @@ import type { Inode } from '../../files/inode.ts';
 import { find } from '../../files/lookup.ts';
 import type { FileEvent } from '../../files/watchers.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
-import { NativeHandle, NEXT_ROUND } from '../network/native-handle.ts';
+import { withOverrides } from '../lent.ts';
+import { NativeHandle, NEXT_ITERATION_NS } from '../network/native-handle.ts';
 import type { Owner } from '../owner.ts';
 import { STATS_FIELDS, statsOf } from './attributes.ts';
 import { orErrno } from './errors.ts';
@@ -16,7 +16,7 @@ export function fileEvents(owner: Owner, real: Binding): Binding {
   class FSEvent extends NativeHandle {
     onchange?: (status: number, event: FileEvent, name: unknown) => void;
     private stop: (() => void) | null = null;
-    private readonly waiting: { readonly event: FileEvent; readonly name: string }[] = [];
+    private readonly pendingEvents: { readonly event: FileEvent; readonly name: string }[] = [];
 
     constructor() {
       super(owner);
@@ -29,12 +29,12 @@ export function fileEvents(owner: Owner, real: Binding): Binding {
     /** Returns 0 or an errno. */
     start(path: PathArgument, persistent: boolean, _recursive: boolean, encoding?: string): number {
       const files = filesOf(owner);
-      const inode = foundOrErrno(owner, path);
+      const inode = findOrErrno(owner, path);
       if (typeof inode === 'number') return inode;
       if (!persistent) this.unref();
-      const self = basename(textOf(path));
+      const watchedName = basename(textOf(path));
       this.stop = files.disk.watchers.watch(inode, (event, name) =>
-        this.queue(event, name ?? self, encoding),
+        this.queue(event, name ?? watchedName, encoding),
       );
       return 0;
     }
@@ -49,21 +49,21 @@ export function fileEvents(owner: Owner, real: Binding): Binding {
 
     /** Queues an event, unless it repeats the last queued change. */
     private queue(event: FileEvent, name: string, encoding?: string): void {
-      const last = this.waiting.at(-1);
+      const last = this.pendingEvents.at(-1);
       if (event === 'change' && last?.event === event && last.name === name) return;
-      this.waiting.push({ event, name });
+      this.pendingEvents.push({ event, name });
       if (last !== undefined) return;
       const { kernel } = owner;
-      kernel.at(kernel.now + NEXT_ROUND, () =>
+      kernel.at(kernel.now + NEXT_ITERATION_NS, () =>
         owner.async.as(this, () => {
-          for (const { event, name } of this.waiting.splice(0))
+          for (const { event, name } of this.pendingEvents.splice(0))
             if (!this.isClosed) this.onchange?.(0, event, encoded(owner, name, encoding));
         }),
       );
     }
   }
 
-  return changed(real, { FSEvent });
+  return withOverrides(real, { FSEvent });
 }
 
 /** Creates the polling class behind `fs.watchFile`. */
@@ -80,19 +80,21 @@ export function statWatcherClass(owner: Owner): Untyped {
 
     start(path: PathArgument, interval: number): number {
       const { kernel } = owner;
-      const nothing = this.bigint ? new BigInt64Array(STATS_FIELDS) : new Float64Array(STATS_FIELDS);
-      let before: Stats | null = null;
-      let failure = 0;
+      const emptyStats = this.bigint ? new BigInt64Array(STATS_FIELDS) : new Float64Array(STATS_FIELDS);
+      let previous: Stats | null = null;
+      let lastStatus = 0;
       const poll = (): void => {
         this.alarm = kernel.at(kernel.now + Math.max(1, interval) * 1e6, poll);
-        const inode = foundOrErrno(owner, path);
+        const inode = findOrErrno(owner, path);
         const status = typeof inode === 'number' ? inode : 0;
-        const now = typeof inode === 'number' ? nothing : statsOf(inode, this.bigint);
-        const isNew =
-          status === 0 && failure === 0 ? before !== null && differ(now, before) : status !== failure;
-        if (isNew) this.report(status, now, before ?? nothing);
-        failure = status;
-        before = now;
+        const current = typeof inode === 'number' ? emptyStats : statsOf(inode, this.bigint);
+        const hasChanged =
+          status === 0 && lastStatus === 0
+            ? previous !== null && differ(current, previous)
+            : status !== lastStatus;
+        if (hasChanged) this.report(status, current, previous ?? emptyStats);
+        lastStatus = status;
+        previous = current;
       };
       poll();
       return 0;
@@ -107,12 +109,12 @@ export function statWatcherClass(owner: Owner): Untyped {
       this.alarm = null;
     }
 
-    private report(status: number, now: Stats, before: Stats): void {
+    private report(status: number, current: Stats, previous: Stats): void {
       const both = this.bigint ? new BigInt64Array(2 * STATS_FIELDS) : new Float64Array(2 * STATS_FIELDS);
-      both.set(now as Untyped);
-      both.set(before as Untyped, STATS_FIELDS);
+      both.set(current as Untyped);
+      both.set(previous as Untyped, STATS_FIELDS);
       const { kernel } = owner;
-      kernel.at(kernel.now + NEXT_ROUND, () =>
+      kernel.at(kernel.now + NEXT_ITERATION_NS, () =>
         owner.async.as(this, () => {
           if (!this.isClosed) this.onchange?.(status, both);
         }),
@@ -124,13 +126,13 @@ export function statWatcherClass(owner: Owner): Untyped {
 type Stats = Float64Array | BigInt64Array;
 
 /** Whether two `Stats` differ in any field but the link count and the access time. */
-function differ(one: Stats, other: Stats): boolean {
+function differ(a: Stats, b: Stats): boolean {
   const LINKS = 2;
   const ACCESSED = [10, 11];
-  return one.some((value, i) => value !== other[i] && i !== LINKS && !ACCESSED.includes(i));
+  return a.some((value, i) => value !== b[i] && i !== LINKS && !ACCESSED.includes(i));
 }
 
-function foundOrErrno(owner: Owner, path: PathArgument): Inode | number {
+function findOrErrno(owner: Owner, path: PathArgument): Inode | number {
   const files = filesOf(owner);
   return orErrno(() => find(files.disk.root, files.absolute(path)));
 }

@@ -44,81 +44,82 @@ type QueryCallback = (error: string | null, answers: readonly Answer[]) => void;
  * Queries name servers that run as programs in the simulated network, one after another, as c-ares does. `done` runs as
  * a callback of the process.
  */
-export function askServers(
+export function queryServers(
   owner: Owner,
   servers: readonly Server[],
   question: Question,
-  patience: RetryPolicy,
+  retryPolicy: RetryPolicy,
   done: QueryCallback,
 ): void {
-  const inquiry = new Inquiry(owner, servers, question, patience, done);
-  owner.handles.add(inquiry);
-  inquiry.ask(0);
+  const query = new PendingQuery(owner, servers, question, retryPolicy, done);
+  owner.handles.add(query);
+  query.ask(0);
 }
 
-class Inquiry implements Handle {
+class PendingQuery implements Handle {
   readonly keepsAlive = true;
   private readonly owner: Owner;
   private readonly servers: readonly Server[];
   private readonly question: Question;
-  private readonly patience: RetryPolicy;
+  private readonly retryPolicy: RetryPolicy;
   private readonly done: QueryCallback;
   /** Cleanup functions of the current attempt. */
-  private opened: (() => void)[] = [];
+  private cleanups: (() => void)[] = [];
 
   constructor(
     owner: Owner,
     servers: readonly Server[],
     question: Question,
-    patience: RetryPolicy,
+    retryPolicy: RetryPolicy,
     done: QueryCallback,
   ) {
     this.owner = owner;
     this.servers = servers;
     this.question = question;
-    this.patience = patience;
+    this.retryPolicy = retryPolicy;
     this.done = done;
   }
 
   abandon(): void {
-    for (const close of this.opened.splice(0)) close();
+    for (const close of this.cleanups.splice(0)) close();
   }
 
-  /** Makes the given attempt. `last` is the error of the previous attempt. */
-  ask(attempt: number, last = 'ETIMEOUT'): void {
+  /** Sends the query for attempt number `attempt`. `lastError` is the error of the previous attempt. */
+  ask(attempt: number, lastError = 'ETIMEOUT'): void {
     this.abandon();
-    const { owner, servers, patience } = this;
+    const { owner, servers, retryPolicy } = this;
     const { here, kernel } = owner;
     const round = Math.floor(attempt / servers.length);
-    if (round === patience.tries) {
-      this.end(last, []);
+    if (round === retryPolicy.tries) {
+      this.end(lastError, []);
       return;
     }
-    const next = (error: string) => this.ask(attempt + 1, error);
-    const wait = patience.timeout * 2 ** round * MILLISECOND;
-    const alarm = kernel.at(kernel.now + wait, () => next('ETIMEOUT'));
-    this.opened.push(() => {
+    const retry = (error: string) => this.ask(attempt + 1, error);
+    const timeout = retryPolicy.timeout * 2 ** round * MILLISECOND;
+    const alarm = kernel.at(kernel.now + timeout, () => retry('ETIMEOUT'));
+    this.cleanups.push(() => {
       alarm.wake = null;
     });
     const socket = here.network.openDatagrams(ANY, 0);
     if (typeof socket === 'string') return;
-    this.opened.push(() => socket.close());
+    this.cleanups.push(() => socket.close());
 
     const [address, port] = servers[attempt % servers.length]!;
     const id = attempt + 1;
     const query: Packet = { type: 'query', id, flags: RECURSION_DESIRED, questions: [this.question] };
-    const take = (packet: Packet | null) => {
+    const onResponse = (packet: Packet | null) => {
       const error = packet === null ? 'ECONNREFUSED' : errorIn(packet);
-      if (error !== null && RETRYABLE.test(error)) next(error);
+      if (error !== null && RETRYABLE.test(error)) retry(error);
       else this.end(error, packet?.answers ?? []);
     };
     socket.onReady = () => {
-      const got = socket.receive();
-      if (typeof got === 'string') next('ECONNREFUSED');
-      const packet = got instanceof Object ? read(() => decode(Buffer.from(got.bytes))) : null;
+      const datagram = socket.receive();
+      if (typeof datagram === 'string') retry('ECONNREFUSED');
+      const packet =
+        datagram instanceof Object ? decodeOrNull(() => decode(Buffer.from(datagram.bytes))) : null;
       if (packet?.id !== id) return;
-      if (((packet.flags ?? 0) & TRUNCATED_RESPONSE) === 0) take(packet);
-      else this.opened.push(queryOverTcp(here, { address, port }, query, take));
+      if (((packet.flags ?? 0) & TRUNCATED_RESPONSE) === 0) onResponse(packet);
+      else this.cleanups.push(queryOverTcp(here, { address, port }, query, onResponse));
     };
     socket.connect({ address, port });
     socket.send(encode(query));
@@ -153,8 +154,8 @@ function queryOverTcp(
     return () => {};
   }
   let received = Buffer.alloc(0);
-  socket.onReady = (what) => {
-    if (what === 'connected') socket.write(streamEncode(query));
+  socket.onReady = (readiness) => {
+    if (readiness === 'connected') socket.write(streamEncode(query));
     for (;;) {
       const bytes = socket.read(65_536);
       if (bytes === 'EAGAIN') return;
@@ -164,7 +165,7 @@ function queryOverTcp(
       }
       received = Buffer.concat([received, bytes]);
       if (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
-        done(read(() => streamDecode(received)));
+        done(decodeOrNull(() => streamDecode(received)));
         return;
       }
     }
@@ -173,9 +174,9 @@ function queryOverTcp(
 }
 
 /** Returns the decoded packet, or null if it is malformed. */
-function read(decoded: () => Packet): Packet | null {
+function decodeOrNull(decodePacket: () => Packet): Packet | null {
   try {
-    return decoded();
+    return decodePacket();
   } catch {
     return null;
   }

@@ -6,9 +6,9 @@ import { isLoopback, isNearby, isVersion6, mapped } from '../../../sim/sockets/a
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { adopt } from '../adopt.ts';
 import { errnoOf, OK } from '../errno.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
-import { askServers, type RetryPolicy, type Server } from './name-client.ts';
+import { queryServers, type RetryPolicy, type Server } from './name-client.ts';
 import { type FoundRecord, resultOf, resultOfAny } from './name-results.ts';
 import { requestClass } from './request.ts';
 
@@ -19,44 +19,45 @@ const LOOKUP_NS = 100_000;
 const DEFAULT_RETRIES: RetryPolicy = { timeout: 5_000, tries: 4 };
 
 /** `internalBinding('cares_wrap')`: name resolution, which knows only the simulated machines. */
-export function names(owner: Owner, real: Binding): Binding {
+export function caresWrap(owner: Owner, real: Binding): Binding {
   const lookup = (name: string) => owner.here.network.names.lookup(name, owner.here.name);
   const nameOf = (address: string) => owner.here.network.names.nameOf(address, owner.here.name);
 
   /** Copies items into an array of the program's realm. */
-  const listOf = (items: readonly unknown[]) => owner.realm.global.Array.from(items);
+  const realmArray = (items: readonly unknown[]) => owner.realm.global.Array.from(items);
 
-  const answer = (request: Untyped, ...result: readonly unknown[]) => {
+  const respond = (request: Untyped, ...result: readonly unknown[]) => {
     owner.async.captured(request);
     owner.later(LOOKUP_NS, () => owner.async.as(request, () => request.oncomplete(...result)));
     return OK;
   };
 
-  /** `order` is a `DNS_ORDER_*` constant or, in older versions, the `verbatim` flag. */
+  /** `order` is a `DNS_ORDER_*` constant or, in older Node versions, the `verbatim` flag. */
   const getaddrinfo = (request: Untyped, name: string, family: number, hints = 0, order: unknown = 0) => {
-    const all = lookup(name);
-    let found = all.filter((address) => family === 0 || isVersion6(address) === (family === 6));
-    if (found.length === 0 && family === 6 && hints & real.AI_V4MAPPED) found = all.map(mapped);
-    if (found.length === 0) return answer(request, errnoOf('EAI_NONAME'));
-    const first = order === false || (order !== 0 && order === real.DNS_ORDER_IPV4_FIRST) ? 4 : 6;
-    if (order !== 0 && order !== true) found = found.toSorted((a, b) => rank(a, first) - rank(b, first));
-    return answer(request, null, listOf(found));
+    const addresses = lookup(name);
+    let found = addresses.filter((address) => family === 0 || isVersion6(address) === (family === 6));
+    if (found.length === 0 && family === 6 && hints & real.AI_V4MAPPED) found = addresses.map(mapped);
+    if (found.length === 0) return respond(request, errnoOf('EAI_NONAME'));
+    const preferredFamily = order === false || (order !== 0 && order === real.DNS_ORDER_IPV4_FIRST) ? 4 : 6;
+    if (order !== 0 && order !== true)
+      found = found.toSorted((a, b) => rank(a, preferredFamily) - rank(b, preferredFamily));
+    return respond(request, null, realmArray(found));
   };
 
   const getnameinfo = (request: Untyped, address: string, port: number) =>
-    answer(request, null, nameOf(address) ?? address, serviceAt(port) ?? String(port));
+    respond(request, null, nameOf(address) ?? address, serviceAt(port) ?? String(port));
 
   /** The DNS client behind `dns.Resolver`. */
   class ChannelWrap {
     private servers: readonly Server[] = [[NAME_SERVER, PORT]];
-    private readonly patience: RetryPolicy;
+    private readonly retryPolicy: RetryPolicy;
 
     constructor(timeout = -1, tries = DEFAULT_RETRIES.tries) {
-      this.patience = { timeout: timeout > 0 ? timeout : DEFAULT_RETRIES.timeout, tries };
+      this.retryPolicy = { timeout: timeout > 0 ? timeout : DEFAULT_RETRIES.timeout, tries };
     }
 
     getServers(): unknown {
-      return listOf(this.servers.map(listOf));
+      return realmArray(this.servers.map(realmArray));
     }
 
     setServers(servers: readonly (readonly [family: number, address: string, port: number])[]): number {
@@ -73,12 +74,12 @@ export function names(owner: Owner, real: Binding): Binding {
 
     /** `type` is a record type, or `ANY`. */
     query(request: Untyped, name: string, type: string): number {
-      const programServers = this.servers.filter(isProgram);
+      const programServers = this.servers.filter(mayBeProgram);
       if (programServers.length > 0) {
         owner.async.captured(request);
         const question = { name, type } as Question;
-        askServers(owner, programServers, question, this.patience, (error, answers) => {
-          const records = answers.filter((one) => one.type !== 'OPT') as FoundRecord[];
+        queryServers(owner, programServers, question, this.retryPolicy, (error, answers) => {
+          const records = answers.filter((record) => record.type !== 'OPT') as FoundRecord[];
           owner.async.as(request, () => request.oncomplete(...resultsOf(error ?? records, type)));
         });
         return OK;
@@ -86,7 +87,7 @@ export function names(owner: Owner, real: Binding): Binding {
       const { network } = owner.here;
       const records = recordsOf(network.names, name, network.name);
       const found = records?.map((record) => ({ ...record, ttl: TTL_SECONDS })) ?? 'ENOTFOUND';
-      return answer(request, ...resultsOf(found, type));
+      return respond(request, ...resultsOf(found, type));
     }
   }
 
@@ -96,17 +97,17 @@ export function names(owner: Owner, real: Binding): Binding {
     const found = records.filter((record) => type === 'ANY' || record.type === type);
     if (found.length === 0) return ['ENODATA'];
     const results = adopt(owner.realm, found.map(type === 'ANY' ? resultOfAny : resultOf));
-    return [null, type === 'SOA' ? results[0] : results, listOf(found.map(({ ttl }) => ttl))];
+    return [null, type === 'SOA' ? results[0] : results, realmArray(found.map(({ ttl }) => ttl))];
   };
   for (const name of Object.getOwnPropertyNames(real.ChannelWrap.prototype))
     if (name.startsWith('query'))
       Object.defineProperty(ChannelWrap.prototype, name, {
-        value(this: ChannelWrap, request: Untyped, asked: string) {
-          return this.query(request, asked, name.slice('query'.length).toUpperCase());
+        value(this: ChannelWrap, request: Untyped, hostname: string) {
+          return this.query(request, hostname, name.slice('query'.length).toUpperCase());
         },
       });
 
-  return changed(real, {
+  return withOverrides(real, {
     ChannelWrap,
     GetAddrInfoReqWrap: requestClass('GetAddrInfoReqWrap'),
     GetNameInfoReqWrap: requestClass('GetNameInfoReqWrap'),
@@ -116,14 +117,14 @@ export function names(owner: Owner, real: Binding): Binding {
   });
 }
 
-function rank(address: string, first: 4 | 6): number {
-  return isVersion6(address) === (first === 6) ? 0 : 1;
+function rank(address: string, preferredFamily: 4 | 6): number {
+  return isVersion6(address) === (preferredFamily === 6) ? 0 : 1;
 }
 
 /**
- * Whether a name server's address could belong to a simulated program. There is no internet, so all other addresses
- * respond like the machine's built-in resolver.
+ * Whether a name server's address could belong to a simulated program. There is no internet, so the machine's built-in
+ * resolver answers queries to all other addresses.
  */
-function isProgram([address, port]: Server): boolean {
+function mayBeProgram([address, port]: Server): boolean {
   return isNearby(address) || (isLoopback(address) && !(address === NAME_SERVER && port === PORT));
 }

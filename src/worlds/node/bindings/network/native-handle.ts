@@ -3,7 +3,7 @@ import type { Handle, Owner } from '../owner.ts';
 import { Referenced } from '../referenced.ts';
 
 /** Virtual time until the next iteration of the event loop, in ns. */
-export const NEXT_ROUND = 1_000;
+export const NEXT_ITERATION_NS = 1_000;
 
 /** Base class of simulated libuv handles, with the interface that `HandleWrap` presents to Node's library. */
 export abstract class NativeHandle extends Referenced implements Handle {
@@ -40,14 +40,14 @@ export abstract class NativeHandle extends Referenced implements Handle {
     return this.requests > 0 ? 'a network request' : null;
   }
 
-  close(closed?: () => void): void {
+  close(onClosed?: () => void): void {
     if (this.isClosed) return;
     this.isClosed = true;
     if (!this.isLost) this.leave();
     this.process.handles.delete(this);
-    this.process.later(NEXT_ROUND, () => {
+    this.process.later(NEXT_ITERATION_NS, () => {
       this.callOff();
-      this.process.async.as(this, () => closed?.call(this));
+      this.process.async.as(this, () => onClosed?.call(this));
     });
   }
 
@@ -83,10 +83,10 @@ export abstract class NativeHandle extends Referenced implements Handle {
   }
 
   /** Completes a request in the async context in which it was made. */
-  protected complete(request: object, act: () => void): void {
+  protected complete(request: object, callback: () => void): void {
     this.process.async.as(request, () => {
       this.requests--;
-      act();
+      callback();
     });
   }
 }

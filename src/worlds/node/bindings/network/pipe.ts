@@ -4,7 +4,7 @@ import { type SharedSocket, SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
 import { filesOf } from '../fs/process-files.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { requestClass } from './request.ts';
 import { share } from './sharing.ts';
@@ -22,9 +22,9 @@ export function pipe(owner: Owner, real: Binding): Binding {
   /** Resolves a socket path. Returns null if it is rejected as too long. */
   const absolutePath = (path: string) => {
     if (path.startsWith('\0')) return path;
-    const isLong = Buffer.byteLength(path) > MAX_PATH_BYTES;
-    if (isLong && REJECTS_LONG_PATHS) return null;
-    return resolve(owner.group.cwd, isLong ? String(Buffer.from(path).subarray(0, MAX_PATH_BYTES)) : path);
+    const isTooLong = Buffer.byteLength(path) > MAX_PATH_BYTES;
+    if (isTooLong && REJECTS_LONG_PATHS) return null;
+    return resolve(owner.group.cwd, isTooLong ? String(Buffer.from(path).subarray(0, MAX_PATH_BYTES)) : path);
   };
 
   class Pipe extends StreamHandle {
@@ -116,5 +116,5 @@ export function pipe(owner: Owner, real: Binding): Binding {
     }
   }
 
-  return changed(real, { Pipe, PipeConnectWrap: requestClass('PipeConnectWrap') });
+  return withOverrides(real, { Pipe, PipeConnectWrap: requestClass('PipeConnectWrap') });
 }

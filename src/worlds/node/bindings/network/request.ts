@@ -7,6 +7,6 @@ export function requestClass(name: string): new () => object {
  * Coerces a port as Node's C++ does. The library passes on any value from the program; a callback, for example, becomes
  * 0.
  */
-export function portOf(given: unknown): number {
-  return Number(given) >>> 0;
+export function portOf(value: unknown): number {
+  return Number(value) >>> 0;
 }

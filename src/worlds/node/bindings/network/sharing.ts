@@ -1,6 +1,6 @@
 import type { Kernel } from '../../machine/kernel.ts';
 
-/** For each shared socket, the number of handles beyond the first, which may belong to other processes. */
+/** Counts the handles of each shared socket, excluding the first handle. The handles may belong to different processes. */
 const extraHandles = new WeakMap<object, number>();
 
 /** Counts another handle for a socket, and returns the socket. */
@@ -11,9 +11,9 @@ export function share<T extends object>(socket: T): T {
 
 /** Removes a handle. Returns true if it was the last, in which case the caller must close the socket. */
 export function release(socket: object): boolean {
-  const left = extraHandles.get(socket) ?? 0;
-  extraHandles.set(socket, left - 1);
-  return left === 0;
+  const extra = extraHandles.get(socket) ?? 0;
+  extraHandles.set(socket, extra - 1);
+  return extra === 0;
 }
 
 /** A kernel socket that queues connections or datagrams until a process takes them. */
@@ -22,35 +22,35 @@ interface QueueingSocket {
   onReady: () => void;
 }
 
-interface Turns {
+interface Subscribers {
   readonly handles: (() => void)[];
   next: number;
 }
 
-const turnsOf = new WeakMap<QueueingSocket, Turns>();
+const subscribersOf = new WeakMap<QueueingSocket, Subscribers>();
 
 /** Subscribes a handle to a socket's connections or datagrams. Several handles receive them round-robin. */
 export function subscribeHandle(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
-  const known = turnsOf.get(socket);
-  if (known !== undefined) known.handles.push(onReady);
+  const existing = subscribersOf.get(socket);
+  if (existing !== undefined) existing.handles.push(onReady);
   else {
-    const turns: Turns = { handles: [onReady], next: 0 };
-    turnsOf.set(socket, turns);
-    socket.onReady = () => turns.handles[turns.next++ % turns.handles.length]?.();
+    const subscribers: Subscribers = { handles: [onReady], next: 0 };
+    subscribersOf.set(socket, subscribers);
+    socket.onReady = () => subscribers.handles[subscribers.next++ % subscribers.handles.length]?.();
   }
   wakeNext(kernel, socket);
 }
 
 /** Unsubscribes a handle that `subscribeHandle` subscribed. */
 export function unsubscribeHandle(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
-  const handles = turnsOf.get(socket)?.handles;
-  const at = handles?.indexOf(onReady) ?? -1;
-  if (at < 0) return;
-  handles!.splice(at, 1);
+  const handles = subscribersOf.get(socket)?.handles;
+  const index = handles?.indexOf(onReady) ?? -1;
+  if (index < 0) return;
+  handles!.splice(index, 1);
   wakeNext(kernel, socket);
 }
 
-/** Delivers input that is already queued. The socket itself signals only the first of several items. */
+/** Wakes the next handle if input is already queued. The socket calls `onReady` only for the first of several queued items. */
 function wakeNext(kernel: Kernel, socket: QueueingSocket): void {
   if (socket.isReady) kernel.at(kernel.now, () => socket.isReady && socket.onReady());
 }

@@ -6,10 +6,15 @@ import { type Errno, errnoOf, OK } from '../errno.ts';
 export type Version = 4 | 6;
 
 /** Writes a socket endpoint into the library's result object. Returns the errno `missing` if there is no endpoint. */
-export function showEnd(out: Untyped, end: Endpoint | null, version: Version, missing: Errno): number {
-  if (end === null) return errnoOf(missing);
-  out.address = version === 6 ? mapped(end.address) : end.address;
+export function writeEndpoint(
+  out: Untyped,
+  endpoint: Endpoint | null,
+  version: Version,
+  missing: Errno,
+): number {
+  if (endpoint === null) return errnoOf(missing);
+  out.address = version === 6 ? mapped(endpoint.address) : endpoint.address;
   out.family = isVersion6(out.address) ? 'IPv6' : 'IPv4';
-  out.port = end.port;
+  out.port = endpoint.port;
   return OK;
 }

@@ -5,7 +5,7 @@ import { type SharedSocket, SocketPairEnd } from '../../machine/socket-pair.ts';
 import { internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
 import { refusal } from '../refused.ts';
-import { NativeHandle, NEXT_ROUND } from './native-handle.ts';
+import { NativeHandle, NEXT_ITERATION_NS } from './native-handle.ts';
 import { release, subscribeHandle, unsubscribeHandle } from './sharing.ts';
 import { WriteQueue } from './write-queue.ts';
 
@@ -26,7 +26,7 @@ export abstract class StreamHandle extends NativeHandle {
   readonly isStreamBase = false;
   bytesRead = 0;
   bytesWritten = 0;
-  onread?: (memory: ArrayBuffer | undefined) => unknown;
+  onread?: (buffer: ArrayBuffer | undefined) => unknown;
   onconnection?: (status: number, client: StreamHandle) => void;
   protected socket: Stream | null = null;
   protected listener: Listener | null = null;
@@ -34,16 +34,19 @@ export abstract class StreamHandle extends NativeHandle {
   pendingHandle: Untyped = null;
   private isReading = false;
   /** Whether EOF or an error was delivered to the program. */
-  private isOver = false;
+  private hasReadEnded = false;
   /** The pending connect request. */
-  private calling: Untyped = null;
+  private connectRequest: Untyped = null;
   /** The pending shutdown request. */
-  private ending: Untyped = null;
-  /** The value of `bytesWritten` at the last read of an outgoing connection; null for any other stream. */
+  private shutdownRequest: Untyped = null;
+  /**
+   * The value of `bytesWritten` at the last read, which shows whether a response is outstanding. Null unless the
+   * connection is outgoing.
+   */
   private writtenAtLastRead: number | null = null;
   /** The program's own read buffer, if it has set one. */
-  private memory: Uint8Array | null = null;
-  private readonly writes = new WriteQueue((request, status) => this.written(request, status));
+  private userBuffer: Uint8Array | null = null;
+  private readonly writes = new WriteQueue((request, status) => this.completeWrite(request, status));
 
   get writeQueueSize(): number {
     return this.writes.size;
@@ -55,12 +58,12 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   protected get isActive(): boolean {
-    return this.listener !== null || (this.isReading && !this.isOver);
+    return this.listener !== null || (this.isReading && !this.hasReadEnded);
   }
 
   readStart(): number {
     this.isReading = true;
-    this.readOn();
+    this.scheduleRead();
     return OK;
   }
 
@@ -70,8 +73,8 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   /** Sets the buffer that later reads fill. */
-  useUserBuffer(memory: Uint8Array): void {
-    this.memory = memory;
+  useUserBuffer(buffer: Uint8Array): void {
+    this.userBuffer = buffer;
   }
 
   setBlocking(): number {
@@ -84,13 +87,13 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   writeBuffer(request: Untyped, bytes: Uint8Array, handle?: SendableHandle): Untyped {
-    if (handle) return this.writeWith(request, bytes, handle);
+    if (handle) return this.writeWithHandle(request, bytes, handle);
     // Copy the bytes, because the program may reuse its buffer.
     return this.write(request, new Uint8Array(bytes));
   }
 
   writeUtf8String(request: Untyped, text: string, handle?: SendableHandle): Untyped {
-    if (handle) return this.writeWith(request, Buffer.from(text, 'utf8'), handle);
+    if (handle) return this.writeWithHandle(request, Buffer.from(text, 'utf8'), handle);
     return this.write(request, Buffer.from(text, 'utf8'));
   }
 
@@ -118,19 +121,19 @@ export abstract class StreamHandle extends NativeHandle {
   shutdown(request: Untyped): number {
     if (this.socket === null) return errnoOf('ENOTCONN');
     this.requests++;
-    this.ending = this.process.async.captured(request);
-    this.endOnceWritten();
+    this.shutdownRequest = this.process.async.captured(request);
+    this.shutdownIfFlushed();
     return OK;
   }
 
   /** Attaches a socket to the handle. `request` is the connect request of an outgoing connection. */
   protected attach(socket: Stream, request: Untyped = null): void {
     this.socket = socket;
-    socket.onReady = (what) => this.onReady(what);
+    socket.onReady = (readiness) => this.onReady(readiness);
     if (request === null) return;
     this.writtenAtLastRead = 0;
     this.requests++;
-    this.calling = this.process.async.captured(request);
+    this.connectRequest = this.process.async.captured(request);
   }
 
   /** Creates the handle for an accepted connection. */
@@ -160,8 +163,8 @@ export abstract class StreamHandle extends NativeHandle {
   /** Fails a connect request in the next iteration of the event loop. */
   protected failLater(request: Untyped, error: NetworkError): void {
     this.requests++;
-    this.calling = this.process.async.captured(request);
-    this.process.later(NEXT_ROUND, () => this.called(errnoOf(error)));
+    this.connectRequest = this.process.async.captured(request);
+    this.process.later(NEXT_ITERATION_NS, () => this.completeConnect(errnoOf(error)));
   }
 
   protected leave(): void {
@@ -180,81 +183,83 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   /** Closes the connection with an RST. */
-  protected resetAndClose(closed?: () => void): number {
+  protected resetAndClose(onClosed?: () => void): number {
     this.socket?.reset();
-    this.close(closed);
+    this.close(onClosed);
     return OK;
   }
 
   protected override callOff(): void {
     this.writes.cancel();
-    if (this.calling !== null) this.called(errnoOf('ECANCELED'));
-    if (this.ending !== null) this.ended(errnoOf('ECANCELED'));
+    if (this.connectRequest !== null) this.completeConnect(errnoOf('ECANCELED'));
+    if (this.shutdownRequest !== null) this.completeShutdown(errnoOf('ECANCELED'));
   }
 
-  private onReady(what: Readiness): void {
-    if (what === 'connected') this.called(OK);
-    else if (what === 'broken' && this.calling !== null) this.called(errnoOf(this.socket!.takeError()!));
+  private onReady(readiness: Readiness): void {
+    if (readiness === 'connected') this.completeConnect(OK);
+    else if (readiness === 'broken' && this.connectRequest !== null)
+      this.completeConnect(errnoOf(this.socket!.takeError()!));
     else {
-      if (what !== 'writable') this.read();
+      if (readiness !== 'writable') this.read();
       // Go through `enter`, so that a paused process does not write.
-      if (what !== 'readable' && !this.isClosed) this.process.enter(() => this.flush());
+      if (readiness !== 'readable' && !this.isClosed) this.process.enter(() => this.flush());
     }
   }
 
-  private called(status: number): void {
-    const request = this.calling;
-    this.calling = null;
+  private completeConnect(status: number): void {
+    const request = this.connectRequest;
+    this.connectRequest = null;
     if (request !== null) this.complete(request, () => request.oncomplete(status, this, request, true, true));
   }
 
   private readonly read = (): void => {
-    if (this.isReading && !this.isOver && !this.isClosed) this.process.async.as(this, () => this.readOnce());
+    if (this.isReading && !this.hasReadEnded && !this.isClosed)
+      this.process.async.as(this, () => this.readOnce());
   };
 
   /** Schedules another read if more data is available. */
-  private readOn(): void {
+  private scheduleRead(): void {
     const { kernel } = this.process;
-    if (this.isReading && !this.isOver && this.socket?.isReadable) kernel.at(kernel.now, this.read);
+    if (this.isReading && !this.hasReadEnded && this.socket?.isReadable) kernel.at(kernel.now, this.read);
   }
 
   private readOnce(): void {
-    if (!this.isReading || this.isOver || this.isClosed) return;
-    const got = this.socket!.read(this.memory?.length ?? READ_BUFFER_BYTES);
-    if (got === 'EAGAIN') return;
-    if (typeof got === 'string') {
-      this.isOver = true;
-      this.passOn(errnoOf(got), undefined);
+    if (!this.isReading || this.hasReadEnded || this.isClosed) return;
+    const chunk = this.socket!.read(this.userBuffer?.length ?? READ_BUFFER_BYTES);
+    if (chunk === 'EAGAIN') return;
+    if (typeof chunk === 'string') {
+      this.hasReadEnded = true;
+      this.deliver(errnoOf(chunk), undefined);
       return;
     }
-    this.bytesRead += got.length;
+    this.bytesRead += chunk.length;
     if (this.writtenAtLastRead !== null) this.writtenAtLastRead = this.bytesWritten;
-    if (this.socket instanceof SocketPairEnd) this.pendingHandle = this.received(this.socket);
-    if (this.memory === null) this.passOn(got.length, this.inRealm(got));
+    if (this.socket instanceof SocketPairEnd) this.pendingHandle = this.receivedHandle(this.socket);
+    if (this.userBuffer === null) this.deliver(chunk.length, this.inRealm(chunk));
     else {
-      this.memory.set(got);
-      const next = this.passOn(got.length, undefined);
-      if (ArrayBuffer.isView(next)) this.memory = next as Uint8Array;
+      this.userBuffer.set(chunk);
+      const next = this.deliver(chunk.length, undefined);
+      if (ArrayBuffer.isView(next)) this.userBuffer = next as Uint8Array;
     }
-    this.readOn();
+    this.scheduleRead();
   }
 
   /** Copies bytes into a new `ArrayBuffer` of the program's realm, of exactly their size. */
   private inRealm(bytes: Uint8Array): ArrayBuffer {
-    const memory = new this.process.realm.global.ArrayBuffer(bytes.length);
-    new Uint8Array(memory).set(bytes);
-    return memory;
+    const buffer = new this.process.realm.global.ArrayBuffer(bytes.length);
+    new Uint8Array(buffer).set(bytes);
+    return buffer;
   }
 
-  private passOn(length: number, memory: ArrayBuffer | undefined): unknown {
+  private deliver(length: number, buffer: ArrayBuffer | undefined): unknown {
     const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = internals().binding('stream_wrap');
     streamBaseState[kReadBytesOrError] = length;
     streamBaseState[kArrayBufferOffset] = 0;
-    return this.onread?.(memory);
+    return this.onread?.(buffer);
   }
 
   /** Creates a handle for the socket that arrived with the last read, if any. */
-  private received(pipe: SocketPairEnd): Untyped {
+  private receivedHandle(pipe: SocketPairEnd): Untyped {
     const { attached } = pipe;
     pipe.attached = null;
     if (attached === null) return null;
@@ -262,7 +267,7 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   /** Writes bytes together with a handle for the process at the other end of the pipe. */
-  private writeWith(request: Untyped, bytes: Uint8Array, handle: SendableHandle): Untyped {
+  private writeWithHandle(request: Untyped, bytes: Uint8Array, handle: SendableHandle): Untyped {
     const shared = handle.share();
     if (!(this.socket instanceof SocketPairEnd) || shared === null)
       throw refusal(this.process, 'such a handle in a message to another process');
@@ -274,42 +279,42 @@ export abstract class StreamHandle extends NativeHandle {
    * Writes bytes. Some Node versions pass a request, and learn from `streamBaseState` whether the write is
    * asynchronous. Others pass null, and expect either a status code or, for an asynchronous write, a new request.
    */
-  private write(given: Untyped, bytes: Uint8Array): Untyped {
+  private write(libraryRequest: Untyped, bytes: Uint8Array): Untyped {
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } =
       internals().binding('stream_wrap');
-    const taken = this.socket === null || this.isClosed ? 'EBADF' : this.writes.offer(this.socket, bytes);
-    const waits = typeof taken === 'number' && taken < bytes.length;
+    const accepted = this.socket === null || this.isClosed ? 'EBADF' : this.writes.offer(this.socket, bytes);
+    const isAsync = typeof accepted === 'number' && accepted < bytes.length;
     streamBaseState[kBytesWritten] = bytes.length;
-    if (kLastWriteWasAsync !== undefined) streamBaseState[kLastWriteWasAsync] = Number(waits);
+    if (kLastWriteWasAsync !== undefined) streamBaseState[kLastWriteWasAsync] = Number(isAsync);
     if (kLastWriteErr !== undefined) streamBaseState[kLastWriteErr] = OK;
-    if (typeof taken === 'string') return errnoOf(taken);
+    if (typeof accepted === 'string') return errnoOf(accepted);
     this.bytesWritten += bytes.length;
-    if (!waits) return OK;
-    const request = given ?? { writeStatus: null };
+    if (!isAsync) return OK;
+    const request = libraryRequest ?? { writeStatus: null };
     this.requests++;
-    this.writes.push(this.process.async.captured(request), bytes.subarray(taken));
-    return given === null ? request : OK;
+    this.writes.push(this.process.async.captured(request), bytes.subarray(accepted));
+    return libraryRequest === null ? request : OK;
   }
 
-  private written(request: Untyped, status: number): void {
+  private completeWrite(request: Untyped, status: number): void {
     this.complete(request, () => request.oncomplete(status, this, undefined));
   }
 
   private flush(): void {
     if (this.socket === null || this.isClosed) return;
     this.writes.flush(this.socket);
-    this.endOnceWritten();
+    this.shutdownIfFlushed();
   }
 
-  private endOnceWritten(): void {
-    if (this.ending === null || !this.writes.isEmpty) return;
+  private shutdownIfFlushed(): void {
+    if (this.shutdownRequest === null || !this.writes.isEmpty) return;
     const error = this.socket!.shutdown();
-    this.process.later(NEXT_ROUND, () => this.ended(error === null ? OK : errnoOf(error)));
+    this.process.later(NEXT_ITERATION_NS, () => this.completeShutdown(error === null ? OK : errnoOf(error)));
   }
 
-  private ended(status: number): void {
-    const request = this.ending;
-    this.ending = null;
+  private completeShutdown(status: number): void {
+    const request = this.shutdownRequest;
+    this.shutdownRequest = null;
     if (request !== null) this.complete(request, () => request.oncomplete(status));
   }
 }

@@ -5,16 +5,16 @@ import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { SharedSocket } from '../../machine/socket-pair.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { portOf, requestClass } from './request.ts';
 import { release, share } from './sharing.ts';
-import { showEnd, type Version } from './show-end.ts';
+import { type Version, writeEndpoint } from './show-end.ts';
 import { StreamHandle } from './stream-handle.ts';
 
 /** Keep-alive defaults of Linux and of libuv. Times are in seconds. */
-const LINUX = { idle: 7200, interval: 75, count: 9 };
-const LIBUV = { interval: 1, count: 10 };
+const LINUX_KEEPALIVE = { idle: 7200, interval: 75, count: 9 };
+const LIBUV_KEEPALIVE = { interval: 1, count: 10 };
 
 /** The state of a handle received from another process. */
 interface Received {
@@ -64,11 +64,16 @@ export function tcp(owner: Owner, real: Binding): Binding {
 
     getsockname(out: Untyped): number {
       if (this.taken) return errnoOf('EADDRINUSE');
-      return showEnd(out, this.socket?.local ?? this.claim, this.version, 'EBADF');
+      return writeEndpoint(out, this.socket?.local ?? this.claim, this.version, 'EBADF');
     }
 
     getpeername(out: Untyped): number {
-      return showEnd(out, this.socket?.isConnected ? this.socket.remote : null, this.version, 'ENOTCONN');
+      return writeEndpoint(
+        out,
+        this.socket?.isConnected ? this.socket.remote : null,
+        this.version,
+        'ENOTCONN',
+      );
     }
 
     setNoDelay(): number {
@@ -78,7 +83,7 @@ export function tcp(owner: Owner, real: Binding): Binding {
     /** Times are in seconds. Without `idle`, the Linux defaults apply. */
     setKeepAlive(on: boolean, idle = 0, interval = 0, count = 0): number {
       if (this.socket === null) return errnoOf('EBADF');
-      const defaults = idle > 0 ? { idle, ...LIBUV } : LINUX;
+      const defaults = idle > 0 ? { idle, ...LIBUV_KEEPALIVE } : LINUX_KEEPALIVE;
       const options = {
         idle: defaults.idle * 1e9,
         interval: (interval || defaults.interval) * 1e9,
@@ -115,9 +120,9 @@ export function tcp(owner: Owner, real: Binding): Binding {
 
     override share(): SharedSocket | null {
       const { socket, claim, listener, taken, version } = this;
-      const shared = [socket ?? claim, listener].filter((one) => one !== null);
+      const shared = [socket ?? claim, listener].filter((resource) => resource !== null);
       if (shared.length === 0 && !taken) return null;
-      for (const one of shared) share(one);
+      for (const resource of shared) share(resource);
       const state = { socket, claim, taken, version };
       return {
         binding: 'tcp_wrap',
@@ -140,8 +145,8 @@ export function tcp(owner: Owner, real: Binding): Binding {
       return this;
     }
 
-    private bindTo(version: Version, text: string, port: number, flags: number): number {
-      const address = plainAddress(text);
+    private bindTo(version: Version, addressText: string, port: number, flags: number): number {
+      const address = plainAddress(addressText);
       if (address === undefined || this.claim !== null) return errnoOf('EINVAL');
       if (flags & constants.UV_TCP_REUSEPORT) return errnoOf('ENOTSUP');
       this.version = version;
@@ -153,8 +158,8 @@ export function tcp(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    private connectTo(version: Version, request: Untyped, text: string, port: number): number {
-      const address = plainAddress(text);
+    private connectTo(version: Version, request: Untyped, addressText: string, port: number): number {
+      const address = plainAddress(addressText);
       if (address === undefined) return errnoOf('EINVAL');
       if (this.taken) return errnoOf('EADDRINUSE');
       this.version = version;
@@ -171,5 +176,5 @@ export function tcp(owner: Owner, real: Binding): Binding {
     }
   }
 
-  return changed(real, { TCP, TCPConnectWrap: requestClass('TCPConnectWrap') });
+  return withOverrides(real, { TCP, TCPConnectWrap: requestClass('TCPConnectWrap') });
 }

@@ -5,12 +5,12 @@ import type { SharedSocket } from '../../machine/socket-pair.ts';
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
 import { bytesOf } from '../fs/contents.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { NativeHandle } from './native-handle.ts';
 import { portOf, requestClass } from './request.ts';
 import { release, share, subscribeHandle, unsubscribeHandle } from './sharing.ts';
-import { showEnd, type Version } from './show-end.ts';
+import { type Version, writeEndpoint } from './show-end.ts';
 
 /** Default socket buffer size (`net.core.rmem_default`). When a size is set, Linux reports twice that value. */
 const DEFAULT_BUFFER_BYTES = 212_992;
@@ -85,11 +85,11 @@ export function udp(owner: Owner, real: Binding): Binding {
     }
 
     getsockname(out: Untyped): number {
-      return showEnd(out, this.socket?.claim ?? null, this.version, 'EBADF');
+      return writeEndpoint(out, this.socket?.claim ?? null, this.version, 'EBADF');
     }
 
     getpeername(out: Untyped): number {
-      return showEnd(out, this.socket?.peer ?? null, this.version, 'ENOTCONN');
+      return writeEndpoint(out, this.socket?.peer ?? null, this.version, 'ENOTCONN');
     }
 
     addMembership(group: string): number {
@@ -101,8 +101,8 @@ export function udp(owner: Owner, real: Binding): Binding {
     }
 
     addSourceSpecificMembership(source: string, group: string): number {
-      const known = plainAddress(source) !== undefined && plainAddress(group) !== undefined;
-      return errnoOf(known ? 'ENOTSUP' : 'EINVAL');
+      const isValid = plainAddress(source) !== undefined && plainAddress(group) !== undefined;
+      return errnoOf(isValid ? 'ENOTSUP' : 'EINVAL');
     }
 
     dropSourceSpecificMembership(source: string, group: string): number {
@@ -112,26 +112,26 @@ export function udp(owner: Owner, real: Binding): Binding {
     setMulticastInterface(address: string): number {
       const plain = plainAddress(address);
       if (plain === undefined) return errnoOf('EINVAL');
-      return this.change(() => (this.machine.network.has(plain) ? null : 'EADDRNOTAVAIL'));
+      return this.withSocket(() => (this.machine.network.has(plain) ? null : 'EADDRNOTAVAIL'));
     }
 
     setMulticastTTL(hops: number): number {
-      return this.change(() => (hops >= 0 && hops < 256 ? null : 'EINVAL'));
+      return this.withSocket(() => (hops >= 0 && hops < 256 ? null : 'EINVAL'));
     }
 
     setTTL(hops: number): number {
-      return this.change(() => (hops > 0 && hops < 256 ? null : 'EINVAL'));
+      return this.withSocket(() => (hops > 0 && hops < 256 ? null : 'EINVAL'));
     }
 
     setMulticastLoopback(on: number): number {
-      return this.change((socket) => {
+      return this.withSocket((socket) => {
         socket.loopsMulticast = on !== 0;
         return null;
       });
     }
 
     setBroadcast(on: number): number {
-      return this.change((socket) => {
+      return this.withSocket((socket) => {
         socket.broadcasts = on !== 0;
         return null;
       });
@@ -186,8 +186,8 @@ export function udp(owner: Owner, real: Binding): Binding {
       return handle;
     }
 
-    private bindTo(version: Version, text: string, port: number, flags: number): number {
-      const address = plainAddress(text);
+    private bindTo(version: Version, addressText: string, port: number, flags: number): number {
+      const address = plainAddress(addressText);
       if (address === undefined || this.socket !== null) return errnoOf('EINVAL');
       if (flags & constants.UV_UDP_REUSEPORT) return errnoOf('ENOTSUP');
       this.version = version;
@@ -200,10 +200,10 @@ export function udp(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    private connectTo(version: Version, text: string, port: number): number {
-      const address = plainAddress(text);
+    private connectTo(version: Version, addressText: string, port: number): number {
+      const address = plainAddress(addressText);
       if (address === undefined) return errnoOf('EINVAL');
-      return this.change((socket) => socket.connect({ address, port: portOf(port) }), version);
+      return this.withSocket((socket) => socket.connect({ address, port: portOf(port) }), version);
     }
 
     private sendTo(
@@ -213,34 +213,37 @@ export function udp(owner: Owner, real: Binding): Binding {
       count: number,
       to: readonly Untyped[],
     ): number {
-      const [port, text] = to.length > 1 ? (to as readonly [number, string]) : [];
-      const address = text === undefined ? undefined : plainAddress(text);
-      if (text !== undefined && address === undefined) return errnoOf('EINVAL');
+      const [port, addressText] = to.length > 1 ? (to as readonly [number, string]) : [];
+      const address = addressText === undefined ? undefined : plainAddress(addressText);
+      if (addressText !== undefined && address === undefined) return errnoOf('EINVAL');
       const bytes = new Uint8Array(Buffer.concat(list.slice(0, count).map(bytesOf)));
       const peer = address === undefined ? undefined : { address, port: portOf(port) };
-      const status = this.change((socket) => socket.send(bytes, peer), version);
+      const status = this.withSocket((socket) => socket.send(bytes, peer), version);
       return status === OK ? bytes.length + 1 : status;
     }
 
     private withGroup(
       group: string,
-      act: (socket: DatagramSocket, address: string) => NetworkError | null,
+      operation: (socket: DatagramSocket, address: string) => NetworkError | null,
     ): number {
       const address = plainAddress(group);
       if (address === undefined) return errnoOf('EINVAL');
       if (this.socket === null)
         this.bindTo(this.version, WILDCARD_ADDRESS[this.version], 0, UV_UDP_REUSEADDR);
-      return this.change((socket) => act(socket, address));
+      return this.withSocket((socket) => operation(socket, address));
     }
 
     /**
-     * Calls `act` with the socket and returns a status code. If `version` is given, an unbound socket is bound first.
+     * Calls `operation` with the socket and returns a status code. If `version` is given, an unbound socket is bound first.
      */
-    private change(act: (socket: DatagramSocket) => NetworkError | null, version?: Version): number {
+    private withSocket(
+      operation: (socket: DatagramSocket) => NetworkError | null,
+      version?: Version,
+    ): number {
       if (this.socket === null && version !== undefined)
         this.bindTo(version, WILDCARD_ADDRESS[version], 0, 0);
       if (this.socket === null) return errnoOf('EBADF');
-      const error = act(this.socket);
+      const error = operation(this.socket);
       return error === null ? OK : errnoOf(error);
     }
 
@@ -250,25 +253,25 @@ export function udp(owner: Owner, real: Binding): Binding {
 
     private receiveOne(): void {
       if (!this.isReceiving || this.isClosed) return;
-      const got = this.socket!.receive();
-      if (got === null) return;
+      const datagram = this.socket!.receive();
+      if (datagram === null) return;
       const { kernel, realm } = owner;
       if (this.socket!.isReady) kernel.at(kernel.now, this.receive);
-      if (typeof got === 'string') {
-        this.onmessage?.(errnoOf(got), this);
+      if (typeof datagram === 'string') {
+        this.onmessage?.(errnoOf(datagram), this);
         return;
       }
       const from = new realm.global.Object();
-      showEnd(from, got.from, this.version, 'EBADF');
-      const bytes = realm.global.Buffer.from(new realm.global.Uint8Array(got.bytes).buffer);
+      writeEndpoint(from, datagram.from, this.version, 'EBADF');
+      const bytes = realm.global.Buffer.from(new realm.global.Uint8Array(datagram.bytes).buffer);
       this.onmessage?.(bytes.length, this, bytes, from);
     }
   }
 
-  return changed(real, { UDP, SendWrap: requestClass('SendWrap') });
+  return withOverrides(real, { UDP, SendWrap: requestClass('SendWrap') });
 }
 
 function messageOf(code: string): string {
-  const known: ReadonlyMap<number, readonly [string, string]> = internals().binding('uv').getErrorMap();
-  return [...known.values()].find(([name]) => name === code)?.[1] ?? code;
+  const errors: ReadonlyMap<number, readonly [string, string]> = internals().binding('uv').getErrorMap();
+  return [...errors.values()].find(([name]) => name === code)?.[1] ?? code;
 }

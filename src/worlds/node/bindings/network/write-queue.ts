@@ -41,13 +41,13 @@ export class WriteQueue {
   /** Continues the queued writes. Call it when the socket becomes writable or reports an error. */
   flush(socket: Writable): void {
     for (let first = this.writes[0]; first !== undefined; first = this.writes[0]) {
-      const taken = socket.write(first.rest);
-      const bytes = typeof taken === 'number' ? taken : first.rest.length;
+      const accepted = socket.write(first.rest);
+      const bytes = typeof accepted === 'number' ? accepted : first.rest.length;
       this.size -= bytes;
       first.rest = first.rest.subarray(bytes);
       if (first.rest.length > 0) return;
       this.writes.shift();
-      this.done(first.request, typeof taken === 'number' ? OK : errnoOf(taken));
+      this.done(first.request, typeof accepted === 'number' ? OK : errnoOf(accepted));
     }
   }
 

@@ -1,5 +1,5 @@
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 
 /** Capacity of the async ID stack. */
@@ -14,7 +14,7 @@ export function asyncWrap(owner: Owner, real: Binding): Binding {
   fields[constants.kCheck] = 1;
   ids[constants.kAsyncIdCounter] = 1;
   ids[constants.kDefaultTriggerAsyncId] = -1;
-  return changed(real, {
+  return withOverrides(real, {
     async_hook_fields: fields,
     async_id_fields: ids,
     async_ids_stack: new Float64Array(MAX_NESTED),

@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { USER } from '../../files/permissions.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 
 /** Name of the unprivileged user that all programs run as. */
@@ -16,16 +16,16 @@ const UNKNOWN = 1;
 /** `internalBinding('credentials')`: an unprivileged user that cannot change its IDs, and the program's environment. */
 export function credentials(owner: Owner, real: Binding): Binding {
   const user = () => USER;
-  const denied = (syscall: string): never => {
+  const throwEperm = (syscall: string): never => {
     const error = new owner.realm.global.Error('EPERM, Operation not permitted');
     throw Object.assign(error, { errno: constants.errno.EPERM, code: 'EPERM', syscall });
   };
-  const become = (syscall: string) => (id: unknown) => {
+  const idSetter = (syscall: string) => (id: unknown) => {
     if (id === USER || id === USER_NAME) return 0;
-    return typeof id === 'string' && !SYSTEM_ACCOUNTS.has(id) ? UNKNOWN : denied(syscall);
+    return typeof id === 'string' && !SYSTEM_ACCOUNTS.has(id) ? UNKNOWN : throwEperm(syscall);
   };
-  const setters = ['setuid', 'seteuid', 'setgid', 'setegid'].map((syscall) => [syscall, become(syscall)]);
-  return changed(real, {
+  const setters = ['setuid', 'seteuid', 'setgid', 'setegid'].map((syscall) => [syscall, idSetter(syscall)]);
+  return withOverrides(real, {
     safeGetenv: (name: string) => owner.program.env[name],
     getTempDir: () => owner.program.env.TMPDIR ?? '/tmp',
     getuid: user,
@@ -34,7 +34,7 @@ export function credentials(owner: Owner, real: Binding): Binding {
     getegid: user,
     getgroups: () => [USER],
     ...Object.fromEntries(setters),
-    setgroups: () => denied('setgroups'),
-    initgroups: () => denied('initgroups'),
+    setgroups: () => throwEperm('setgroups'),
+    initgroups: () => throwEperm('initgroups'),
   });
 }

@@ -1,10 +1,10 @@
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 
 /** `internalBinding('timers')`: timers in virtual time. */
 export function timers({ loop, clock }: Owner, real: Binding): Binding {
-  return changed(real, {
+  return withOverrides(real, {
     immediateInfo: loop.immediateInfo,
     // The property's name depends on the Node version.
     timerInfo: loop.timerInfo,
@@ -21,14 +21,15 @@ export function timers({ loop, clock }: Owner, real: Binding): Binding {
 export function taskQueue(owner: Owner, real: Binding): Binding {
   const { loop, realm } = owner;
   // Evaluated in the realm, because a microtask is queued in the context in which its function was created.
-  const later = realm.evaluate(
+  const enqueueInRealm = realm.evaluate(
     '(() => { const done = Promise.resolve(); return (f, fail) => { done.then(() => { try { f(); } catch (error) { fail(error); } }); }; })()',
   );
-  return changed(real, {
+  return withOverrides(real, {
     tickInfo: loop.tickInfo,
     runMicrotasks: () => realm.drain(),
     setTickCallback: loop.setTickCallback.bind(loop),
     setPromiseRejectCallback: loop.setRejectionCallback.bind(loop),
-    enqueueMicrotask: (act: () => void) => later(act, (error: unknown) => owner.fail(error)),
+    enqueueMicrotask: (callback: () => void) =>
+      enqueueInRealm(callback, (error: unknown) => owner.fail(error)),
   });
 }

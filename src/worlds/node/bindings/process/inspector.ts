@@ -1,5 +1,5 @@
 import type { Binding } from '../../realm/internals.ts';
-import { lent } from '../lent.ts';
+import { passThrough } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { unusable } from '../refused.ts';
 
@@ -8,7 +8,7 @@ import { unusable } from '../refused.ts';
  * programs can ask whether an inspector is open.
  */
 export function config(owner: Owner, real: Binding): Binding {
-  return Object.defineProperty(lent(real), 'hasInspector', { get: () => owner.hasBegun });
+  return Object.defineProperty(passThrough(real), 'hasInspector', { get: () => owner.hasBegun });
 }
 
 /** `internalBinding('inspector')`: reports that no inspector is attached. Opening a session is not supported. */

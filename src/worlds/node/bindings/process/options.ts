@@ -1,10 +1,10 @@
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 
 type Values = Record<string, unknown>;
 
-interface Info {
+interface OptionInfo {
   readonly type: number;
   readonly defaultIsTrue: boolean;
 }
@@ -23,12 +23,12 @@ export function options({ program }: Owner, real: Binding): Binding {
   const values: Values = { __proto__: null, ...defaults, ...program.flags?.values };
   // In the main thread, `beforeMain` loads these modules as program code. In worker threads, the library does.
   if (program.thread === undefined) values['--require'] = [];
-  return changed(real, { getCLIOptionsValues: () => values, getOptionsAsFlags: () => [] });
+  return withOverrides(real, { getCLIOptionsValues: () => values, getOptionsAsFlags: () => [] });
 }
 
 function defaultsOf(real: Binding): Values {
   const { kBoolean, kStringList } = real.types;
-  const infos: ReadonlyMap<string, Info> = real.getCLIOptionsInfo().options;
+  const infos: ReadonlyMap<string, OptionInfo> = real.getCLIOptionsInfo().options;
   const values: Values = { __proto__: null, ...real.getCLIOptionsValues() };
   for (const [name, { type, defaultIsTrue }] of infos) {
     if (type === kBoolean) {
@@ -36,7 +36,7 @@ function defaultsOf(real: Binding): Values {
       values[`--no-${name.slice(2)}`] = !defaultIsTrue;
     } else if (type === kStringList) values[name] = [];
   }
-  // Momus compiles TypeScript itself, on all versions.
+  // Turn off Node's type stripping, because Momus compiles TypeScript itself on all versions.
   for (const name of ['--strip-types', '--experimental-strip-types'])
     if (name in values) values[name] = false;
   for (const name of STRING_OPTIONS) if (name in values) values[name] = '';

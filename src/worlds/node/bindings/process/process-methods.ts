@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { filesOf } from '../fs/process-files.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { loadNativeCode } from './native-code.ts';
 
@@ -19,13 +19,13 @@ export function processMethods(owner: Owner, real: Binding): Binding {
   const hrtimeBuffer = new Uint32Array(new ArrayBuffer(16), 0, 3);
   const hrtimeBig = new BigUint64Array(hrtimeBuffer.buffer, 0, 1);
   const elapsed = () => HRTIME_BASE + clock.monotonic();
-  const endBy = (signal: number) => {
+  const dieFromSignal = (signal: number) => {
     owner.kernel.signal(owner.pid, signal);
     // The process exits even if it handles the signal.
     owner.exit(128 + signal);
   };
   const fill = (value: number) => (array: Float64Array) => void array.fill(value);
-  return changed(real, {
+  return withOverrides(real, {
     hrtimeBuffer,
     hrtime() {
       const now = elapsed();
@@ -38,19 +38,19 @@ export function processMethods(owner: Owner, real: Binding): Binding {
     },
     uptime: () => clock.monotonic() / 1e9,
     reallyExit: (code: unknown) => owner.exit(Number(code) | 0),
-    abort: () => endBy(SIGABRT),
-    causeSegfault: () => endBy(SIGSEGV),
+    abort: () => dieFromSignal(SIGABRT),
+    causeSegfault: () => dieFromSignal(SIGSEGV),
     cwd: () => owner.group.cwd,
-    chdir: (folder: string) => filesOf(owner).changeFolder(folder),
+    chdir: (directory: string) => filesOf(owner).changeFolder(directory),
     umask(mask?: number) {
       const files = filesOf(owner);
-      const before = files.umask;
-      files.umask = mask ?? before;
-      return before;
+      const previous = files.umask;
+      files.umask = mask ?? previous;
+      return previous;
     },
     _kill(pid: number, signal: number) {
-      const to = pid === 0 ? -(owner.program.group ?? owner.pid) : pid;
-      return owner.kernel.signal(to, signal) ? 0 : -constants.errno.ESRCH;
+      const target = pid === 0 ? -(owner.program.group ?? owner.pid) : pid;
+      return owner.kernel.signal(target, signal) ? 0 : -constants.errno.ESRCH;
     },
     memoryUsage: fill(MEMORY.used),
     rss: () => MEMORY.used,

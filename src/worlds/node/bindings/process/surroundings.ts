@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import { USER } from '../../files/permissions.ts';
 import { ARCH } from '../../process/process-fields.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { USER_NAME } from './credentials.ts';
 import { MEMORY } from './process-methods.ts';
@@ -11,7 +11,7 @@ const { SIGKILL, SIGSTOP } = constants.signals;
 
 /** `internalBinding('os')`: the simulated machine. */
 export function os(owner: Owner, real: Binding): Binding {
-  return changed(real, {
+  return withOverrides(real, {
     getHostname: () => owner.here.name,
     getLoadAvg: (array: Float64Array) => void array.fill(0),
     getUptime: () => 1000 + owner.kernel.now / 1e9,
@@ -37,7 +37,7 @@ export function performance({ clock }: Owner, real: Binding): Binding {
   const { constants } = real;
   const milestones = new Float64Array(real.milestones.length);
   milestones[constants.NODE_PERFORMANCE_MILESTONE_TIME_ORIGIN_TIMESTAMP] = clock.wall() * 1e3;
-  return changed(real, {
+  return withOverrides(real, {
     milestones,
     observerCounts: new Uint32Array(real.observerCounts.length),
     now: () => clock.monotonic() / 1e6,
@@ -81,5 +81,5 @@ export function signals(owner: Owner, real: Binding): Binding {
       return 0;
     }
   }
-  return changed(real, { Signal });
+  return withOverrides(real, { Signal });
 }

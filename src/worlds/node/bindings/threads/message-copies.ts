@@ -6,7 +6,7 @@ import type { Owner } from '../owner.ts';
 import { plainCopyOf } from './plain-proxies.ts';
 
 /** The key of a placeholder object. In cloned data, `{ [MARK]: i }` represents `parts[i]` of the message. */
-const MARK = '\0part';
+const PLACEHOLDER_KEY = '\0part';
 
 /** Before Node 22, a port missing from the transfer list throws a `TypeError` instead of a `DataCloneError`. */
 const THROWS_TYPE_ERROR = Number.parseInt(process.versions.node, 10) < 22;
@@ -21,8 +21,8 @@ export interface Ports {
 }
 
 /**
- * Serializes and deserializes the messages of a thread. Native code clones plain data. Ports and library objects, which
- * it would recreate in the host's realm, are extracted and sent as separate parts.
+ * Serializes and deserializes the messages of a thread. Native code clones plain data. It would recreate ports and
+ * objects of Node's library in the host's realm, so these are extracted and sent as separate parts.
  */
 export class MessageCopies {
   private readonly owner: Owner;
@@ -44,22 +44,22 @@ export class MessageCopies {
   /** Serializes a value. `transfer` is the transfer list. Throws a `DataCloneError` for data that cannot be cloned. */
   write(value: unknown, transfer: readonly unknown[] = []): Message {
     const parts: MessagePart[] = [];
-    const taken = new Map<unknown, object>();
+    const placeholders = new Map<unknown, object>();
     const afterSend: (() => void)[] = [];
-    const marked = (object: Untyped): object | undefined => {
+    const extract = (object: Untyped): object | undefined => {
       const part = this.partFor(object, transfer, afterSend);
       if (part === undefined) return undefined;
-      const mark = { [MARK]: parts.push(part) - 1 };
-      taken.set(object, mark);
-      return mark;
+      const placeholder = { [PLACEHOLDER_KEY]: parts.push(part) - 1 };
+      placeholders.set(object, placeholder);
+      return placeholder;
     };
     // Ports that appear only in the transfer list arrive in `event.ports`.
-    for (const object of transfer) if (isObject(object) && !isArrayBuffer(object)) marked(object);
-    const data = this.copied(
-      mapped(value, (object) => plainCopyOf(object) ?? taken.get(object) ?? marked(object)),
+    for (const object of transfer) if (isObject(object) && !isArrayBuffer(object)) extract(object);
+    const data = this.clone(
+      replaceDeep(value, (object) => plainCopyOf(object) ?? placeholders.get(object) ?? extract(object)),
       transfer.filter(isArrayBuffer),
     );
-    for (const act of afterSend) act();
+    for (const callback of afterSend) callback();
     return { data, parts };
   }
 
@@ -68,22 +68,22 @@ export class MessageCopies {
    * receive it too, so it must be cloned again.
    */
   read({ data, parts }: Message, ports: object[], isShared = false): unknown {
-    const own = adopt(this.owner.realm, isShared ? this.copied(data) : data);
-    if (parts.length === 0) return own;
-    const made = parts.map((part) => this.made(part, ports));
-    return mapped(own, (object) => made[(object as Untyped)[MARK]], 'in place');
+    const cloned = adopt(this.owner.realm, isShared ? this.clone(data) : data);
+    if (parts.length === 0) return cloned;
+    const objects = parts.map((part) => this.restorePart(part, ports));
+    return replaceDeep(cloned, (object) => objects[(object as Untyped)[PLACEHOLDER_KEY]], 'in place');
   }
 
-  private copied(value: unknown, transfer: readonly unknown[] = []): unknown {
+  private clone(value: unknown, transfer: readonly unknown[] = []): unknown {
     try {
       return this.real.structuredClone(value, { transfer });
     } catch (error) {
-      throw this.ownException(error);
+      throw this.toRealmException(error);
     }
   }
 
   /** Converts a `DOMException` of the host's realm, as native code throws it, to the process's own class. */
-  private ownException(error: Untyped): unknown {
+  private toRealmException(error: Untyped): unknown {
     const DOMException = this.owner.realm.perContext?.DOMException;
     if (DOMException === undefined || error?.constructor?.name !== 'DOMException') return error;
     return new DOMException(error.message, error.name);
@@ -98,18 +98,18 @@ export class MessageCopies {
     const isTransferred = transfer.includes(object);
     const end = this.ports.endOf(object);
     if (end !== undefined) {
-      if (!isTransferred) throw this.notListed();
+      if (!isTransferred) throw this.missingTransferError();
       afterSend.push(() => this.ports.sent(object));
       return { kind: 'port', end };
     }
-    const give = object[symbols.messaging_transfer_symbol];
-    const clone = object[symbols.messaging_clone_symbol];
-    if (isTransferred && typeof give === 'function') {
-      const more = object[symbols.messaging_transfer_list_symbol]?.() ?? [];
-      return this.objectPart(give.call(object), more);
+    const transferMethod = object[symbols.messaging_transfer_symbol];
+    const cloneMethod = object[symbols.messaging_clone_symbol];
+    if (isTransferred && typeof transferMethod === 'function') {
+      const nestedTransfers = object[symbols.messaging_transfer_list_symbol]?.() ?? [];
+      return this.objectPart(transferMethod.call(object), nestedTransfers);
     }
-    if (typeof clone === 'function') return this.objectPart(clone.call(object), []);
-    if (typeof give === 'function') throw this.notListed();
+    if (typeof cloneMethod === 'function') return this.objectPart(cloneMethod.call(object), []);
+    if (typeof transferMethod === 'function') throw this.missingTransferError();
     return undefined;
   }
 
@@ -129,7 +129,7 @@ export class MessageCopies {
     };
   }
 
-  private made(part: MessagePart, ports: object[]): unknown {
+  private restorePart(part: MessagePart, ports: object[]): unknown {
     if (part.kind === 'native') return part.object;
     if (part.kind === 'port') {
       const port = this.ports.make(part.end);
@@ -145,7 +145,7 @@ export class MessageCopies {
     return object;
   }
 
-  private notListed(): Error {
+  private missingTransferError(): Error {
     const { global, perContext } = this.owner.realm;
     const message = 'Object that needs transfer was found in message but not listed in transferList';
     if (!THROWS_TYPE_ERROR) return new perContext.DOMException(message, 'DataCloneError');
@@ -173,45 +173,45 @@ function isPlain(object: object): boolean {
  * Deeply replaces each object in `value` for which `replace` returns a substitute. Returns `value` itself if nothing
  * was replaced. `in place` mutates `value`, which must not be shared.
  */
-function mapped(
+function replaceDeep(
   value: unknown,
   replace: (object: object) => unknown,
-  how: 'copy' | 'in place' = 'copy',
+  mode: 'copy' | 'in place' = 'copy',
 ): unknown {
   const seen = new Map<object, unknown>();
-  let changes = false;
+  let hasChanged = false;
   const visit = (current: unknown): unknown => {
     if (!isObject(current)) return current;
     if (seen.has(current)) return seen.get(current);
-    const other = replace(current);
-    if (other !== undefined) {
-      changes = true;
-      seen.set(current, other);
-      return other;
+    const substitute = replace(current);
+    if (substitute !== undefined) {
+      hasChanged = true;
+      seen.set(current, substitute);
+      return substitute;
     }
     if (types.isMap(current)) {
       const entries = [...current];
-      const copy = how === 'copy' ? new Map() : current;
+      const copy = mode === 'copy' ? new Map() : current;
       seen.set(current, copy);
-      if (how !== 'copy') current.clear();
+      if (mode !== 'copy') current.clear();
       for (const [key, item] of entries) copy.set(visit(key), visit(item));
       return copy;
     }
     if (types.isSet(current)) {
       const items = [...current];
-      const copy = how === 'copy' ? new Set() : current;
+      const copy = mode === 'copy' ? new Set() : current;
       seen.set(current, copy);
-      if (how !== 'copy') current.clear();
+      if (mode !== 'copy') current.clear();
       for (const item of items) copy.add(visit(item));
       return copy;
     }
     if (types.isProxy(current) || !isPlain(current)) return current;
     const copy: Untyped =
-      how === 'copy' ? (Array.isArray(current) ? new Array(current.length) : {}) : current;
+      mode === 'copy' ? (Array.isArray(current) ? new Array(current.length) : {}) : current;
     seen.set(current, copy);
     for (const key of Object.keys(current)) copy[key] = visit((current as Untyped)[key]);
     return copy;
   };
-  const all = visit(value);
-  return changes ? all : value;
+  const result = visit(value);
+  return hasChanged ? result : value;
 }

@@ -1,11 +1,11 @@
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { type Message, PortEnd, type PortHolder } from '../../threads/port-end.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { MessageCopies } from './message-copies.ts';
 
 /** Delivery delay of a message or of a channel's closing, in ns. */
-const DELAY = 1_000;
+const DELAY_NS = 1_000;
 
 /** The port factory of each thread that has loaded the binding. */
 const portFactories = new WeakMap<Owner, (end: PortEnd) => Untyped>();
@@ -17,8 +17,8 @@ export function portFor(owner: Owner, end: PortEnd): Untyped {
 }
 
 /**
- * `internalBinding('messaging')`: message ports between the threads of a process. The library modifies the port class,
- * so the host's class cannot be used.
+ * `internalBinding('messaging')`: message ports between the threads of a process. Each realm gets its own `MessagePort`
+ * class, because Node's library modifies that class.
  */
 export function messaging(owner: Owner, real: Binding): Binding {
   const { realm, kernel } = owner;
@@ -101,13 +101,13 @@ export function messaging(owner: Owner, real: Binding): Binding {
     }
 
     private later(act: () => void): void {
-      kernel.at(kernel.now + DELAY, () => owner.async.as(this, act));
+      kernel.at(kernel.now + DELAY_NS, () => owner.async.as(this, act));
     }
 
     postMessage(message: unknown, options?: Untyped): boolean {
-      const given = options?.transfer ?? options ?? [];
-      const isList = typeof given === 'object' && Symbol.iterator in given;
-      const transfer: unknown[] = isList ? [...given] : [];
+      const transferList = options?.transfer ?? options ?? [];
+      const isList = typeof transferList === 'object' && Symbol.iterator in transferList;
+      const transfer: unknown[] = isList ? [...transferList] : [];
       if (transfer.includes(this))
         throw new realm.perContext.DOMException('Transfer list contains source port', 'DataCloneError');
       this.end.post(copies.write(message, transfer));
@@ -118,7 +118,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       if (!this.isOpen) return;
       owner.handles.delete(this);
       this.end.close();
-      owner.later(DELAY, () => owner.async.as(this, () => (this as Untyped)[onclose]?.()));
+      owner.later(DELAY_NS, () => owner.async.as(this, () => (this as Untyped)[onclose]?.()));
     }
 
     /** Detaches the port after it was transferred. */
@@ -168,14 +168,14 @@ export function messaging(owner: Owner, real: Binding): Binding {
   }
 
   const setCreator = (create: (maker: string) => Untyped) => copies.setCreator(create);
-  return changed(real, {
+  return withOverrides(real, {
     structuredClone: (value: unknown, options?: Untyped) =>
       copies.read(copies.write(value, [...(options?.transfer ?? [])]), []),
     // The function's name depends on the Node version.
     setDeserializerCreateFunction: setCreator,
     setDeserializerCreateObjectFunction: setCreator,
     DOMException: realm.perContext?.DOMException ?? real.DOMException,
-    // Newer versions implement this natively, which would crash in a simulated realm.
+    // Newer Node versions implement this natively, which would crash in a simulated realm.
     exposeLazyDOMExceptionProperty(global: object) {
       const value = realm.perContext.DOMException;
       Object.defineProperty(global, 'DOMException', { value, writable: true, configurable: true });

@@ -1,6 +1,9 @@
 const PROXIES = new WeakSet<object>();
 
-/** Lets messages and `structuredClone` copy a proxy as a plain object. Native code rejects proxies, but copies the real `process.env`. */
+/**
+ * Makes messages and `structuredClone` copy a proxy as a plain object. The simulated `process.env` needs this: it is a
+ * proxy, which native code would refuse to clone.
+ */
 export function copiedAsPlain<T extends object>(proxy: T): T {
   PROXIES.add(proxy);
   return proxy;

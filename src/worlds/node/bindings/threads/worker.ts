@@ -4,7 +4,7 @@ import { type NodeFlags, readNodeCommand } from '../../process/node-command.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { PortEnd } from '../../threads/port-end.ts';
 import type { Thread } from '../../threads/thread-group.ts';
-import { changed } from '../lent.ts';
+import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { Referenced } from '../referenced.ts';
 import { refusal } from '../refused.ts';
@@ -26,20 +26,20 @@ const TERMINATED = 1;
  * Default resource limits in MB: young generation, old generation, code range and stack. They are reported but not
  * enforced.
  */
-const LIMITS = [48, 2048, 0, 4];
+const DEFAULT_LIMITS = [48, 2048, 0, 4];
 
 /** Parses the `execArgv` flags of a worker. */
-function flagsOf(owner: Owner, typed: readonly string[]): NodeFlags {
-  const command = readNodeCommand([...typed, 'thread']);
+function flagsOf(owner: Owner, execArgv: readonly string[]): NodeFlags {
+  const command = readNodeCommand([...execArgv, 'thread']);
   if (typeof command === 'string')
-    throw refusal(owner, `worker_threads: a thread with the flags ${typed.join(' ')}`);
+    throw refusal(owner, `worker_threads: a thread with the flags ${execArgv.join(' ')}`);
   return command.flags;
 }
 
 /** `internalBinding('worker')`: each thread is a separate realm in the same simulated process. */
 export function worker(owner: Owner, real: Binding): Binding {
   const { group, kernel, program } = owner;
-  const own = program.thread;
+  const currentThread = program.thread;
 
   class Worker extends Referenced implements Handle {
     readonly threadId = ++group.lastThread;
@@ -62,7 +62,7 @@ export function worker(owner: Owner, real: Binding): Binding {
       env: Untyped,
       flags: readonly unknown[] | undefined,
       limits: Float64Array,
-      ...more: readonly unknown[]
+      ...rest: readonly unknown[]
     ) {
       super();
       const [parentEnd, childEnd] = PortEnd.pair();
@@ -71,8 +71,8 @@ export function worker(owner: Owner, real: Binding): Binding {
       this.file = url == null ? '[worker eval]' : String(url);
       this.env = env;
       this.flags = flags == null ? program.flags : flagsOf(owner, flags.map(String));
-      this.limits = limits.map((limit, i) => (limit > 0 ? limit : LIMITS[i]!));
-      const name = more.at(-1);
+      this.limits = limits.map((limit, i) => (limit > 0 ? limit : DEFAULT_LIMITS[i]!));
+      const name = rest.at(-1);
       this.threadName = typeof name === 'string' ? name : '';
     }
 
@@ -139,14 +139,14 @@ export function worker(owner: Owner, real: Binding): Binding {
   }
 
   let port: Untyped;
-  return changed(real, {
+  return withOverrides(real, {
     Worker,
-    isMainThread: own === undefined,
+    isMainThread: currentThread === undefined,
     isInternalThread: false,
-    threadId: own?.id ?? 0,
-    threadName: own?.name ?? 'main',
-    ownsProcessState: own === undefined,
-    resourceLimits: own?.limits ?? new Float64Array(real.kTotalResourceLimitCount),
-    getEnvMessagePort: () => own && (port ??= portFor(owner, own.port)),
+    threadId: currentThread?.id ?? 0,
+    threadName: currentThread?.name ?? 'main',
+    ownsProcessState: currentThread === undefined,
+    resourceLimits: currentThread?.limits ?? new Float64Array(real.kTotalResourceLimitCount),
+    getEnvMessagePort: () => currentThread && (port ??= portFor(owner, currentThread.port)),
   });
 }

@@ -23,6 +23,8 @@ export async function deployedFor(task: ControlTask): Promise<ProcessDeployment>
 
 /** Finds a system by name among a module's exports. */
 function systemIn(exports: Exports, name: string): System | undefined {
-  const all = Object.values(exports) as (Partial<System> | null | undefined)[];
-  return all.find((one) => one?.name === name && typeof one.deploy === 'function') as System | undefined;
+  const exported = Object.values(exports) as (Partial<System> | null | undefined)[];
+  return exported.find((value) => value?.name === name && typeof value.deploy === 'function') as
+    | System
+    | undefined;
 }

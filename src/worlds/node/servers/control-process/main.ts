@@ -19,8 +19,8 @@ import type { ControlCalls, ControlTask, Done, EndedServer, SimulationCalls } fr
 import { RemoteProcesses } from './remote-processes.ts';
 
 /**
- * The program of the control machine. A system's functions that start, monitor and call its servers run here, in
- * virtual time and with Node's real library.
+ * The program of the control node. A system's functions that start, monitor and call its servers run here, in virtual
+ * time and with Node's real library.
  */
 
 /** Interval for polling the nodes for leaders. */
@@ -49,41 +49,41 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     hasFixedDelay: task.unlimitedWork,
     report,
   });
-  const { members: changes } = deployment;
-  const operator = changes && new Operator({ cluster, changes, report });
+  const { members: membership } = deployment;
+  const operator = membership && new Operator({ cluster, changes: membership, report });
   const random = randomOf(`${task.seed}/maintenance`);
   const maintainer = new Maintainer({ cluster, deployment, report, random });
   const clients = new Clients(deployment, task);
-  let endWatch = () => {};
+  let stopPolling = () => {};
   return {
     bootstrap: (done) =>
-      answer(done, async () => {
+      respond(done, async () => {
         await cluster.bootstrap();
         if (!task.watchesLeaders || deployment.leads === undefined) return;
         const poll = async () => simulation.leads(JSON.stringify(await cluster.leaders()));
-        endWatch = every(LEADER_POLL_MS, poll, task.pollsAtOnce ? 0 : LEADER_POLL_MS);
+        stopPolling = every(LEADER_POLL_MS, poll, task.pollsAtOnce ? 0 : LEADER_POLL_MS);
       }),
     recover: (done) =>
-      answer(done, async () => {
+      respond(done, async () => {
         // Leaders no longer matter once the faults have ended.
-        endWatch();
+        stopPolling();
         operator?.wantAll();
         if (maintainer.isBusy) await maintainer.finish();
-        for (const [node, why] of await cluster.recover())
-          report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
+        for (const [node, reason] of await cluster.recover())
+          report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: reason });
       }),
     start: (node) =>
       void cluster
         .start(node)
         .catch((error) => report({ f: 'process/not-ready', node, value: thrownBy(error).error })),
     want: (node, isMember, done) =>
-      answer(done, async () => {
+      respond(done, async () => {
         if (operator === undefined) throw new Error(FIXED_MEMBERS);
         return operator.want(node, isMember);
       }),
-    hasLeft: (node, done) => answer(done, async () => cluster.departures.get(node) === 'left'),
-    maintain: (fault, done) => answer(done, async () => maintainer.begin(JSON.parse(fault))),
-    checkIntegrity: (done) => answer(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
+    hasLeft: (node, done) => respond(done, async () => cluster.departures.get(node) === 'left'),
+    maintain: (fault, done) => respond(done, async () => maintainer.begin(JSON.parse(fault))),
+    checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),
     exited(node, end) {
       const { process, code, error }: EndedServer = JSON.parse(end);
@@ -94,9 +94,9 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
         supervisor.exited(cluster.node(node), { ...exit, error: message, thrown: { at, stack } });
       }
     },
-    open: (client, process, node, done) => answer(done, () => clients.open(client, process, node)),
-    invoke: (client, operation, done) => answer(done, () => clients.invoke(client, operation)),
-    close: (client, done) => answer(done, () => clients.close(client)),
+    open: (client, process, node, done) => respond(done, () => clients.open(client, process, node)),
+    invoke: (client, operation, done) => respond(done, () => clients.invoke(client, operation)),
+    close: (client, done) => respond(done, () => clients.close(client)),
   };
 }
 
@@ -120,8 +120,9 @@ function writeFiles({ files }: ProcessDeployment, nodes: readonly NodeSite[]): v
     }
 }
 
-function answer(done: Done, act: () => Promise<unknown>): void {
-  act().then(
+/** Runs `handler` and passes its result or error to `done` as JSON. */
+function respond(done: Done, handler: () => Promise<unknown>): void {
+  handler().then(
     (value) => done(null, JSON.stringify(value ?? null)),
     (error) => done(JSON.stringify(plainError(error))),
   );

@@ -20,7 +20,7 @@ export interface ControlTask {
   readonly seed: string;
   /** Timeout of an operation, in ns. */
   readonly timeout: number;
-  /** This field and the following are copied from the run's `Semantics`. */
+  /** This field and the fields below are copied from the run's `Semantics`. */
   readonly ignoresStackTraces: boolean;
   readonly legacyClients: boolean;
   readonly legacyOperations: boolean;
@@ -61,8 +61,8 @@ export interface SimulationCalls {
   isPaused(node: NodeId): boolean;
   /** Whether the node has crashed permanently (crash-stop). */
   isGone(node: NodeId): boolean;
-  /** Runs a command to completion. `how` is a JSON `CommandOptions`, and `ended` a JSON `EndedCommand`. */
-  run(node: NodeId, command: string, how: string, done: (ended: string) => void): void;
+  /** Runs a command to completion. `options` is a JSON `CommandOptions`, and `ended` is a JSON `EndedCommand`. */
+  run(node: NodeId, command: string, options: string, done: (ended: string) => void): void;
   /** Returns a server's output since its last start. */
   printed(node: NodeId, process: string): string;
   /** Returns the injected fault that explains exits of this node's servers, or '' if there is none. */
@@ -90,7 +90,7 @@ export interface EndedServer {
 /** The control process's functions that the simulation calls. */
 export interface ControlCalls {
   bootstrap(done: Done): void;
-  /** Restarts crashed nodes, and reports the ones that do not recover. */
+  /** Restarts crashed nodes, and reports the nodes that do not recover. */
   recover(done: Done): void;
   start(node: NodeId): void;
   /** Makes a node join or leave the cluster. The result is the outcome for the history. */

@@ -45,17 +45,17 @@ export class RemoteProcesses implements ServerProcesses {
     this.simulation.kill(this.node);
   }
 
-  async shutDown(within: number): Promise<void> {
+  async shutDown(timeoutMs: number): Promise<void> {
     const { simulation, node } = this;
     simulation.terminate(node);
-    for (let waited = 0; waited < within && simulation.isStopping(node); waited += POLL_INTERVAL_MS)
+    for (let waited = 0; waited < timeoutMs && simulation.isStopping(node); waited += POLL_INTERVAL_MS)
       await sleep(POLL_INTERVAL_MS);
     if (simulation.isStopping(node)) simulation.kill(node);
   }
 
-  async run(command: readonly string[], how: CommandOptions = {}): Promise<string> {
+  async run(command: readonly string[], options: CommandOptions = {}): Promise<string> {
     const text = await new Promise<string>((resolve) =>
-      this.simulation.run(this.node, JSON.stringify(command), JSON.stringify(how), resolve),
+      this.simulation.run(this.node, JSON.stringify(command), JSON.stringify(options), resolve),
     );
     const { code, stdout, stderr }: EndedCommand = JSON.parse(text);
     if (code === 0) return stdout;

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { HostFolder } from '../../../../node/files/host-folder.ts';
 import { type Inode, isDirectory, namesIn } from '../../../../node/files/inode.ts';
-import { find, glance } from '../../../../node/files/lookup.ts';
+import { fastLookup, find } from '../../../../node/files/lookup.ts';
 import { makeFolder } from '../../../../node/files/place-file.ts';
 import { hostFoldersOf } from '../../../../node/files/project-folders.ts';
 import type { Host } from '../../../../node/machine/host.ts';
@@ -20,7 +20,7 @@ const databases = new Map<string, HostFolder>();
 
 /** Installs PostgreSQL on a machine, with a new database, unless it is already there. Reads the real disk. */
 export function installPostgres(host: Host, folder: string): ProgramToRun {
-  if (glance(host.files.root, programOf('postgres')) === null) {
+  if (fastLookup(host.files.root, programOf('postgres')) === null) {
     placeProgram(host, 'postgres');
     host.files.mount(newDatabase(folder), DATA);
   }
