@@ -11,14 +11,14 @@ const TIMEOUT: Completion = { type: 'info', error: 'timeout' };
 /** An operation in flight. */
 interface Attempt {
   readonly complete: (completion: Completion) => void;
-  /** Whether the system may have received it. */
+  /** Whether the system may have received the operation. */
   sent: boolean;
   cancelTimeout: Cancel;
 }
 
 export interface ClientThreadOptions {
   readonly thread: number;
-  /** How many threads there are. */
+  /** The total number of client threads. */
   readonly concurrency: number;
   readonly timeout: Nanos;
   /** Called with an error that a client threw. `surely` means that it is certainly a bug in the client. */
@@ -51,7 +51,7 @@ export class ClientThread {
   perform(operation: Invocation, node: NodeId, complete: (completion: Completion) => void): void {
     const attempt: Attempt = { complete, sent: false, cancelTimeout: () => {} };
     attempt.cancelTimeout = this.world.after(this.timeout, () =>
-      this.end(attempt, attempt.sent ? TIMEOUT : NO_CONNECTION),
+      this.finishAttempt(attempt, attempt.sent ? TIMEOUT : NO_CONNECTION),
     );
     this.attempt = attempt;
     if (this.client !== null && this.clientNode === node) {
@@ -70,7 +70,7 @@ export class ClientThread {
       () => this.send(attempt, client, operation),
       (error) => {
         this.onMistake(error);
-        this.end(attempt, NO_CONNECTION);
+        this.finishAttempt(attempt, NO_CONNECTION);
       },
     );
   }
@@ -102,15 +102,15 @@ export class ClientThread {
     attempt.sent = true;
     settle(
       () => client.invoke(operation),
-      (completion) => this.end(attempt, completion),
+      (completion) => this.finishAttempt(attempt, completion),
       (error) => {
         this.onMistake(error);
-        this.end(attempt, { type: 'info', error: errorMessage(error) });
+        this.finishAttempt(attempt, { type: 'info', error: errorMessage(error) });
       },
     );
   }
 
-  private end(attempt: Attempt, completion: Completion): void {
+  private finishAttempt(attempt: Attempt, completion: Completion): void {
     if (this.attempt !== attempt) return;
     this.attempt = null;
     attempt.cancelTimeout();

@@ -38,8 +38,8 @@ function mayBlameClient({ kind }: World, error: unknown): boolean {
 }
 
 function clientCrash(error: unknown): Observation {
-  const { error: what, at = null, stack } = thrownBy(error);
-  return { f: 'client/crash', value: { at, stack }, error: what };
+  const { error: details, at = null, stack } = thrownBy(error);
+  return { f: 'client/crash', value: { at, stack }, error: details };
 }
 
 const EMPTY_GENERATOR: Generator = { next: () => 'done' };
@@ -59,7 +59,7 @@ export class Interpreter {
   private free: readonly Thread[];
   private generator = EMPTY_GENERATOR;
   private playing: { resolve(): void; reject(error: unknown): void } | null = null;
-  private alarm: { readonly time: Nanos; readonly cancel: Cancel } | null = null;
+  private timer: { readonly time: Nanos; readonly cancel: Cancel } | null = null;
   private stopping = false;
   /** Whether `advance` is running. */
   private advancing = false;
@@ -70,20 +70,20 @@ export class Interpreter {
     this.world = world;
     this.random = random;
     this.onEvent = onEvent;
-    const numbers = Array.from({ length: concurrency }, (_, thread) => thread);
+    const threadIds = Array.from({ length: concurrency }, (_, thread) => thread);
     const onMistake: ClientThreadOptions['onMistake'] = (error, { surely } = { surely: false }) => {
       if (surely || mayBlameClient(world, error)) this.observations.push(clientCrash(error));
     };
-    this.clients = numbers.map(
+    this.clients = threadIds.map(
       (thread) => new ClientThread(world, { thread, concurrency, timeout, onMistake }),
     );
-    this.threads = [...numbers, 'nemesis'];
+    this.threads = [...threadIds, 'nemesis'];
     this.free = this.threads;
     world.sites?.onHold(() => this.wake());
     world.observe?.((observation) => {
       this.observations.push(observation);
       // Guard against re-entry: a node may crash while the nemesis's generator inspects it.
-      if (!this.advancing) this.act(() => this.recordObservations());
+      if (!this.advancing) this.update(() => this.recordObservations());
     });
   }
 
@@ -98,11 +98,11 @@ export class Interpreter {
     return this.builder.build();
   }
 
-  /** Plays a generator until it is done and its operations have ended, or until the run is stopped. */
+  /** Runs a generator until it is done and its operations have completed, or until the run is stopped. */
   play(generator: Generator): Promise<void> {
     return new Promise((resolve, reject) => {
       this.playing = { resolve, reject };
-      this.act(() => {
+      this.update(() => {
         this.generator = generator;
         this.recordObservations();
       });
@@ -111,7 +111,7 @@ export class Interpreter {
 
   /** Polls the generator again, in case it has an operation earlier than it announced. */
   wake(): void {
-    this.act(() => {});
+    this.update(() => {});
   }
 
   /** Abandons the operations in flight and closes the clients' connections. */
@@ -122,27 +122,27 @@ export class Interpreter {
   }
 
   /** Applies a state change, then starts any operations that are ready. An error in either step rejects `play`. */
-  private act(change: () => void): void {
+  private update(change: () => void): void {
     if (this.playing === null) return;
     try {
       change();
       this.advancing = true;
       this.advance();
     } catch (error) {
-      this.end()?.reject(error);
+      this.endPlay()?.reject(error);
     } finally {
       this.advancing = false;
     }
   }
 
-  /** Starts every operation that can begin now, and sets the alarm for the next one. */
+  /** Starts every operation that can begin now, and sets the timer for the next operation. */
   private advance(): void {
     for (;;) {
       const context = this.context();
       const step = this.generator.next(context);
       if (step === 'done') {
         this.wakeAt(undefined);
-        if (this.busy.size === 0) this.end()?.resolve();
+        if (this.busy.size === 0) this.endPlay()?.resolve();
         return;
       }
       if ('pending' in step) {
@@ -153,7 +153,10 @@ export class Interpreter {
     }
   }
 
-  /** `polledAt` is the time at which the generator returned `until`. In real-time worlds the clock has advanced since. */
+  /**
+   * Sets the wake-up timer. `polledAt` is the time at which the generator returned `until`; in real-time worlds
+   * the clock has advanced since then.
+   */
   private wait(until: Nanos | undefined, polledAt: Nanos): void {
     if (until === undefined && this.busy.size === 0)
       throw new Error(
@@ -165,17 +168,17 @@ export class Interpreter {
   }
 
   private wakeAt(time: Nanos | undefined): void {
-    if (this.alarm?.time === time) return;
-    this.alarm?.cancel();
-    this.alarm = null;
+    if (this.timer?.time === time) return;
+    this.timer?.cancel();
+    this.timer = null;
     if (time === undefined) return;
-    this.alarm = { time, cancel: this.world.after(Math.max(0, time - this.world.now()), this.onAlarm) };
+    this.timer = { time, cancel: this.world.after(Math.max(0, time - this.world.now()), this.onTimer) };
   }
 
-  private readonly onAlarm = (): void => this.act(this.forgetAlarm);
+  private readonly onTimer = (): void => this.update(this.clearTimer);
 
-  private readonly forgetAlarm = (): void => {
-    this.alarm = null;
+  private readonly clearTimer = (): void => {
+    this.timer = null;
   };
 
   private start(op: Planned): void {
@@ -200,14 +203,14 @@ export class Interpreter {
   private inject(op: Planned): void {
     settle<unknown>(
       () => (op.f === HEAL ? this.world.healAll() : this.world.inject(faultOfOp(op.f, op.value))),
-      (answer) => this.complete(op, undefined, () => ({ type: 'info', value: answer ?? null })),
+      (result) => this.complete(op, undefined, () => ({ type: 'info', value: result ?? null })),
       (error) => this.complete(op, undefined, () => ({ type: 'info', error: errorMessage(error) })),
     );
   }
 
   /** Records the completion that `getCompletion` returns. If it throws, `play` rejects. */
   private complete(op: Planned, node: NodeId | undefined, getCompletion: () => Completion): void {
-    this.act(() => {
+    this.update(() => {
       const completion = getCompletion();
       this.busy.delete(op.thread);
       this.updateFree();
@@ -220,18 +223,18 @@ export class Interpreter {
   private record(
     op: Planned,
     node: NodeId | undefined,
-    what: Pick<Op, 'type' | 'error'> & { readonly value?: unknown },
+    details: Pick<Op, 'type' | 'error'> & { readonly value?: unknown },
   ): void {
     this.append({
       index: this.builder.length,
       time: this.world.now(),
       process: op.thread === 'nemesis' ? op.thread : this.clients[op.thread]!.process,
-      type: what.type,
+      type: details.type,
       f: op.f,
-      value: what.value === undefined ? op.value : what.value,
+      value: details.value === undefined ? op.value : details.value,
       key: op.key,
       node,
-      error: what.error,
+      error: details.error,
     });
   }
 
@@ -267,7 +270,7 @@ export class Interpreter {
     this.updateFree();
   }
 
-  private end(): { resolve(): void; reject(error: unknown): void } | null {
+  private endPlay(): { resolve(): void; reject(error: unknown): void } | null {
     const { playing } = this;
     this.playing = null;
     this.generator = EMPTY_GENERATOR;

@@ -6,7 +6,7 @@ import { errorMessage } from './settle.ts';
 /** Maximum length of a string in a value. A history has thousands of values, and is written, hashed and sent between threads. */
 const MAX_STRING_LENGTH = 16_000_000;
 
-/** An operation with its process and node, for messages. */
+/** Identifies an operation in error messages. */
 interface Origin extends Pick<Invocation, 'f' | 'key'> {
   readonly process: number;
   readonly node: string;
@@ -26,7 +26,7 @@ export function outcomeOf(completion: Completion, origin: Origin): Completion {
   if (type !== 'ok' && type !== 'fail' && type !== 'info') {
     const given = typeof type === 'string' ? `with the type "${type}"` : 'without a type';
     throw new UsageError(
-      `${nameOf(origin)} ended ${given}; a client's invoke must return { type: "ok" }, "fail" or "info"`,
+      `${describeOperation(origin)} ended ${given}; a client's invoke must return { type: "ok" }, "fail" or "info"`,
     );
   }
   const { value, error } = completion;
@@ -36,17 +36,17 @@ export function outcomeOf(completion: Completion, origin: Origin): Completion {
   return { ...completion, value: plain, error: error === undefined ? undefined : errorMessage(error) };
 }
 
-function toPlain(value: unknown, origin: Origin, how: string): unknown {
+function toPlain(value: unknown, origin: Origin, verb: string): unknown {
   try {
     return plainValue(value, MAX_STRING_LENGTH);
   } catch (error) {
     if (!(error instanceof NotPlain)) throw error;
-    const problem = `${nameOf(origin)} ${how} with a value that cannot be stored in a history: ${error.message}`;
+    const problem = `${describeOperation(origin)} ${verb} with a value that cannot be stored in a history: ${error.message}`;
     throw new UsageError(`${problem}; make it plain JSON data`, { cause: error });
   }
 }
 
-/** For example `read of key x by process 3 at n2`. */
-function nameOf({ f, key, process, node }: Origin): string {
+/** Describes an operation, for example `read of key x by process 3 at n2`. */
+function describeOperation({ f, key, process, node }: Origin): string {
   return `${f}${key === undefined ? '' : ` of key ${key}`} by process ${process} at ${node}`;
 }

@@ -13,13 +13,13 @@ export function refuseFaults(
   world: World,
   policy: Partial<LinkPolicy> = {},
 ): void {
-  const refuse = (what: string, why: string) => {
-    throw new UsageError(`${source} uses ${what}, which the ${world.kind} world can't do: ${why}`);
+  const reject = (feature: string, reason: string) => {
+    throw new UsageError(`${source} uses ${feature}, which the ${world.kind} world can't do: ${reason}`);
   };
   for (const kind of kinds) {
-    const can = world.can(kind);
-    if (can !== true) refuse(kind, can);
+    const support = world.can(kind);
+    if (support !== true) reject(kind, support);
   }
-  const can = world.canShape?.(policy) ?? true;
-  if (can !== true) refuse(`network/shape with ${Object.keys(policy).join(', ')}`, can);
+  const support = world.canShape?.(policy) ?? true;
+  if (support !== true) reject(`network/shape with ${Object.keys(policy).join(', ')}`, support);
 }

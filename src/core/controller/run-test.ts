@@ -72,7 +72,7 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
       else interpreter.close();
     });
   } catch (error) {
-    // The first error is the cause; a world in such a state may fail to stop as well.
+    // Ignore errors from `stop`: after a failure the world may be unable to stop, and the original error matters more.
     await world.stop().catch(() => {});
     throw error;
   }
@@ -105,15 +105,18 @@ async function playAll(plan: TestPlan, interpreter: Interpreter): Promise<void> 
 /** Returns the generator of all phases of a plan. `wake` makes the interpreter poll it again. */
 export function generatorOf(plan: TestPlan, wake: () => void): Generator {
   const clients = pacedClients(plan);
-  // `more` has no `observe`: the first phase already passes every event to the clients' generator.
-  // Liveness checks need operations throughout the recovery, so it has no bursts.
-  const even =
+  // Liveness checks need operations throughout the recovery phase, so that phase is paced evenly, without bursts.
+  // `continued` has no `observe`, because the first phase already passes every event to the clients' generator.
+  const evenlyPaced =
     plan.bursts === undefined
       ? clients
       : pacedClients({ ...plan, bursts: undefined, random: plan.random.fork('recovery') });
-  const more: Generator = { next: (context) => even.next(context) };
-  const recovery = timeLimit(plan.recovery, plan.afterHealing ? map(plan.afterHealing, more) : more);
-  return phases(faults(plan, clients, wake), heal(), recovery, sleep(plan.settle), finalReads(plan));
+  const continued: Generator = { next: (context) => evenlyPaced.next(context) };
+  const recovery = timeLimit(
+    plan.recovery,
+    plan.afterHealing ? map(plan.afterHealing, continued) : continued,
+  );
+  return phases(faultPhase(plan, clients, wake), heal(), recovery, sleep(plan.settle), finalReads(plan));
 }
 
 /** The workload has its own random stream, so adding or removing a fault does not change the clients' requests. */
@@ -126,12 +129,12 @@ function paced({ workload, rate, bursts }: TestPlan): Generator {
   return bursts === undefined ? stagger(SECOND / rate, workload) : inBursts(bursts, workload);
 }
 
-function faults(plan: TestPlan, clients: Generator, wake: () => void): Generator {
+function faultPhase(plan: TestPlan, clients: Generator, wake: () => void): Generator {
   const { nemesis, steerer, timeLimit: duration, random } = plan;
   if (nemesis === null) return timeLimit(duration, clients);
   const steered = steerer?.steer(nemesis, wake) ?? nemesis;
-  const drawn = withRandom(random.fork('nemesis'), branching(random.branch, steered));
-  return timeLimit(duration, any(clients, onNemesis(drawn)));
+  const seeded = withRandom(random.fork('nemesis'), branching(random.branch, steered));
+  return timeLimit(duration, any(clients, onNemesis(seeded)));
 }
 
 function heal(): Generator {

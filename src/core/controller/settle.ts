@@ -1,8 +1,11 @@
-/** Calls `done` or `failed` when an asynchronous action has ended: never synchronously, even if it throws at once. */
+/**
+ * Calls `onSuccess` or `onFailure` when an asynchronous action settles. The call is never synchronous, even if
+ * the action throws at once.
+ */
 export function settle<T>(
   action: () => Promise<T>,
-  done: (result: T) => void,
-  failed: (error: unknown) => void,
+  onSuccess: (result: T) => void,
+  onFailure: (error: unknown) => void,
 ): void {
   let promise: Promise<T>;
   try {
@@ -10,10 +13,10 @@ export function settle<T>(
   } catch (error) {
     promise = Promise.reject(error);
   }
-  promise.then(done, failed);
+  promise.then(onSuccess, onFailure);
 }
 
-/** Message of anything that may be thrown, which need not be an `Error`. */
+/** Returns the message of any thrown value, which need not be an `Error`. */
 export function errorMessage(error: unknown): string {
   try {
     return String(error instanceof Error ? error.message : error);

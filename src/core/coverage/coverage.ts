@@ -2,7 +2,7 @@ import type { NodeId } from '../faults/fault.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Steering } from '../world/steering.ts';
 
-/** Features of a run, each with the time at which it was first seen. A feature is the hash of a small abstraction of an event or a state. */
+/** Maps each coverage feature of a run to the time at which it was first seen. A feature is a hash that summarizes an event or a state. */
 export type Moments = ReadonlyMap<number, Nanos>;
 
 /** Receives the kind of an unusual event, as a hash, and its node. */
@@ -15,7 +15,7 @@ export interface Cues {
 }
 
 /** The number of events on one node, and the sequence number of the latest event of each kind. */
-interface Recent {
+interface NodeEvents {
   events: number;
   readonly last: Map<number, number>;
 }
@@ -37,7 +37,7 @@ export function coverageStartOf(steering: Steering | undefined): Nanos {
  */
 export class Coverage implements Cues {
   readonly moments = new Map<number, Nanos>();
-  private readonly recent = new Map<NodeId, Recent>();
+  private readonly recent = new Map<NodeId, NodeEvents>();
   private readonly listeners = new Set<CueListener>();
   private from: Nanos;
 
@@ -51,7 +51,7 @@ export class Coverage implements Cues {
     return () => void this.listeners.delete(listener);
   }
 
-  /** Continues as the coverage of another run, whose last branch point is the same or still to come. */
+  /** Reuses this collector for another run, whose last branch point is either the same or still in the future. */
   continueAs(steering: Steering | undefined): void {
     const from = coverageStartOf(steering);
     if (from !== this.from) this.moments.clear();
@@ -67,16 +67,16 @@ export class Coverage implements Cues {
     if (this.counts(time) && !this.moments.has(feature)) this.moments.set(feature, time);
   }
 
-  /** Counts an event of a node; returns whether none of its kind was among the node's last `memory` events. */
+  /** Records an event on a node. Returns true if no event of this kind was among the node's last `memory` events. */
   isUnusual(kind: number, node: NodeId, memory: number): boolean {
     let recent = this.recent.get(node);
     if (recent === undefined) {
       recent = { events: 0, last: new Map() };
       this.recent.set(node, recent);
     }
-    const before = recent.last.get(kind);
+    const previous = recent.last.get(kind);
     recent.last.set(kind, ++recent.events);
-    return before === undefined || recent.events - before > memory;
+    return previous === undefined || recent.events - previous > memory;
   }
 
   cue(kind: number, node: NodeId): void {

@@ -7,15 +7,15 @@ export function mix(hash: number, value: number): number {
 }
 
 const MAX_CACHED = 10_000;
-const names = new Map<string, number>();
+const nameHashes = new Map<string, number>();
 
 /** Hashes a name, ignoring its numbers, so that `log1` and `log2` have the same hash. */
 export function nameHash(name: string): number {
-  const known = names.get(name);
-  if (known !== undefined) return known;
+  const cached = nameHashes.get(name);
+  if (cached !== undefined) return cached;
   let hash = 0;
   for (const char of name.replace(/\d+/g, '#')) hash = mix(hash, char.codePointAt(0)!);
-  if (names.size < MAX_CACHED) names.set(name, hash);
+  if (nameHashes.size < MAX_CACHED) nameHashes.set(name, hash);
   return hash;
 }
 
@@ -23,7 +23,7 @@ export function nameHash(name: string): number {
 const ENVELOPE_FIELDS: ReadonlySet<string> = new Set(['message', 'messages', 'payload']);
 const MAX_DEPTH = 2;
 
-/** A hash of the kind of a message: its type if it has one, the flags that are false, and the names of its other fields. */
+/** Hashes the shape of a message: its type, if any, the flags that are false, and the names of its other fields. */
 export function messageHash(message: unknown, depth = 0): number {
   if (typeof message !== 'object' || message === null) return 1;
   if (Array.isArray(message)) return message.length === 0 ? 2 : mix(3, messageHash(message[0], depth + 1));
@@ -38,10 +38,10 @@ export function messageHash(message: unknown, depth = 0): number {
   return hash;
 }
 
-/** Only this many leading characters of a text are hashed. */
+/** Only this many leading characters of a string are hashed. */
 const MAX_TEXT_LENGTH = 200;
 
-/** Hashes the words of a text. Skips single letters and words with a digit, which tend to be times, IDs, addresses or binary data. */
+/** Hashes the words of a string. Skips single letters and words with a digit, which tend to be times, IDs, addresses or binary data. */
 export function textHash(text: string): number {
   let hash = 6;
   for (const word of text.slice(0, MAX_TEXT_LENGTH).match(/\w{2,}/g) ?? [])

@@ -4,10 +4,10 @@ import type { Coverage } from './coverage.ts';
 import { mix, nameHash, textHash } from './feature-hash.ts';
 
 /** An event is unusual if its kind was not among this many previous events of its host. */
-const MEMORY = 32;
+const RECENT_EVENTS = 32;
 
 /** Number of leading characters that identify a packet's kind, as in `PUT /jobs` or `*3\r\n$3\r\nSET`. */
-const PACKET_HEAD = 16;
+const PACKET_PREFIX_LENGTH = 16;
 
 /**
  * Derives the coverage of unmodified programs from their packets, disk calls and output lines. An output line is never
@@ -24,7 +24,7 @@ export function coverHappenings(coverage: Coverage): HappeningListener {
       return;
     }
     const [node, kind] = eventOf(happening) ?? [];
-    if (node === undefined || kind === undefined || !coverage.isUnusual(kind, node, MEMORY)) return;
+    if (node === undefined || kind === undefined || !coverage.isUnusual(kind, node, RECENT_EVENTS)) return;
     coverage.note(mix(kind, previous.get(node) ?? 0), time);
     previous.set(node, kind);
     coverage.cue(kind, node);
@@ -48,8 +48,8 @@ function eventOf(happening: Happening): readonly [node: NodeId, kind: number] | 
   }
 }
 
-/** A hash of the kind of a packet: its flag, its first words, and its size to a factor of two. */
+/** Hashes the shape of a packet: its flag, its first words, and its size rounded to a power of two. */
 function packetHash(content: unknown): number {
   const { flag = '', text = '', bytes = 0 } = (content ?? {}) as Readonly<Record<string, never>>;
-  return mix(mix(nameHash(flag), textHash(text.slice(0, PACKET_HEAD))), Math.clz32(bytes));
+  return mix(mix(nameHash(flag), textHash(text.slice(0, PACKET_PREFIX_LENGTH))), Math.clz32(bytes));
 }

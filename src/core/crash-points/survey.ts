@@ -6,34 +6,37 @@ import type { Nanos } from '../world/nanos.ts';
 const MAX_STEPS = 20_000;
 
 /** A time window in which scripted faults may hit some hosts. */
-interface Window {
+interface FaultWindow {
   readonly hosts: readonly NodeId[];
   readonly from: Nanos;
   readonly until: Nanos;
 }
 
-/** A burst counts this many distinct step descriptions. Further steps are grouped by kind, since temporary files have unique names. */
+/**
+ * Maximum number of distinct step descriptions that a burst counts. Further steps are grouped by kind, since
+ * temporary files have unique names.
+ */
 const MAX_DISTINCT = 16;
 
-/** The steps of a host since its disk began to have too many states to list. */
+/** A period in which a host's disk has too many crash states to list them all. `counts` says how often each step has occurred in it. */
 interface Burst {
   readonly counts: Map<string, number>;
   /** Whether the latest step is a crash point. */
   isListed: boolean;
 }
 
-type Place = Omit<CrashPoint, keyof DiskStates | 'progress' | 'calls'>;
+type PointLocation = Omit<CrashPoint, keyof DiskStates | 'progress' | 'calls'>;
 
-/** Lists the crash points of a run, each with the disk states that it allows. */
+/** Collects the crash points of a run, each with its possible disk states. A step is an event on a host after which it could crash. */
 export class Survey {
   /** The number of calls of `run` and `start` so far. */
   calls = 0;
   private readonly sites: CrashSites;
   private readonly points: CrashPoint[] = [];
-  private readonly windows: Window[] = [];
-  /** The points of each host that no `losePower()` has followed yet. */
+  private readonly windows: FaultWindow[] = [];
+  /** Each host's crash points since its last `losePower()`. */
   private readonly pending = new Map<NodeId, CrashPoint[]>();
-  private readonly listed = new Map<NodeId, number>();
+  private readonly stepCounts = new Map<NodeId, number>();
   private readonly bursts = new Map<NodeId, Burst>();
   private acknowledgements = 0;
   private responses = 0;
@@ -53,11 +56,11 @@ export class Survey {
   }
 
   /** Opens a window in which a scripted fault may crash these hosts. The test expects a crash at any moment in it. */
-  openWindow(hosts: readonly NodeId[], from: Nanos, lasts: Nanos): void {
-    this.windows.push({ hosts, from, until: from + lasts });
+  openWindow(hosts: readonly NodeId[], from: Nanos, duration: Nanos): void {
+    this.windows.push({ hosts, from, until: from + duration });
     for (const host of hosts) {
-      const place = { host, time: from, when: 'when the faults begin', usesDisk: false };
-      this.points.push(this.pointAt({ ...place, address: { at: from }, round: 0, stage: 'complete' }));
+      const location = { host, time: from, when: 'when the faults begin', usesDisk: false };
+      this.points.push(this.pointAt({ ...location, address: { at: from }, round: 0, stage: 'complete' }));
     }
   }
 
@@ -65,46 +68,50 @@ export class Survey {
   addTimed(step: Step): void {
     const { host, time, what, usesDisk, nth } = step;
     this.responses = step.responses;
-    const isWithin = ({ hosts, from, until }: Window) => hosts.includes(host) && time > from && time < until;
-    if (nth === undefined || !this.windows.some(isWithin) || !this.isWanted(step)) return;
-    const place = { host, time, when: `after ${what}`, usesDisk };
-    this.points.push(this.pointAt({ ...place, address: { at: time - 1, nth }, round: 0, stage: 'complete' }));
+    const isWithin = ({ hosts, from, until }: FaultWindow) =>
+      hosts.includes(host) && time > from && time < until;
+    if (nth === undefined || !this.windows.some(isWithin) || !this.shouldList(step)) return;
+    const location = { host, time, when: `after ${what}`, usesDisk };
+    this.points.push(
+      this.pointAt({ ...location, address: { at: time - 1, nth }, round: 0, stage: 'complete' }),
+    );
   }
 
-  /** Adds a step at which the host's next `losePower()` may strike early. `number` is the host's step count. */
-  addEarly(step: Step, number: number): void {
+  /** Adds a step at which the host's next `losePower()` may strike early. `stepNumber` is the host's step count. */
+  addEarly(step: Step, stepNumber: number): void {
     const { host, time, what, usesDisk } = step;
     this.responses = step.responses;
-    if (!this.isWanted(step)) return;
+    if (!this.shouldList(step)) return;
     const points = this.pending.get(host) ?? [];
     this.pending.set(host, points);
     const stage = points.length === 0 && !usesDisk ? 'first' : 'partial';
-    const place = { host, time, when: `after ${what}`, usesDisk };
-    points.push(this.pointAt({ ...place, address: { host, step: number }, round: 0, stage }));
+    const location = { host, time, when: `after ${what}`, usesDisk };
+    points.push(this.pointAt({ ...location, address: { host, step: stepNumber }, round: 0, stage }));
   }
 
   /** Adds a call of `losePower()`, with the steps that preceded it. */
   addPowerLoss(host: NodeId, round: number, time: Nanos): void {
     const early = this.pending.get(host) ?? [];
     this.pending.delete(host);
-    const isWhole = (this.listed.get(host) ?? 0) <= MAX_STEPS;
-    this.isCut ||= !isWhole;
+    const isWithinLimit = (this.stepCounts.get(host) ?? 0) <= MAX_STEPS;
+    this.isCut ||= !isWithinLimit;
     const endsListed = this.bursts.get(host)?.isListed ?? true;
     for (const point of early) {
-      const isLast = isWhole && endsListed && point === early.at(-1) && point.stage !== 'first';
+      const isLast = isWithinLimit && endsListed && point === early.at(-1) && point.stage !== 'first';
       this.points.push({ ...point, round, stage: isLast ? 'complete' : point.stage });
     }
-    // Unlike an early crash, this resets no connections, so its states must not be merged with earlier ones.
+    // Unlike an early crash, a crash here resets no connections. Count it as progress, so that its states are not
+    // merged with earlier states.
     this.acknowledge();
-    const place = { host, time, when: 'at losePower()', usesDisk: false };
-    this.points.push(this.pointAt({ ...place, address: { powerLoss: round }, round, stage: 'complete' }));
+    const location = { host, time, when: 'at losePower()', usesDisk: false };
+    this.points.push(this.pointAt({ ...location, address: { powerLoss: round }, round, stage: 'complete' }));
   }
 
   /**
    * Whether a step becomes a crash point. Listing disk states is slow when many writes are unsynced, and only a sample
    * is tried then. During such a burst, only the 1st, 2nd, 4th, 16th, 64th ... occurrence of a step is listed.
    */
-  private isWanted({ host, what }: Step): boolean {
+  private shouldList({ host, what }: Step): boolean {
     const burst = this.bursts.get(host);
     if (burst === undefined) return this.hasRoom(host);
     const { counts } = burst;
@@ -116,18 +123,18 @@ export class Survey {
   }
 
   private hasRoom(host: NodeId): boolean {
-    const listed = (this.listed.get(host) ?? 0) + 1;
-    this.listed.set(host, listed);
-    this.isCut ||= listed > MAX_STEPS && this.windows.length > 0;
-    return listed <= MAX_STEPS;
+    const stepCount = (this.stepCounts.get(host) ?? 0) + 1;
+    this.stepCounts.set(host, stepCount);
+    this.isCut ||= stepCount > MAX_STEPS && this.windows.length > 0;
+    return stepCount <= MAX_STEPS;
   }
 
-  private pointAt(place: Place): CrashPoint {
+  private pointAt(location: PointLocation): CrashPoint {
     const progress = this.acknowledgements + this.responses;
-    const { host } = place;
+    const { host } = location;
     const states = this.sites.statesOf(host);
     if (!states.isBounded) this.bursts.delete(host);
     else if (!this.bursts.has(host)) this.bursts.set(host, { counts: new Map(), isListed: true });
-    return { ...place, ...states, progress, calls: this.calls };
+    return { ...location, ...states, progress, calls: this.calls };
   }
 }

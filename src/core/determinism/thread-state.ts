@@ -1,10 +1,10 @@
 import type { Watch } from './watch.ts';
 
-/** State of a thread, shared by all copies of Momus in it: a program and a test runner may import one each. */
+/** Per-thread state. It is shared by all copies of Momus in the thread, since a program and a test runner may each import a copy. */
 interface ThreadState {
-  /** Guard state of the running simulation. Null while host code runs, that is, the Node process around the simulations. */
+  /** Guard state of the running simulation. Null while host code (the real Node.js process, outside any simulation) is running. */
   watch: Watch | null;
-  /** Settles when the last simulation that was started is over. */
+  /** The thread lock: settles when the most recently started simulation has finished. */
   turn: Promise<void>;
   /** Whether `guardThread` has patched this thread's globals. */
   installed: boolean;
@@ -48,7 +48,7 @@ export function enter(watch: Watch): void {
  * during that turn go only to `watch`.
  */
 export async function yieldToHost(watch: Watch): Promise<void> {
-  const others = process.listeners('unhandledRejection');
+  const savedListeners = process.listeners('unhandledRejection');
   const listener = (error: unknown) => watch.uncaught(error);
   process.removeAllListeners('unhandledRejection');
   process.on('unhandledRejection', listener);
@@ -56,7 +56,7 @@ export async function yieldToHost(watch: Watch): Promise<void> {
     await hostEvents();
   } finally {
     process.off('unhandledRejection', listener);
-    for (const other of others) process.on('unhandledRejection', other);
+    for (const saved of savedListeners) process.on('unhandledRejection', saved);
   }
 }
 
@@ -74,32 +74,32 @@ export function leave(): void {
   process.setUncaughtExceptionCaptureCallback(null);
 }
 
-/** Calls `act` as code of the simulation (a `Watch`) or of the host (null). */
-export function as<T>(watch: Watch | null, act: () => T): T {
-  const before = THREAD.watch;
+/** Calls `action` as simulation code (with a `Watch`) or as host code (with null). */
+export function as<T>(watch: Watch | null, action: () => T): T {
+  const previous = THREAD.watch;
   THREAD.watch = watch;
   try {
-    return act();
+    return action();
   } finally {
-    THREAD.watch = before;
+    THREAD.watch = previous;
   }
 }
 
-/** Calls `act` as code of the host: it may use the real clock, files and so on during a simulation. */
-export function outside<T>(act: () => T): T {
-  return as(null, act);
+/** Calls `action` as host code, so it may use the real clock, files and so on during a simulation. */
+export function outside<T>(action: () => T): T {
+  return as(null, action);
 }
 
 /** Wraps a listener so that it runs as host code, for example to write a record to the real disk. */
 export function outsider<A extends unknown[], R>(listener: (...args: A) => R): (...args: A) => R {
   // Listeners run for every event, so this avoids the closure that `outside` needs.
   return (...args) => {
-    const before = THREAD.watch;
+    const previous = THREAD.watch;
     THREAD.watch = null;
     try {
       return listener(...args);
     } finally {
-      THREAD.watch = before;
+      THREAD.watch = previous;
     }
   };
 }
@@ -109,11 +109,11 @@ export function outsider<A extends unknown[], R>(listener: (...args: A) => R): (
  * that releases the lock.
  */
 export async function lockThread(): Promise<() => void> {
-  const before = THREAD.turn;
-  let end = () => {};
+  const previous = THREAD.turn;
+  let release = () => {};
   THREAD.turn = new Promise((resolve) => {
-    end = resolve;
+    release = resolve;
   });
-  await before;
-  return end;
+  await previous;
+  return release;
 }

@@ -16,22 +16,22 @@ export interface Watched {
 export class Watch {
   /** The first forbidden call. It ends the run, even if the program caught the exception. */
   failure: { readonly error: unknown } | null = null;
-  private readonly watched: Watched;
+  private readonly simulation: Watched;
   private stream: RandomStream | null = null;
-  private unhook: (() => void) | null = null;
+  private removeHook: (() => void) | null = null;
 
   constructor(watched: Watched) {
-    this.watched = watched;
+    this.simulation = watched;
   }
 
   get random(): RandomStream {
-    this.stream ??= this.watched.random();
+    this.stream ??= this.simulation.random();
     return this.stream;
   }
 
   /** Schedules a callback as a microtask. */
   defer(callback: () => void): void {
-    this.watched.onDeferred?.();
+    this.simulation.onDeferred?.();
     queueMicrotask(callback);
   }
 
@@ -45,13 +45,13 @@ export class Watch {
       seen.add(promise);
       seen.add(promise.then(undefined, () => {}));
     };
-    this.unhook = promiseHooks.createHook({ settled }) as () => void;
+    this.removeHook = promiseHooks.createHook({ settled }) as () => void;
   }
 
   /** Handles an uncaught exception or an unhandled rejection. */
   uncaught(error: unknown): void {
     if (error instanceof NondeterminismError) this.fail(error);
-    else if (this.failure === null) this.watched.onUncaught?.(error);
+    else if (this.failure === null) this.simulation.onUncaught?.(error);
   }
 
   /** Throws the first failure. */
@@ -61,6 +61,6 @@ export class Watch {
 
   /** Removes the promise hook that `fail` installed. Call it when the simulation is over. */
   close(): void {
-    this.unhook?.();
+    this.removeHook?.();
   }
 }

@@ -34,9 +34,9 @@ export function failedBy(
   { reads = false, exactCodes = false }: { readonly reads?: boolean; readonly exactCodes?: boolean } = {},
 ): Completion {
   const chain = [...errorChain(error)];
-  const known = table.find(({ match }) => chain.some((one) => matches(one, match, exactCodes)));
-  const type = reads || known?.definite === true ? 'fail' : 'info';
-  return { type, error: known?.name ?? chain.map(({ message }) => message).join(': ') };
+  const entry = table.find(({ match }) => chain.some((inner) => matches(inner, match, exactCodes)));
+  const type = reads || entry?.definite === true ? 'fail' : 'info';
+  return { type, error: entry?.name ?? chain.map(({ message }) => message).join(': ') };
 }
 
 interface PlainError {
@@ -49,7 +49,7 @@ function* errorChain(error: unknown): Generator<PlainError> {
   const { code, message, cause, errors } = error as Record<string, unknown>;
   yield { code: String(code ?? ''), message: String(message ?? error) };
   if (cause !== undefined) yield* errorChain(cause);
-  if (Array.isArray(errors)) for (const one of errors) yield* errorChain(one);
+  if (Array.isArray(errors)) for (const inner of errors) yield* errorChain(inner);
 }
 
 function matches({ code, message }: PlainError, match: string | RegExp, exactCodes: boolean): boolean {

@@ -12,13 +12,16 @@ import { thrownBy } from './thrown.ts';
  */
 export function endOfProcess(node: NodeId | undefined, error: unknown): Observation {
   if (error instanceof StoppedError) return { f: 'process/stop', node, value: error.message };
-  const { error: what, at = null, stack } = thrownBy(error);
+  const { error: message, at = null, stack } = thrownBy(error);
   const expected = injectedDiskError(error);
   const value = { at, stack, ...(expected === undefined ? {} : { expected }) };
-  return { f: 'process/crash', node, value, error: what };
+  return { f: 'process/crash', node, value, error: message };
 }
 
-/** Message of the disk error that caused this error, if one did; a missing file is the program's own bug. */
+/**
+ * Returns the message of the injected disk error that caused this error, if any. ENOENT does not count: a
+ * missing file is the program's own bug.
+ */
 function injectedDiskError(error: unknown): string | undefined {
   if (error instanceof DiskError) return error.code === 'ENOENT' ? undefined : error.message;
   return error instanceof Error && error.cause !== undefined ? injectedDiskError(error.cause) : undefined;

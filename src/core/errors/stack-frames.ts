@@ -15,7 +15,7 @@ export interface Frame {
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Matches Momus's own code under `ROOT`. The bundled systems under test count as user code. */
-const OWN_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
+const MOMUS_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
 
 /** `ROOT` as simulated programs see it. */
 const FIXED_ROOT = /^\/_momus\/_\/_\/momus\/(dist\/)?/;
@@ -29,16 +29,16 @@ const FRAME = /^\s+at (?:async )?(?:(.*?) \()?((?:file:\/\/|\/|[A-Za-z]:[\\/]).*
 export function framesOf(stack: string, message: string): readonly Frame[] {
   const calls = stack.slice(Math.max(0, stack.indexOf(message)) + message.length);
   return calls.split('\n').flatMap((line) => {
-    const [, called = '', place, row, column] = FRAME.exec(line) ?? [];
-    const file = place === undefined ? undefined : pathOf(place);
+    const [, called = '', location, row, column] = FRAME.exec(line) ?? [];
+    const file = location === undefined ? undefined : pathOf(location);
     if (file === undefined) return [];
     return { called: nameOf(called), file, line: Number(row), column: Number(column), of: ownerOf(file) };
   });
 }
 
 /** Converts a location to a path, without the query that loaders append: `register.ts?namespace=1`. */
-function pathOf(place: string): string | undefined {
-  const [path = ''] = place.split('?');
+function pathOf(location: string): string | undefined {
+  const [path = ''] = location.split('?');
   if (!path.startsWith('file:')) return path;
   try {
     return fileURLToPath(path);
@@ -54,6 +54,6 @@ function nameOf(called: string): string {
 
 function ownerOf(file: string): Frame['of'] {
   const root = file.startsWith(ROOT) ? ROOT : FIXED_ROOT.exec(file)?.[0];
-  if (root !== undefined && OWN_CODE.test(file.slice(root.length))) return 'momus';
+  if (root !== undefined && MOMUS_CODE.test(file.slice(root.length))) return 'momus';
   return /[\\/]node_modules[\\/]/.test(file) ? 'package' : 'user';
 }

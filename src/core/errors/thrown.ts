@@ -8,7 +8,7 @@ export interface Thrown {
   readonly error: string;
   /** The innermost location in the user's code, such as `register.ts:9:62`. Absent if the stack has none. */
   readonly at?: string | undefined;
-  /** The calls in the user's own code that led there, innermost first, as in `P.onRequest (register.ts:9:62)`. */
+  /** The user-code frames of the stack, innermost first, as in `P.onRequest (register.ts:9:62)`. */
   readonly stack: readonly string[];
 }
 
@@ -18,7 +18,7 @@ const MAX_MESSAGE_LENGTH = 300;
 export const CAUSED = ', caused by ';
 
 const MAX_FRAMES = 10;
-/** How far causes are followed, and how many errors of an `AggregateError` are named. */
+/** Maximum number of causes to follow, and of errors to list from an `AggregateError`. */
 const MAX_CAUSES = 3;
 
 /**
@@ -49,11 +49,12 @@ function causesOf(error: unknown): readonly unknown[] {
 
 function oneLine(error: unknown): string {
   const title = titleOf(error);
-  const several = propertyOf(error, 'errors');
+  const innerErrors = propertyOf(error, 'errors');
   // Compare by name: simulated programs have their own `AggregateError` class.
-  if (nameOf(error) !== 'AggregateError' || !Array.isArray(several) || several.length === 0) return title;
-  const more = several.length > MAX_CAUSES ? `; ${several.length - MAX_CAUSES} more` : '';
-  return `${title}: ${several.slice(0, MAX_CAUSES).map(titleOf).join('; ')}${more}`;
+  if (nameOf(error) !== 'AggregateError' || !Array.isArray(innerErrors) || innerErrors.length === 0)
+    return title;
+  const more = innerErrors.length > MAX_CAUSES ? `; ${innerErrors.length - MAX_CAUSES} more` : '';
+  return `${title}: ${innerErrors.slice(0, MAX_CAUSES).map(titleOf).join('; ')}${more}`;
 }
 
 function titleOf(error: unknown): string {
@@ -67,8 +68,10 @@ function titleOf(error: unknown): string {
 function nameOf(error: unknown): string {
   const name = propertyOf(error, 'name');
   if (typeof name === 'string' && name !== '' && name !== 'Error') return name;
-  const ofClass = propertyOf(propertyOf(error, 'constructor'), 'name');
-  return types.isNativeError(error) && typeof ofClass === 'string' && ofClass !== '' ? ofClass : 'Error';
+  const className = propertyOf(propertyOf(error, 'constructor'), 'name');
+  return types.isNativeError(error) && typeof className === 'string' && className !== ''
+    ? className
+    : 'Error';
 }
 
 /** Formats any thrown value, even one that cannot be converted to a string. */
@@ -96,7 +99,10 @@ function formatFrame(frame: Frame): string {
   return frame.called === '' ? locationOf(frame) : `${frame.called} (${locationOf(frame)})`;
 }
 
-/** Uses the base name, which is the same on every machine. An `index.*` file also gets its directory's name. */
+/**
+ * Formats `file:line:column` with the file's base name, which is the same on every machine. An `index.*` file
+ * also gets its directory's name.
+ */
 function locationOf({ file, line, column }: Frame): string {
   const parts = file.split(/[\\/]/);
   const name = parts.slice(/^index\.\w+$/.test(parts.at(-1) ?? '') ? -2 : -1).join('/');

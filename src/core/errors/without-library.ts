@@ -13,6 +13,6 @@ export function withoutLibrary(error: unknown): string | null {
 
 /** Rethrows the error, as a `UsageError` with advice if it means that libc cannot be called. */
 export function refuseWithoutLibrary(error: unknown): never {
-  const why = withoutLibrary(error);
-  throw why === null ? error : new UsageError(why);
+  const advice = withoutLibrary(error);
+  throw advice === null ? error : new UsageError(advice);
 }

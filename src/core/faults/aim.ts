@@ -15,15 +15,15 @@ export type FaultEvent = keyof typeof FAULT_EVENTS;
 export type Aim = {
   readonly on?: FaultEvent | undefined;
   /**
-   * Instead of an event: the name of a `Site`. In a traced program the fault strikes before the call; `process/pause` stops only the
-   * calling thread, and `disk/eio` fails the call.
+   * The name of a `Site` to wait for instead of an event. In a traced program the fault strikes before the call;
+   * `process/pause` stops only the calling thread, and `disk/eio` fails the call.
    */
   readonly site?: string | undefined;
   /** Which occurrence of the event, counting from 1. Default: the first. */
   readonly nth?: number | undefined;
   /** The fault strikes after this time (ns) if the event has not happened. Default: `USUAL_WAIT`. */
   readonly within?: number | undefined;
-  /** The nemesis chose the event itself, so no blind spot is reported if the event never happens. */
+  /** Set if the nemesis, rather than the user, chose the event. No blind spot is then reported if the event never happens. */
   readonly optional?: boolean | undefined;
 };
 

@@ -55,34 +55,35 @@ export function trueDuration(c: ClockState, delay: number): number {
 /** Makes the wall clock jump by `by`. */
 export function stepClock(c: ClockState, t: number, by: number): ClockState {
   const now = rebase(c, t);
-  return changed(now, { wall: now.wall + by });
+  return assignInPlace(now, { wall: now.wall + by });
 }
 
 /** Makes the oscillator run `ppm` too fast from `t` on. */
 export function driftClock(c: ClockState, t: number, ppm: number): ClockState {
-  return changed(rebase(c, t), { ppm });
+  return assignInPlace(rebase(c, t), { ppm });
 }
 
 export function strobeClock(c: ClockState, t: number, by: number, period: number, lasts: number): ClockState {
-  return changed(rebase(c, t), { strobe: { by, period, from: t, until: t + lasts } });
+  return assignInPlace(rebase(c, t), { strobe: { by, period, from: t, until: t + lasts } });
 }
 
 /** Corrects the wall time and the rate. The monotonic clock keeps its value. */
 export function resetClock(c: ClockState, t: number, epoch: number): ClockState {
-  return changed(rebase(c, t), { wall: epoch + t, ppm: 0, slewPpm: 0, slewUntil: 0, strobe: null });
+  return assignInPlace(rebase(c, t), { wall: epoch + t, ppm: 0, slewPpm: 0, slewUntil: 0, strobe: null });
 }
 
 /** Corrects a clock as an NTP client does at a poll: steps a large offset away, slews a small one. */
 export function correctClock(c: ClockState, t: number, epoch: number, ntp: ClockCorrection): ClockState {
   const now = rebase(c, t);
   const ahead = now.wall - (epoch + t);
-  if (Math.abs(ahead) > ntp.stepAbove) return changed(now, { wall: epoch + t, slewPpm: 0, slewUntil: 0 });
+  if (Math.abs(ahead) > ntp.stepAbove)
+    return assignInPlace(now, { wall: epoch + t, slewPpm: 0, slewUntil: 0 });
   const slewPpm = ahead > 0 ? -ntp.slewPpm : ntp.slewPpm;
-  return changed(now, { slewPpm, slewUntil: t + Math.round((Math.abs(ahead) * 1e6) / ntp.slewPpm) });
+  return assignInPlace(now, { slewPpm, slewUntil: t + Math.round((Math.abs(ahead) * 1e6) / ntp.slewPpm) });
 }
 
-/** Completes a new segment in place. A spread copy would get another hidden class, and deoptimize every reader of clocks. */
-function changed(segment: ClockState, change: Partial<ClockState>): ClockState {
+/** Mutates a newly created segment. A spread copy would get a different V8 hidden class, which deoptimizes all code that reads clocks. */
+function assignInPlace(segment: ClockState, change: Partial<ClockState>): ClockState {
   return Object.assign(segment, change);
 }
 

@@ -8,13 +8,16 @@ export interface DiskPolicy {
   readonly sync: Latency;
   /** Probability that a write or sync fails with EIO. */
   readonly eio: number;
-  /** If set, only the syncs of this share of the files fail, as when some sectors are bad. Only the disks of traced programs distinguish files. */
+  /**
+   * If set, syncs fail only for this fraction of the files, as when some sectors are bad. Only the disks of traced
+   * programs distinguish files.
+   */
   readonly eioShare?: number | undefined;
   /** Calls that need space fail with ENOSPC (`DiskSpace`). */
   readonly full: boolean;
   /** Added to each sync, ns. */
   readonly slow: number;
-  /** Only in mutation tests. No repair removes it. */
+  /** Set only in mutation tests. Repairs do not remove it. */
   readonly sabotage?: DiskSabotage;
 }
 
@@ -46,7 +49,7 @@ export function tornPart(data: string, dice: Dice): string {
   return data.slice(0, dice.int(data.length + 1));
 }
 
-/** The text with one bit of one character flipped (never the highest, so that ASCII stays ASCII). */
+/** Flips a random bit of the character at index `at`. It never flips the highest bit, so ASCII stays ASCII. */
 export function flipBit(text: string, at: number, dice: Dice): string {
   const flipped = String.fromCharCode(text.charCodeAt(at) ^ (1 << dice.int(7)));
   return text.slice(0, at) + flipped + text.slice(at + 1);

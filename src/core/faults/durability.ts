@@ -17,7 +17,7 @@ const SECOND = 1e9;
 export interface Durability {
   /**
    * The changes of names and attributes that an fsync makes durable:
-   * - `journal`: all of them up to the latest one that involves the synced file, or that changed its size.
+   * - `journal`: every change up to the latest change that involves the synced file or its size.
    * - `own`: the synced file's attributes and its own name, or the entries of the synced directory.
    * - `entries`: only the attributes, or the entries of the synced directory.
    */
@@ -26,21 +26,21 @@ export interface Durability {
   readonly commitsAll: 'any fsync' | 'directories' | 'none';
   /** Whether fdatasync covers a file's renames, links and attributes. It always covers the file's creation. */
   readonly datasyncCoversNames: boolean;
-  /** Whether a file that moves to another directory can keep its old name besides the new one. */
+  /** Whether a crash can leave a file under both its old and its new name after a move to another directory. */
   readonly splitsMoves: boolean;
   /** Whether unsynced changes of names reach the disk in order. */
   readonly ordersNames: boolean;
   /**
-   * The appended blocks that must be on the disk before the size that covers them. Others may read as zeros.
-   * XFS raises the size whenever one write completes, and writes complete in any order. ext4 raises it when a write starts,
-   * or at once if the block is allocated already.
+   * Which appended blocks must reach the disk before the new file size does. The remaining blocks may read as zeros after a crash.
+   * XFS raises the size whenever a write completes, and writes complete in any order. ext4 raises the size when a
+   * write starts, or immediately if the block is already allocated.
    */
   readonly sizeFollows: 'all blocks' | 'last block' | 'nothing';
   /** Whether a power loss can leave a mix of old and new sectors in one block. Copy-on-write prevents that. */
   readonly tearsBlocks: boolean;
-  /** Whether the zeros with which a truncation fills the rest of its last block can reach the disk before the new size. */
+  /** A truncation zeroes the rest of the file's last block. Whether these zeros can reach the disk before the new size does. */
   readonly zeroesTail: boolean;
-  /** Whether reads return the old data right after a failed fsync. Otherwise they do after an eviction or a reboot. */
+  /** Whether reads return the old data right after a failed fsync. If not, the old data reappears after an eviction or a reboot. */
   readonly revertsOnError: boolean;
   /** The interval between journal commits. */
   readonly journalEvery: number;
@@ -50,9 +50,12 @@ export interface Durability {
   readonly flushOnReplace: boolean;
   /** Closing a file that was truncated and written again starts the write-back of its data. */
   readonly flushOnRewrite: boolean;
-  /** The part of such a file that reaches the disk before that rename, or before any later change of a name. */
+  /**
+   * What the two write-backs above guarantee: the part of the file that reaches the disk before the rename, or
+   * before any later name change.
+   */
   readonly flushOrders: 'data' | 'size' | 'nothing';
-  /** Null: a full disk fails every write, and nothing else. */
+  /** The behaviour of a full disk. If null, every write fails and all other calls succeed. */
   readonly space: SpaceRules | null;
 }
 
@@ -171,7 +174,7 @@ export const WRITE_BACK_TIME: number = SECOND / 10;
 /** How often the kernel looks for old dirty data. */
 export const FLUSHER_EVERY: number = 5 * SECOND;
 
-/** The last time at which a periodic timer fired; -Infinity for a timer that never fires. */
+/** Returns the last time at which a periodic timer fired, or -Infinity if it never fires. `phase` is a fraction of the period. */
 export function lastTick(period: number, phase: number, now: number): number {
   if (!Number.isFinite(period)) return -Infinity;
   return Math.floor(now / period - phase) * period + Math.floor(phase * period);

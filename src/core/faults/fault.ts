@@ -13,7 +13,7 @@ export type NodeId = string;
  */
 export const CLIENTS: NodeId = 'clients';
 
-/** Cuts of a partition: for each receiving node, the senders whose packets no longer reach it (Jepsen's term). */
+/** Describes a partition, as in Jepsen: maps each node to the senders whose packets no longer reach it. */
 export type Grudge = Readonly<Record<NodeId, readonly NodeId[]>>;
 
 /** One directed link: sender, receiver. */

@@ -19,7 +19,7 @@ export interface DataChange {
   readonly sizeAfter: number;
   /** The bytes that the write replaced, up to the previous end of the file. */
   readonly before: Uint8Array;
-  /** Identifies the content of a change that was detected after the fact, whose number does not identify it. */
+  /** A hash of the content. It is set for a change that was detected after the fact, because its sequence number does not identify it. */
   readonly digest?: string;
   /** Undoes the change, except for the first `kept` written bytes (a torn write). */
   undo(kept: number): void;
@@ -68,10 +68,10 @@ export function flipBitOf(file: FileBytes, at: number, bit: number): void {
   file.write(byte, at);
 }
 
-/** Far above any memory limit, but low enough that sums stay exact when a huge sparse file is truncated. */
+/** Caps `heldBy`. The cap is far above any memory limit, but keeps sums exact when a huge sparse file is truncated. */
 const MAX_HELD = 2 ** 32;
 
-/** Bytes that must be kept to undo a change. */
+/** Returns the number of bytes that must be kept to undo a change. */
 export function heldBy({ at, length, sizeBefore, sizeAfter }: DataChange): number {
   const replaced = length === 0 ? sizeBefore - sizeAfter : Math.min(sizeBefore, at + length) - at;
   return Math.min(MAX_HELD, Math.max(0, replaced));

@@ -9,5 +9,5 @@ export function cutLinks(grudge: Grudge): Link[] {
 export function grudgeOf(links: readonly Link[]): Grudge {
   const senders = new Map<NodeId, Set<NodeId>>();
   for (const [from, to] of links) senders.set(to, (senders.get(to) ?? new Set<NodeId>()).add(from));
-  return Object.fromEntries([...senders].map(([to, refused]) => [to, [...refused]]));
+  return Object.fromEntries([...senders].map(([to, blocked]) => [to, [...blocked]]));
 }

@@ -11,8 +11,8 @@ export type Healing<World extends Carrier> = Readonly<
 
 /** Runs the healing steps in order. Returns the result of the first step. */
 export async function healBy<World extends Carrier>(healing: Healing<World>): Promise<unknown> {
-  const [first, ...others] = Object.values<(() => unknown) | null>(healing);
+  const [first, ...rest] = Object.values<(() => unknown) | null>(healing);
   const healed = await first?.();
-  for (const heal of others) await heal?.();
+  for (const heal of rest) await heal?.();
   return healed;
 }

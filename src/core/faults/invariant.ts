@@ -1,6 +1,6 @@
-// Runtime assertions about Momus's own state. The module is in this directory because the disk model may import no other.
+// Runtime assertions about Momus's own state. The module is here because the disk model may not import from other directories.
 
-/** Begins every report. Reports cross threads, processes and queues as text, and are recognized by it. */
+/** Reports cross threads, processes and queues as plain strings, and are recognized by this prefix. */
 const PREFIX = 'internal assertion failed: ';
 
 /** A bug in Momus. The run in which it was raised has no verdict, and commands exit with code 70. */
@@ -21,7 +21,7 @@ interface State {
 
 const KEY = Symbol.for('momus.invariant');
 
-/** Shared by all copies of Momus in a thread: a program and a test runner may import one each. */
+/** Shared by all copies of Momus in a thread: a program and a test runner may each import a copy. */
 const STATE = ((globalThis as { [KEY]?: State })[KEY] ??= { report: null, onFailure: null });
 
 /**

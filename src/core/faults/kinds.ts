@@ -1,9 +1,9 @@
 /**
- * Every kind of fault and repair, each declared once: types, schemas of scripts, repairs, labels and what worlds refuse follow from here.
- * CONTRIBUTING.md leads through a new one.
+ * Declares every kind of fault and repair. The types, script schemas, repairs, labels and per-world support are
+ * all derived from this table. CONTRIBUTING.md explains how to add a kind.
  */
 
-/** Type of a field, or the values that it may have; a `?` at the end: the field may be absent. Times are nanoseconds. */
+/** The type of a field, or a list of its allowed values. A trailing `?` marks an optional field. Times are in nanoseconds. */
 export type Field = FieldType | `${FieldType}?` | readonly string[];
 
 export type FieldType =
@@ -20,25 +20,25 @@ export type FieldType =
   | 'text'
   | 'lies';
 
-/** Implementations that carry out faults. The simulator also carries out those of the virtual world. */
+/** The world implementations that inject faults. `simulator` also covers the virtual world. */
 export type Carrier = 'simulator' | 'linux' | 'stdio' | 'running';
 
 interface Declaration {
-  /** Its effect, as a sentence without a subject. */
+  /** The effect, as a sentence without a subject. */
   readonly about: string;
   readonly fields: Readonly<Record<string, Field>>;
-  /** Whether a world carries it out, or why it can't. */
+  /** For each world: true if it supports this kind, otherwise the reason why not. */
   readonly worlds: Readonly<Record<Carrier, true | string>>;
 }
 
 interface FaultDeclaration<Kind> extends Declaration {
-  /** Name in reports and pages. */
+  /** The name shown in reports. */
   readonly label: string;
-  /** Kind that ends it; null: it is over as soon as it is done, though its harm may last. */
+  /** The repair that ends this fault. Null if the fault is instantaneous, although its damage may last. */
   readonly repair: Kind | null;
-  /** State in which it leaves the process of its node; null: the process goes on. */
+  /** The state in which the fault leaves the node's process. Null if the process keeps running. */
   readonly process: 'killed' | 'paused' | null;
-  /** Whether its node counts as faulty from then on, so that nobody may rely on what it does. */
+  /** Whether the node counts as faulty from then on, so that checkers must not rely on its behaviour. */
   readonly isFaulty: boolean;
 }
 
@@ -48,19 +48,22 @@ type RepairDeclaration = Declaration & {
 
 function declare<
   const All extends Readonly<Record<keyof All, FaultDeclaration<keyof All> | RepairDeclaration>>,
->(all: All): All {
-  return all;
+>(kinds: All): All {
+  return kinds;
 }
 
 const EVERYWHERE = { simulator: true, linux: true, stdio: true, running: true } as const;
 const NO_COMMAND = 'there are no commands for it';
-const UNLESS_RUNNING = { ...EVERYWHERE, running: NO_COMMAND } as const;
-const ON_CONNECTIONS = { ...EVERYWHERE, stdio: 'its nodes send messages and have no connections' } as const;
-const ON_CLOCKS = { ...EVERYWHERE, stdio: "all its processes share this machine's clock" } as const;
-const ON_DISKS = { ...UNLESS_RUNNING, stdio: "all its processes share this machine's disk" } as const;
-const ON_MEMBERS = { ...EVERYWHERE, stdio: 'its programs have no command to join or leave' } as const;
-const ON_SERVERS = { ...EVERYWHERE, stdio: 'its programs have no maintenance operations' } as const;
-const ON_MESSAGES = { ...UNLESS_RUNNING, stdio: 'external programs cannot be made Byzantine' } as const;
+const EXCEPT_RUNNING = { ...EVERYWHERE, running: NO_COMMAND } as const;
+const CONNECTION_SUPPORT = {
+  ...EVERYWHERE,
+  stdio: 'its nodes send messages and have no connections',
+} as const;
+const CLOCK_SUPPORT = { ...EVERYWHERE, stdio: "all its processes share this machine's clock" } as const;
+const DISK_SUPPORT = { ...EXCEPT_RUNNING, stdio: "all its processes share this machine's disk" } as const;
+const MEMBERSHIP_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no command to join or leave' } as const;
+const MAINTENANCE_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no maintenance operations' } as const;
+const BYZANTINE_SUPPORT = { ...EXCEPT_RUNNING, stdio: 'external programs cannot be made Byzantine' } as const;
 
 export const KINDS = declare({
   'network/cut': {
@@ -99,7 +102,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: false,
-    worlds: ON_CONNECTIONS,
+    worlds: CONNECTION_SUPPORT,
   },
   'clock/step': {
     about: 'shifts the wall clock, but not the monotonic clock',
@@ -108,7 +111,7 @@ export const KINDS = declare({
     repair: 'clock/reset',
     process: null,
     isFaulty: false,
-    worlds: ON_CLOCKS,
+    worlds: CLOCK_SUPPORT,
   },
   'clock/drift': {
     about: 'makes both clocks and all timers run `ppm` parts per million too fast',
@@ -117,7 +120,7 @@ export const KINDS = declare({
     repair: 'clock/reset',
     process: null,
     isFaulty: false,
-    worlds: ON_CLOCKS,
+    worlds: CLOCK_SUPPORT,
   },
   'clock/strobe': {
     about: 'makes the wall clock jump back and forth by `by` every `period`',
@@ -126,17 +129,17 @@ export const KINDS = declare({
     repair: 'clock/reset',
     process: null,
     isFaulty: false,
-    worlds: ON_CLOCKS,
+    worlds: CLOCK_SUPPORT,
   },
   'clock/reset': {
     about: 'restores the correct time and clock rate',
     fields: { node: 'node' },
-    worlds: ON_CLOCKS,
+    worlds: CLOCK_SUPPORT,
   },
   'process/kill': {
     about:
       'kills the process (SIGKILL); its file writes survive, synced or not. With `forever`, the final healing does not restart it',
-    // `afterCalls`: only once it has made so many more system calls for files, in the midst of what it does at one go.
+    // `afterCalls` delays the kill until the process has made this many more file system calls, so it can strike in mid-operation.
     fields: { node: 'node', forever: 'boolean?', afterCalls: 'count?' },
     label: 'killed',
     repair: 'process/start',
@@ -166,12 +169,12 @@ export const KINDS = declare({
     repair: 'process/honest',
     process: null,
     isFaulty: true,
-    worlds: ON_MESSAGES,
+    worlds: BYZANTINE_SUPPORT,
   },
   'process/honest': {
     about: 'ends the Byzantine behavior of the node',
     fields: { node: 'node' },
-    worlds: ON_MESSAGES,
+    worlds: BYZANTINE_SUPPORT,
   },
   'members/leave': {
     about: 'removes the node from the cluster membership; its process keeps running',
@@ -180,12 +183,12 @@ export const KINDS = declare({
     repair: 'members/join',
     process: null,
     isFaulty: false,
-    worlds: ON_MEMBERS,
+    worlds: MEMBERSHIP_SUPPORT,
   },
   'members/join': {
     about: 'adds the node to the cluster again',
     fields: { node: 'node' },
-    worlds: ON_MEMBERS,
+    worlds: MEMBERSHIP_SUPPORT,
   },
   'maintenance/run': {
     about: 'starts a maintenance operation that the system declares, such as a compaction',
@@ -194,7 +197,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: false,
-    worlds: ON_SERVERS,
+    worlds: MAINTENANCE_SUPPORT,
   },
   'maintenance/restart': {
     about: 'shuts the servers down gracefully (SIGTERM), and restarts them',
@@ -203,7 +206,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
-    worlds: ON_SERVERS,
+    worlds: MAINTENANCE_SUPPORT,
   },
   'maintenance/upgrade': {
     about:
@@ -213,12 +216,12 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
-    worlds: { ...ON_SERVERS, running: 'Momus does not choose the version on remote hosts' },
+    worlds: { ...MAINTENANCE_SUPPORT, running: 'Momus does not choose the version on remote hosts' },
   },
   'disk/lose-unsynced': {
     about:
       'cuts the power: the process ends, and its unsynced writes are lost, cut to a prefix, torn inside a record, or reduced to any subset that the file system allows',
-    // `state`: the number of one of the possible crash states, instead of a random state.
+    // `state` selects one of the possible crash states by index, instead of a random state.
     fields: {
       node: 'node',
       fate: ['lost', 'prefix', 'torn', 'subset'],
@@ -229,7 +232,7 @@ export const KINDS = declare({
     repair: 'process/start',
     process: 'killed',
     isFaulty: true,
-    worlds: { ...ON_DISKS, running: true },
+    worlds: { ...DISK_SUPPORT, running: true },
   },
   'disk/bit-flip': {
     about: 'flips one bit in a data file. `file` is a glob or a part of the path; empty: any data file',
@@ -238,7 +241,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
-    worlds: ON_DISKS,
+    worlds: DISK_SUPPORT,
   },
   'disk/corrupt': {
     about:
@@ -248,7 +251,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
-    worlds: ON_DISKS,
+    worlds: DISK_SUPPORT,
   },
   'disk/eio': {
     about:
@@ -258,7 +261,7 @@ export const KINDS = declare({
     repair: 'disk/heal',
     process: null,
     isFaulty: true,
-    worlds: ON_DISKS,
+    worlds: DISK_SUPPORT,
   },
   'disk/enospc': {
     about: 'fails calls that need space with ENOSPC',
@@ -267,7 +270,7 @@ export const KINDS = declare({
     repair: 'disk/heal',
     process: null,
     isFaulty: true,
-    worlds: { ...ON_DISKS, running: true },
+    worlds: { ...DISK_SUPPORT, running: true },
   },
   'disk/slow': {
     about: 'delays each sync by `fsync`',
@@ -276,12 +279,12 @@ export const KINDS = declare({
     repair: 'disk/heal',
     process: null,
     isFaulty: false,
-    worlds: ON_DISKS,
+    worlds: DISK_SUPPORT,
   },
   'disk/heal': {
     about: 'makes the disk work again; lost or damaged data is not restored',
     fields: { node: 'node' },
-    worlds: { ...ON_DISKS, running: true },
+    worlds: { ...DISK_SUPPORT, running: true },
   },
 });
 
@@ -291,7 +294,7 @@ export type FaultKind = keyof typeof KINDS;
 /** Every kind of fault and repair. */
 export const FAULT_KINDS = Object.keys(KINDS) as FaultKind[];
 
-/** Declaration of a fault; undefined for repairs, and for what other tools recorded. */
+/** Returns the declaration of a fault kind. Returns undefined for repairs and for unknown kinds, such as those in imported histories. */
 export function faultCalled(kind: string): FaultDeclaration<FaultKind> | undefined {
   if (!Object.hasOwn(KINDS, kind)) return undefined;
   const declared: FaultDeclaration<FaultKind> | RepairDeclaration = KINDS[kind as FaultKind];

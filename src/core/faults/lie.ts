@@ -1,8 +1,11 @@
 import type { Dice } from './random.ts';
 
 /**
- * Byzantine behaviour of a node (Lamport, Shostak and Pease 1982): it withholds messages from some or all others, falsifies
- * them, sends the true message to some and a false one to others, or repeats an old one.
+ * The kinds of Byzantine behaviour (Lamport, Shostak and Pease 1982):
+ * - `silence`: withholds a message from some or all receivers.
+ * - `forge`: sends a falsified message to all receivers.
+ * - `equivocate`: sends the true message to some receivers and a falsified message to the rest.
+ * - `replay`: sends an old message instead to some receivers.
  */
 export const LIES = ['silence', 'forge', 'equivocate', 'replay'] as const;
 
@@ -11,16 +14,16 @@ export type Lie = (typeof LIES)[number];
 /** Byzantine behaviour of one node. */
 export interface LiePolicy {
   readonly lies: readonly Lie[];
-  /** Share of its messages that it falsifies, withholds or replaces. */
+  /** The fraction of the node's messages that are falsified, withheld or replaced. */
   readonly share: number;
 }
 
-/** Decision about one message, the same for all its receivers. */
+/** What the node does with one message. It is decided once and applies to all receivers. */
 type Plan =
   | { readonly lie: 'none' | 'silence-to-all' | 'silence-to-some' }
   | { readonly lie: 'to-all' | 'to-some'; readonly instead: unknown };
 
-/** Memory of a Byzantine node. Plain data. */
+/** The state of a Byzantine node, as plain data. */
 export interface LiarState {
   /** Values seen at each path in sent and received messages. Forged messages reuse them, so that they look plausible. */
   readonly seen: Map<string, unknown[]>;
@@ -45,8 +48,8 @@ export function newLiar(): LiarState {
 /** Records the values in a message that the node sent or received. */
 export function noteValues({ seen }: LiarState, message: unknown): void {
   for (const path of pathsOf(message)) {
-    const name = nameOf(path);
-    const value = at(message, path);
+    const name = formatPath(path);
+    const value = valueAt(message, path);
     const values = seen.get(name);
     if (values === undefined) {
       if (seen.size < REMEMBERED_PATHS) seen.set(name, [value]);
@@ -58,8 +61,8 @@ export function noteValues({ seen }: LiarState, message: unknown): void {
 }
 
 /**
- * Returns the messages that one receiver gets instead of `message`: the message itself, a false one, or none. All
- * receivers of a false message get the same one. Does not modify `message`.
+ * Returns what one receiver gets instead of `message`: the message itself, a false message, or nothing. The
+ * false message is the same for all receivers. Does not modify `message`.
  */
 export function lie(policy: LiePolicy, state: LiarState, message: unknown, dice: Dice): readonly unknown[] {
   const text = message instanceof Uint8Array ? message.join() : JSON.stringify(message);
@@ -108,11 +111,12 @@ export function forged({ seen }: LiarState, message: unknown, dice: Dice): unkno
   const candidates = [...pathsOf(message)];
   while (candidates.length > 0) {
     const [path] = candidates.splice(dice.int(candidates.length), 1);
-    const value = at(message, path!);
-    const others = (seen.get(nameOf(path!)) ?? []).filter((other) => other !== value);
-    if (others.length > 0) return withPart(message, path!, others[dice.int(others.length)]);
-    if (typeof value === 'number') return withPart(message, path!, value + (dice.int(2) === 0 ? 1 : -1));
-    if (typeof value === 'boolean') return withPart(message, path!, !value);
+    const value = valueAt(message, path!);
+    const alternatives = (seen.get(formatPath(path!)) ?? []).filter((other) => other !== value);
+    if (alternatives.length > 0)
+      return withValueAt(message, path!, alternatives[dice.int(alternatives.length)]);
+    if (typeof value === 'number') return withValueAt(message, path!, value + (dice.int(2) === 0 ? 1 : -1));
+    if (typeof value === 'boolean') return withValueAt(message, path!, !value);
   }
   return message;
 }
@@ -135,17 +139,17 @@ function* pathsOf(message: unknown, path: Path = []): Generator<Path> {
 }
 
 /** Formats a path. All indices of an array become `[]`. */
-function nameOf(path: Path): string {
+function formatPath(path: Path): string {
   return path.map((step) => (typeof step === 'number' ? '[]' : step)).join('.');
 }
 
-function at(message: unknown, path: Path): unknown {
+function valueAt(message: unknown, path: Path): unknown {
   return path.reduce<unknown>((part, step) => (part as Record<string | number, unknown>)[step], message);
 }
 
-function withPart(message: unknown, [step, ...rest]: Path, part: unknown): unknown {
+function withValueAt(message: unknown, [step, ...rest]: Path, part: unknown): unknown {
   if (step === undefined) return part;
-  const inner = withPart((message as Record<string | number, unknown>)[step], rest, part);
+  const inner = withValueAt((message as Record<string | number, unknown>)[step], rest, part);
   if (!Array.isArray(message)) return { ...(message as object), [step]: inner };
   return message.map((old, i) => (i === step ? inner : old));
 }

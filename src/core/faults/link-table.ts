@@ -2,7 +2,7 @@ import { CLIENTS, type Grudge, type Link, type NodeId } from './fault.ts';
 import { cutLinks } from './grudge.ts';
 import type { CutMode, LinkPolicy, LinkState } from './link.ts';
 
-/** The shape of a link that no fault has shaped. */
+/** The policy overrides of a link that no `network/shape` fault affects. */
 const UNSHAPED: Partial<LinkPolicy> = {};
 
 /**
@@ -35,11 +35,11 @@ export class LinkTable {
 
   /** Adds a node with healthy links to all others, and returns its index. Link indices may change. */
   join(node: NodeId): number {
-    const number = this.indexOf.size;
-    if (number === this.size) this.enlarge(Math.max(8, 2 * this.size));
-    this.names[number] = node;
-    this.indexOf.set(node, number);
-    return number;
+    const nodeIndex = this.indexOf.size;
+    if (nodeIndex === this.size) this.enlarge(Math.max(8, 2 * this.size));
+    this.names[nodeIndex] = node;
+    this.indexOf.set(node, nodeIndex);
+    return nodeIndex;
   }
 
   private enlarge(size: number): void {
@@ -113,11 +113,11 @@ export class LinkTable {
   /** Returns the indices of links. Skips links to or from `CLIENTS`, unless the clients have joined the table. */
   numbers(links: readonly Link[]): number[] {
     const skipped = this.indexOf.has(CLIENTS) ? undefined : CLIENTS;
-    const numberOf = (node: NodeId) => (node === skipped ? -1 : this.index(node));
+    const indexOfNode = (node: NodeId) => (node === skipped ? -1 : this.index(node));
     const numbers: number[] = [];
     for (const [from, to] of links) {
-      const sender = numberOf(from);
-      const receiver = numberOf(to);
+      const sender = indexOfNode(from);
+      const receiver = indexOfNode(to);
       if (sender !== -1 && receiver !== -1) numbers.push(sender * this.size + receiver);
     }
     return numbers;

@@ -19,7 +19,7 @@ export function withLinks(fault: Fault, change: Change): Fault {
   return fault;
 }
 
-/** Extends a fault to a node's companion machine: `neighbour` gets the same link faults as `node`, except between the two. */
+/** Extends a fault to a node's companion machine: `neighbour` gets the same link faults as `node`, except on the link between the two. */
 export function alsoBeside(fault: Fault, node: NodeId, neighbour: NodeId): Fault {
   return withLinks(fault, (links) =>
     links.flatMap(([from, to]): Link[] => [

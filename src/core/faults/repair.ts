@@ -6,5 +6,5 @@ for (const kind of FAULT_KINDS) {
   if (repair) (repaired[repair] ??= []).push(kind);
 }
 
-/** Faults that each repair ends. */
+/** Maps each repair to the fault kinds that it ends. */
 export const REPAIRS: Readonly<Partial<Record<FaultKind, readonly FaultKind[]>>> = repaired;

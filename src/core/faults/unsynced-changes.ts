@@ -28,7 +28,7 @@ export interface PowerLoss {
   readonly unsynced: number;
   /** How many of them survived in full. */
   readonly kept: number;
-  /** Whether one survived in part. */
+  /** Whether any change survived only in part. */
   readonly torn: boolean;
   /** The files and bytes that were lost, if any. */
   readonly lost?: readonly FileRanges[];
@@ -43,7 +43,7 @@ export interface UnsyncedOptions<File> {
   /** Between 0 and 1: the offset of the kernel's timers within their periods. */
   readonly phase?: number;
   readonly sabotage?: () => DiskSabotage | undefined;
-  /** `Semantics.forgivingDisk`. */
+  /** Selects the older disk model of `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
   readonly observers?: DiskObservers;
   readonly space?: DiskSpace<File>;
@@ -51,7 +51,7 @@ export interface UnsyncedOptions<File> {
 
 /** The part of a disk that one sync covers. */
 export interface SyncScope {
-  /** The latest change when the sync began. */
+  /** The sequence number of the latest change when the sync began. */
   readonly upTo: number;
   /** fdatasync instead of fsync. */
   readonly dataOnly: boolean;
@@ -79,7 +79,7 @@ export class UnsyncedChanges<File> {
   /** The latest change that was made before any sabotage. */
   private spared = 0;
   private held = 0;
-  private count = 0;
+  private lastNumber = 0;
   private nextWriteBack = 0;
 
   constructor(options: UnsyncedOptions<File>) {
@@ -88,27 +88,27 @@ export class UnsyncedChanges<File> {
     this.sabotage = options.sabotage ?? (() => undefined);
   }
 
-  /** The number of the latest change. A sync that begins now covers it. */
+  /** The sequence number of the latest change. A sync that begins now covers all changes up to it. */
   get latest(): number {
-    return this.count;
+    return this.lastNumber;
   }
 
-  /** The number and time of the next change. The time matters only for the kernel's timers. */
+  /** Assigns the next sequence number to a change at time `now`. The time matters only for the kernel's timers. */
   stamp(now = 0): Stamp {
-    this.journal.advance(now, this.count);
+    this.journal.advance(now, this.lastNumber);
     if (now >= this.nextWriteBack) this.writeBack(now);
-    if (this.sabotage() === undefined) this.spared = this.count + 1;
-    return { number: ++this.count, time: now };
+    if (this.sabotage() === undefined) this.spared = this.lastNumber + 1;
+    return { number: ++this.lastNumber, time: now };
   }
 
   addName({ number, time }: Stamp, change: NameChange<File>): void {
     this.journal.add({ number, time, change });
-    // The real file system may give the identity of a removed file to a new one.
+    // The real file system may reuse the identity of a removed file for a new file.
     if (change.folder !== null) this.recent.forget(change.files);
   }
 
   addData({ number, time }: Stamp, id: File, change: DataChange): void {
-    const file = this.dirty(id, change.file);
+    const file = this.dirtyFileOf(id, change.file);
     this.held -= file.held;
     file.add({ number, time, change });
     this.held += file.held;
@@ -120,19 +120,19 @@ export class UnsyncedChanges<File> {
   startWriteBack(file: File, cause: 'replace' | 'rewrite', now: number): void {
     const { flushOnReplace, flushOnRewrite, flushOrders } = this.rules;
     if (!this.files.has(file) || !(cause === 'replace' ? flushOnReplace : flushOnRewrite)) return;
-    const entry = { flushed: file, upTo: this.count, number: this.count, time: now };
-    this.journal.advance(now, this.count);
+    const entry = { flushed: file, upTo: this.lastNumber, number: this.lastNumber, time: now };
+    this.journal.advance(now, this.lastNumber);
     if (flushOrders === 'data') this.journal.add(entry);
     else this.journal.addRunning({ ...entry, time: now + WRITE_BACK_TIME });
     if (flushOrders === 'size')
       this.journal.add({
         ...entry,
         sizeOnly: true,
-        ...(cause === 'rewrite' && { number: after(this.count) }),
+        ...(cause === 'rewrite' && { number: after(this.lastNumber) }),
       });
   }
 
-  /** To be called before a file is resized. A truncation within a block first overwrites the rest of that block with zeros. */
+  /** Call this before a file is resized. A truncation within a block first overwrites the rest of that block with zeros. */
   zeroTail(id: File, bytes: FileBytes, size: number, now: number): void {
     if (!this.rules.zeroesTail || size >= bytes.size || size % BLOCK === 0) return;
     const tail = bytes.copy(size, BLOCK - (size % BLOCK));
@@ -171,12 +171,12 @@ export class UnsyncedChanges<File> {
         file,
         open: writeBack,
         recentWrites: () => this.recent.of(id),
-        markUnreadable: (block) => this.dirty(id, open()).unreadable.add(block),
+        markUnreadable: (block) => this.dirtyFileOf(id, open()).unreadable.add(block),
       };
     });
     const damage = corrupt(how, victims, dice);
     if (damage !== null) this.emit({ file: damage.file, ranges: damage.ranges });
-    this.count++;
+    this.lastNumber++;
     return damage;
   }
 
@@ -196,9 +196,9 @@ export class UnsyncedChanges<File> {
       return;
     }
     const isCovered = ({ number }: Stamp) => number <= upTo;
-    const isPart = (size: number) =>
+    const isPartialSync = (size: number) =>
       range !== undefined && !this.options.isForgiving && (range[0] > 0 || range[1] < size);
-    const dirty = isPart(this.files.get(file)?.bytes.size ?? 0) ? this.files.get(file) : undefined;
+    const dirty = isPartialSync(this.files.get(file)?.bytes.size ?? 0) ? this.files.get(file) : undefined;
     const resized =
       dirty === undefined
         ? (this.settle(file, isCovered).findLast(isResize)?.number ?? 0)
@@ -213,7 +213,8 @@ export class UnsyncedChanges<File> {
     } else if (commitsAll === 'directories' && isDirectory)
       this.journal.commit(({ number }) => number <= after(upTo));
     else {
-      // A journal commit just before the sync leaves it nothing to do, so later changes of other files stay unsynced.
+      // Commit no more than this file needs. A periodic commit could have happened just before the sync, so later
+      // changes of other files may stay unsynced.
       const last = Math.max(resized, this.journal.latestOf(file, upTo, dataOnly && !datasyncCoversNames));
       this.journal.commit(({ number }) => number <= last);
     }
@@ -230,8 +231,8 @@ export class UnsyncedChanges<File> {
       return blocks.length < 2 || dice.int(2) === 0 ? blocks : [blocks[dice.int(blocks.length)]!];
     });
     this.held += file.held;
-    // The state of the disk has changed, and with it the digests of its crash states.
-    this.count++;
+    // Count this as a change, so that the disk's crash states get new digests.
+    this.lastNumber++;
     if (this.rules.revertsOnError) this.report([{ file: this.options.nameOf(id), ranges: file.evict() }]);
     if (file.isClean) this.files.delete(id);
     return ranges;
@@ -260,21 +261,24 @@ export class UnsyncedChanges<File> {
   /** Returns the files and bytes that a power loss could lose now. */
   unsyncedData(now = 0): FileRanges[] {
     if (!this.options.isForgiving) this.writeBack(now);
-    return mergeFiles(this.describe(planPrefix(this, 0)));
+    return mergeFiles(this.lostRanges(planPrefix(this, 0)));
   }
 
-  /** Lists the states that a power loss could leave now. `unseen` changes are not yet recorded, and count only for this call. */
+  /**
+   * Lists the states that a power loss could leave now. `unseen` holds changes that are not recorded yet; they
+   * apply only during this call.
+   */
   crashStates(now = 0, unseen: readonly (readonly [File, DataChange])[] = []): CrashStates {
     this.writeBack(now);
     const { count } = this;
     for (const [id, change] of unseen)
-      this.dirty(id, change.file).add({ number: ++this.count, time: now, change });
-    const { plans, isComplete } = listCrashStates(this, this.unsyncedNumbers(), this.count);
+      this.dirtyFileOf(id, change.file).add({ number: ++this.lastNumber, time: now, change });
+    const { plans, isComplete } = listCrashStates(this, this.unsyncedNumbers(), this.lastNumber);
     for (const [id] of unseen) {
       this.files.get(id)?.takeAfter(count);
       if (this.files.get(id)?.isClean) this.files.delete(id);
     }
-    this.count = count;
+    this.lastNumber = count;
     return { digests: [...plans.keys()], isComplete };
   }
 
@@ -289,12 +293,12 @@ export class UnsyncedChanges<File> {
     invariant(this.held === held, "a disk's undo data is the sum of that of its files", this.held, held);
     const numbers = this.unsyncedNumbers();
     const sabotage = this.sabotage();
-    const crash = { fate, state, numbers, sabotage, latest: this.count, spared: this.spared };
+    const crash = { fate, state, numbers, sabotage, latest: this.lastNumber, spared: this.spared };
     const { plan, isTorn } = drawPlan(this, crash, dice);
     const losses = [...this.files].flatMap(([id, file]) =>
       lossesOf(file, plan.files.get(id)!).map((loss) => ({ id, ...loss })),
     );
-    const lost = this.options.isForgiving && !this.options.observers?.size ? [] : this.describe(plan);
+    const lost = this.options.isForgiving && !this.options.observers?.size ? [] : this.lostRanges(plan);
     if (sabotage?.kind === 'ignore-fsync') {
       const latest = Math.max(0, ...this.ignored.values());
       const data = losses.filter(({ id, entry }) => entry.number <= (this.ignored.get(id) ?? 0));
@@ -311,7 +315,7 @@ export class UnsyncedChanges<File> {
     this.held = 0;
     this.journal.crash(plan.lostNames);
     const all = mergeFiles([...lost, ...reverted]);
-    for (const one of all) this.emit(one);
+    for (const fileLoss of all) this.emit(fileLoss);
     const outcome = {
       unsynced: numbers.length,
       kept: numbers.length - plan.lostNames.size - losses.length,
@@ -335,15 +339,15 @@ export class UnsyncedChanges<File> {
     const flushed = lastTick(FLUSHER_EVERY, phase, now);
     const nextCommit = isForgiving || !Number.isFinite(journalEvery) ? Infinity : committed + journalEvery;
     this.nextWriteBack = Math.min(flushed + FLUSHER_EVERY, nextCommit);
-    this.journal.advance(now, this.count);
+    this.journal.advance(now, this.lastNumber);
     this.journal.commit(({ time }) => time <= committed);
     const isExpired = ({ time }: Stamp) => time <= flushed - dataAfter;
     for (const [file, { changes }] of this.files)
       if (changes.length === 0 || isExpired(changes[0]!)) this.settle(file, isExpired);
   }
 
-  /** The names and bytes that a plan loses. */
-  private describe(plan: CrashPlan<File>): FileRanges[] {
+  /** Returns the names and bytes that a plan loses. */
+  private lostRanges(plan: CrashPlan<File>): FileRanges[] {
     const names = this.journal.names.flatMap(({ number, change }) =>
       plan.lostNames.has(number) && change.path !== undefined ? [{ file: change.path(), ranges: [] }] : [],
     );
@@ -359,7 +363,7 @@ export class UnsyncedChanges<File> {
   /** Reports the files that lost bytes to the observers, and returns them. */
   private report(files: readonly FileRanges[]): FileRanges[] {
     const lost = mergeFiles(files.filter(({ ranges }) => ranges.length > 0));
-    for (const one of lost) this.emit(one);
+    for (const fileLoss of lost) this.emit(fileLoss);
     return lost;
   }
 
@@ -373,7 +377,7 @@ export class UnsyncedChanges<File> {
     return [...new Set(entries.map(({ number }) => number))].sort((a, b) => a - b);
   }
 
-  private dirty(id: File, bytes: FileBytes): DirtyFile {
+  private dirtyFileOf(id: File, bytes: FileBytes): DirtyFile {
     const file = this.files.get(id) ?? new DirtyFile(bytes);
     this.files.set(id, file);
     return file;

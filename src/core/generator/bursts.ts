@@ -20,8 +20,9 @@ export function burstsOf(test: {
 }
 
 /**
- * Lets all threads begin at the same time and perform a few operations back to back. At a rate that a traced server can afford, evenly
- * spaced operations hardly ever overlap. Each thread has its own quota, so a node that fails fast does not use up a burst.
+ * Makes all threads start at the same time and perform a few operations back to back. Evenly spaced operations
+ * would hardly ever overlap at the low rates that a traced server can handle. Each thread has its own quota, so
+ * a node that fails fast cannot use up a burst.
  */
 export function inBursts({ period, length }: Bursts, generator: Generator): Generator {
   const performed = new Map<Thread, number>();

@@ -7,19 +7,19 @@ import { askInTurn } from './step.ts';
  * when all generators are exhausted.
  */
 export function mix(...generators: readonly Generator[]): Generator {
-  const left = generators.slice();
-  let drawn: number | undefined;
+  const remaining = generators.slice();
+  let chosen: number | undefined;
   return {
     next(context) {
-      while (left.length > 0) {
-        drawn ??= context.random.int(left.length);
-        const step = left[drawn]!.next(context);
+      while (remaining.length > 0) {
+        chosen ??= context.random.int(remaining.length);
+        const step = remaining[chosen]!.next(context);
         if (step !== 'done') {
-          if ('op' in step) drawn = undefined;
+          if ('op' in step) chosen = undefined;
           return step;
         }
-        left.splice(drawn, 1);
-        drawn = undefined;
+        remaining.splice(chosen, 1);
+        chosen = undefined;
       }
       return 'done';
     },
@@ -32,11 +32,11 @@ export function mix(...generators: readonly Generator[]): Generator {
  * generators are exhausted.
  */
 export function any(...generators: readonly Generator[]): Generator {
-  const ask = (i: number, context: GeneratorContext) => generators[i]!.next(context);
+  const poll = (i: number, context: GeneratorContext) => generators[i]!.next(context);
   return {
     next(context) {
       const start = generators.length > 1 ? context.random.int(generators.length) : 0;
-      return askInTurn(generators.length, start, context, ask);
+      return askInTurn(generators.length, start, context, poll);
     },
     observe: observeAll(generators),
   };
@@ -60,14 +60,14 @@ export function flipFlop(...generators: readonly Generator[]): Generator {
  * Leaving out some kinds of operation lets the rest reach deeper states (Groce et al., Swarm Testing, 2012).
  */
 export function swarm(...generators: readonly Generator[]): Generator {
-  let drawn: Generator | undefined;
+  let chosen: Generator | undefined;
   return {
     next(context) {
-      if (drawn === undefined) {
+      if (chosen === undefined) {
         const kept = generators.filter(() => context.random.chance(0.5));
-        drawn = mix(...(kept.length > 0 ? kept : [context.random.pick(generators)]));
+        chosen = mix(...(kept.length > 0 ? kept : [context.random.pick(generators)]));
       }
-      return drawn.next(context);
+      return chosen.next(context);
     },
     observe: observeAll(generators),
   };

@@ -14,9 +14,9 @@ export function concurrentKeys(
   keys: Iterable<Key>,
   make: (key: Key) => Generator,
 ): Generator {
-  const waiting = keys[Symbol.iterator]();
+  const remainingKeys = keys[Symbol.iterator]();
   const nextKey = (): Generator | null => {
-    const { done, value } = waiting.next();
+    const { done, value } = remainingKeys.next();
     return done === true ? null : ofKey(value, make(value));
   };
   return teams((threads) => {

@@ -32,13 +32,13 @@ export function repeat(draft: Draft): Generator {
 
 /** Emits one operation, on a randomly chosen free thread. */
 export function once(draft: Draft): Generator {
-  let given = false;
+  let emitted = false;
   return {
     next(context) {
-      if (given) return 'done';
+      if (emitted) return 'done';
       const thread = drawFree(context);
       if (thread === null) return WAIT;
-      given = true;
+      emitted = true;
       return plan(draft, thread);
     },
   };

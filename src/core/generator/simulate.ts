@@ -82,6 +82,6 @@ export function simulateGenerator(generator: Generator, options: SimulateOptions
 /** Returns the operation that ends first. Ties go to the operation that began first. */
 function earliest(running: Iterable<Running>): Running | undefined {
   let first: Running | undefined;
-  for (const one of running) if (first === undefined || one.end < first.end) first = one;
+  for (const operation of running) if (first === undefined || operation.end < first.end) first = operation;
   return first;
 }

@@ -62,29 +62,29 @@ export interface Team {
  */
 export function teams(divide: (threads: readonly Thread[]) => readonly Team[]): Generator {
   let all: readonly Team[] | undefined;
-  const numberOf = new Map<Thread, number>();
+  const teamIndexOf = new Map<Thread, number>();
   return {
     next(context) {
       if (all === undefined) {
         all = divide(context.threads);
-        for (const [i, team] of all.entries()) for (const thread of team.threads) numberOf.set(thread, i);
+        for (const [i, team] of all.entries()) for (const thread of team.threads) teamIndexOf.set(thread, i);
       }
       const currentTeams = all;
       const free: Thread[][] = currentTeams.map(() => []);
-      for (const thread of context.free) free[numberOf.get(thread)!]!.push(thread);
+      for (const thread of context.free) free[teamIndexOf.get(thread)!]!.push(thread);
       const drawn = context.free.length > 0 ? context.random.pick(context.free) : context.threads[0];
-      const start = drawn === undefined ? 0 : numberOf.get(drawn)!;
+      const start = drawn === undefined ? 0 : teamIndexOf.get(drawn)!;
       return askInTurn(currentTeams.length, start, context, (i) => {
         const { threads, generator } = currentTeams[i]!;
         return generator.next({ ...context, threads, free: free[i]! });
       });
     },
     observe(event, context) {
-      const number = numberOf.get(threadOf(event.process, context.concurrency));
-      if (all === undefined || number === undefined) return;
-      const { threads, generator } = all[number]!;
+      const teamIndex = teamIndexOf.get(threadOf(event.process, context.concurrency));
+      if (all === undefined || teamIndex === undefined) return;
+      const { threads, generator } = all[teamIndex]!;
       if (generator.observe === undefined) return;
-      const free = context.free.filter((thread) => numberOf.get(thread) === number);
+      const free = context.free.filter((thread) => teamIndexOf.get(thread) === teamIndex);
       generator.observe(event, { ...context, threads, free });
     },
   };

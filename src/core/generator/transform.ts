@@ -31,8 +31,14 @@ export function filter(keep: (op: Planned) => boolean, generator: Generator): Ge
 /** Gives a generator its own random stream, so that its random numbers do not depend on other generators. */
 export function withRandom(random: RandomStream, generator: Generator): Generator {
   const observe = generator.observe?.bind(generator);
-  // Copy field by field: a spread copy has a different hidden class, which slows every generator that reads it.
-  const changed = ({ time, nodes, concurrency, threads, free }: GeneratorContext): GeneratorContext => ({
+  // Copy field by field: a spread copy has a different V8 hidden class, which slows every generator that reads it.
+  const withOwnRandom = ({
+    time,
+    nodes,
+    concurrency,
+    threads,
+    free,
+  }: GeneratorContext): GeneratorContext => ({
     time,
     random,
     nodes,
@@ -41,7 +47,7 @@ export function withRandom(random: RandomStream, generator: Generator): Generato
     free,
   });
   return {
-    next: (context) => generator.next(changed(context)),
-    observe: observe && ((event, context) => observe(event, changed(context))),
+    next: (context) => generator.next(withOwnRandom(context)),
+    observe: observe && ((event, context) => observe(event, withOwnRandom(context))),
   };
 }

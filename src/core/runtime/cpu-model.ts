@@ -1,4 +1,4 @@
-// The CPU that traced programs see on x86-64: level v3 with AES, which most machines since 2013 have.
+// The CPU model that traced programs see on x86-64: level v3 with AES, which most machines since 2013 support.
 
 import { readFileSync } from 'node:fs';
 import { outside } from '../determinism/thread-state.ts';
@@ -29,7 +29,7 @@ const IS_X86 = process.platform === 'linux' && process.arch === 'x64';
 
 let flags: ReadonlySet<string> | undefined;
 
-/** The features of the real CPU. Only on Linux. */
+/** Returns the feature flags of the real CPU. Linux only. */
 export function realFlags(): ReadonlySet<string> {
   flags ??= new Set(
     /^flags\s*: (.*)$/m.exec(outside(() => readFileSync('/proc/cpuinfo', 'latin1')))?.[1]?.split(' '),
@@ -37,12 +37,12 @@ export function realFlags(): ReadonlySet<string> {
   return flags;
 }
 
-/** Whether the tracer answers `cpuid`, which requires that the kernel can make it fault. `MOMUS_CPUID=native` turns that off. */
+/** Whether the tracer emulates `cpuid`. That requires kernel support for trapping the instruction. `MOMUS_CPUID=native` turns it off. */
 export function emulatesCpu(): boolean {
   return IS_X86 && process.env.MOMUS_CPUID !== 'native' && realFlags().has('cpuid_fault');
 }
 
-/** How traced programs see the CPU, as a stored run records it. They do not see features of the model that the real CPU lacks. */
+/** Describes the CPU that traced programs see, for a stored run. A feature of the model is missing if the real CPU lacks it. */
 export function visibleCpu(): string {
   if (!emulatesCpu()) return 'native';
   const all = { ...BASIC_ECX, ...BASIC_EDX, ...STRUCTURED_EBX, ...EXTENDED_ECX, ...EXTENDED_EDX };
@@ -50,17 +50,20 @@ export function visibleCpu(): string {
   return missing.length === 0 ? 'emulated' : `emulated without ${missing.join(', ')}`;
 }
 
-/** Variables that keep common runtimes from using features beyond the model, for machines on which `cpuid` cannot fault. */
+/**
+ * Environment variables that stop common runtimes from using features beyond the model, for machines on which
+ * `cpuid` cannot be trapped.
+ */
 const FEATURE_SWITCHES: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: `glibc.cpu.hwcaps=${['AVX512F', 'AVX512CD', 'AVX512BW', 'AVX512DQ', 'AVX512VL', 'ERMS', 'FSRM', 'RTM', 'XSAVEC'].map((name) => `-${name}`)}`,
-  // Go warns about names that its version does not know, so these are the ones that all versions have.
+  // Go warns about feature names that it does not know, so list only names that all Go versions have.
   GODEBUG: 'cpu.adx=off,cpu.erms=off',
   // Clears RDRAND, and everything in leaf 7 but BMI1, AVX2 and BMI2.
   OPENSSL_ia32cap: '~0x4000000000000000:~0xfffffffffffffed7',
   JAVA_TOOL_OPTIONS: '-XX:+IgnoreUnrecognizedVMOptions -XX:UseAVX=2 -XX:-UseSHA',
 };
 
-/** Variables that hide CPU features from programs where the tracer cannot. */
+/** Returns the environment variables that hide CPU features from programs if the tracer cannot emulate `cpuid`. */
 export function cpuVariables(): Readonly<Record<string, string>> {
   return IS_X86 && !emulatesCpu() ? FEATURE_SWITCHES : {};
 }

@@ -1,20 +1,23 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 
-/** Bytes that are hashed at each end of a file. The middle of a larger file is skipped: a binary has its build ID at the start. */
-const HASHED = 2 << 20;
+/**
+ * The number of bytes hashed at each end of a file. Skipping the middle of a large file is safe enough, since a
+ * binary has its build ID at the start.
+ */
+const HASHED_BYTES = 2 << 20;
 
-/** Hashes by path, size and change time, since each run asks again. */
-const known = new Map<string, string>();
+/** Caches hashes by path, size and change time, since every run needs the same hashes. */
+const cache = new Map<string, string>();
 
-/** The first 16 digits of a SHA-256 hash of a file. Undefined if it is not a readable regular file. */
+/** Returns the first 16 hex digits of a file's SHA-256 hash, or undefined if the path is not a readable regular file. */
 export function fileHash(path: string): string | undefined {
   try {
     const stats = statSync(path);
     if (!stats.isFile()) return undefined;
     const key = `${path} ${stats.size} ${stats.ctimeMs}`;
-    if (!known.has(key)) known.set(key, hashOf(path, stats.size));
-    return known.get(key);
+    if (!cache.has(key)) cache.set(key, hashOf(path, stats.size));
+    return cache.get(key);
   } catch {
     return undefined;
   }
@@ -22,10 +25,10 @@ export function fileHash(path: string): string | undefined {
 
 function hashOf(path: string, size: number): string {
   const hash = createHash('sha256');
-  const bytes = Buffer.alloc(Math.min(size, HASHED));
+  const bytes = Buffer.alloc(Math.min(size, HASHED_BYTES));
   const file = openSync(path, 'r');
   try {
-    for (const start of [0, Math.max(HASHED, size - HASHED)])
+    for (const start of [0, Math.max(HASHED_BYTES, size - HASHED_BYTES)])
       hash.update(bytes.subarray(0, readSync(file, bytes, 0, bytes.length, start)));
   } finally {
     closeSync(file);

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** Newer versions of V8 have other compiler tiers, and the flags were measured only on this one. */
+/** The flags were benchmarked only on Node 20. Newer versions of V8 have different compiler tiers. */
 const IS_MEASURED = process.versions.node.startsWith('20.');
 
 const SHORT_BATCH_FLAGS = [
@@ -12,7 +12,10 @@ const SHORT_BATCH_FLAGS = [
   '--no-turbo-loop-peeling',
 ];
 
-/** Runs a short task without V8's optimizing compiler, whose results would come too late but cost as much CPU time as the task. */
+/**
+ * Runs a short task without V8's optimizing compiler. Optimized code would arrive too late to help, and
+ * compiling it costs as much CPU time as the task.
+ */
 export async function withoutOptimizer<T>(task: () => Promise<T>): Promise<T> {
   if (!maySetFlags()) return task();
   setFlagsFromString('--no-opt');
@@ -24,10 +27,9 @@ export async function withoutOptimizer<T>(task: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Makes optimization cheaper in all threads, for a command that ends before they are warm. The first fault of each kind
- * deoptimizes every function into which the affected code was inlined, so large compilations are repeated several times.
- *
- * Call it after the thread has loaded its modules: with other flags, V8 rejects the code cache of Node's library.
+ * Makes JIT optimization cheaper in all threads, for a command that ends before the JIT has warmed up. The first fault of each kind
+ * deoptimizes every function into which the affected code was inlined, so large compilations would be repeated several times. Call
+ * this after the thread has loaded its modules: once the flags differ, V8 rejects the code cache of Node's library.
  */
 export function limitOptimizer(): void {
   if (maySetFlags()) setFlagsFromString(SHORT_BATCH_FLAGS.join(' '));

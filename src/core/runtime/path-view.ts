@@ -12,14 +12,14 @@ export const MOMUS = ancestorsOf(dirname(fileURLToPath(import.meta.url))).find((
 );
 
 /** Directories that are at the same path on every machine. */
-const SYSTEM = /^\/(usr|s?bin|lib(32|64)?|etc)\//;
+const SYSTEM_DIRECTORY = /^\/(usr|s?bin|lib(32|64)?|etc)\//;
 
-/** Where a path can begin and end within a text, such as a command line or an error message. */
-const BEFORE = String.raw`(?<=^|[^\w./~-]|file://|(?:^|\s)-[A-Za-z]|\\[nt])`;
-const AFTER = String.raw`(?![\w~+@%-]|\.\w)`;
+/** Lookarounds for the start and end of a path inside a string, such as a command line or an error message. */
+const PATH_START = String.raw`(?<=^|[^\w./~-]|file://|(?:^|\s)-[A-Za-z]|\\[nt])`;
+const PATH_END = String.raw`(?![\w~+@%-]|\.\w)`;
 
 /** Matches a fixed path, also as a URL. */
-const FIXED = /(file:\/\/)?(\/_[\w.-]*\/_\/_\/[\w-]+(?:\.[\w-]+)*)/g;
+const FIXED_PATH = /(file:\/\/)?(\/_[\w.-]*\/_\/_\/[\w-]+(?:\.[\w-]+)*)/g;
 
 interface Mount {
   readonly real: string;
@@ -29,15 +29,15 @@ interface Mount {
 }
 
 /**
- * Gives fixed paths to the directories whose location differs between machines: the project, Momus, and the installations of programs. Histories and
- * programs see only the fixed paths.
+ * Maps directories whose location differs between machines to fixed paths: the project, Momus, and program installations. Histories
+ * and programs see only the fixed paths. For example, `/home/ann/shop/api.mjs` is seen as `/_/_/_/project/api.mjs`.
  */
 export class PathView {
   /** The real path of the project; undefined for a built-in system. */
   readonly project: string | undefined;
   /** The permissions for group and others that the umask gave the project's files. */
-  private readonly usualAccess: number = 0o044;
-  /** Innermost first. */
+  private readonly defaultAccess: number = 0o044;
+  /** Sorted with the innermost directory first. */
   private readonly mounts: Mount[] = [];
   /** The real directory of each fixed path. */
   private readonly targets = new Map<string, string>();
@@ -48,7 +48,7 @@ export class PathView {
     if (entry !== undefined && stats !== undefined) {
       const directory = stats.isDirectory() ? entry : dirname(entry);
       this.project = projectRootOf(directory);
-      this.usualAccess = stats.mode & 0o066;
+      this.defaultAccess = stats.mode & 0o066;
       this.mount(this.project, PROJECT);
       // The project may have been named through a symlink.
       const alias = ancestorsOf(directory).find((ancestor) => realpathSync(ancestor) === this.project);
@@ -57,7 +57,7 @@ export class PathView {
     if (MOMUS !== undefined) this.add('momus', MOMUS);
   }
 
-  /** Gives a directory a fixed path that is derived from `name`, unless it has one. */
+  /** Gives a directory a fixed path that is derived from `name`, unless it already has a fixed path. */
   add(name: string, directory: string): void {
     const pathOf = (n: number) => `/_${name}${n === 1 ? '' : `-${n}`}/_/_/${name}`;
     let n = 1;
@@ -69,9 +69,10 @@ export class PathView {
 
   /** Gives a fixed path to the installation that contains a program, such as a conda prefix, unless it belongs to the system or the project. */
   addProgram(file: string): void {
-    const isOfProject = this.project !== undefined && isWithin(file, this.project);
+    const isInProject = this.project !== undefined && isWithin(file, this.project);
     const mount = this.mountOf(file);
-    if (SYSTEM.test(file) || isOfProject || (mount !== undefined && !mount.seen.endsWith('/home'))) return;
+    if (SYSTEM_DIRECTORY.test(file) || isInProject || (mount !== undefined && !mount.seen.endsWith('/home')))
+      return;
     const directory = dirname(file);
     const prefix = /^s?bin$/.test(basename(directory)) ? dirname(directory) : directory;
     this.add(basename(file).replace(/[^\w.-]/g, '_'), isGeneralDirectory(prefix) ? directory : prefix);
@@ -97,21 +98,21 @@ export class PathView {
     return this.mounts.some(({ seen }) => isWithin(path, seen));
   }
 
-  /** Replaces the fixed paths within a text, such as a stack trace, with the real ones. */
+  /** Replaces the fixed paths in a string, such as a stack trace, with real paths. */
   realIn(text: string): string {
-    return text.replace(FIXED, (match, scheme: string | undefined, seen: string) => {
+    return text.replace(FIXED_PATH, (match, scheme: string | undefined, seen: string) => {
       const real = this.targets.get(seen);
       return real === undefined ? match : scheme === undefined ? real : pathToFileURL(real).href;
     });
   }
 
-  /** Replaces the real paths within a text. */
+  /** Replaces the real paths in a string with fixed paths. */
   seenIn(text: string): string {
     if (!text.includes('/')) return text;
     return this.mounts.reduce(
       (result, { real, seen, pattern }) =>
         result.replace(pattern, (match, rest: string) => {
-          // With a project in `/app`, the text `/app/users` is more likely the path of a URL.
+          // Leave ambiguous matches alone. With a project in `/app`, the string `/app/users` is more likely a URL path.
           const isAmbiguous = dirname(real) === '/' && (rest === '' || !existsSync(real + rest));
           return isAmbiguous ? match : seen + rest;
         }),
@@ -129,11 +130,14 @@ export class PathView {
     return Object.fromEntries(this.seenInData(Object.entries(data))) as T;
   }
 
-  /** The mode that a file of the project would have if it had been checked out with umask 022. Deliberately different permissions are kept. */
+  /**
+   * Returns the mode that a file of the project would have if it had been checked out with umask 022. Deliberately
+   * different permissions are kept.
+   */
   usualMode(mode: number): number {
     const access = mode & 0o066;
-    const isUsual = (mode & 0o600) === 0o600 && (access === this.usualAccess || access === 0o064);
-    return isUsual ? (mode & ~0o2077) | (mode & 0o100 ? 0o055 : 0o044) : mode;
+    const isDefault = (mode & 0o600) === 0o600 && (access === this.defaultAccess || access === 0o064);
+    return isDefault ? (mode & ~0o2077) | (mode & 0o100 ? 0o055 : 0o044) : mode;
   }
 
   private mountOf(path: string): Mount | undefined {
@@ -144,7 +148,7 @@ export class PathView {
     if (isGeneralDirectory(real) || this.mounts.some((mount) => mount.real === real)) return;
     const forms = new Set([real, pathToFileURL(real).pathname]);
     const escaped = [...forms].map((form) => form.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-    const pattern = new RegExp(`${BEFORE}(?:${escaped.join('|')})${AFTER}((?:/[\\w.@+-]+)*)`, 'g');
+    const pattern = new RegExp(`${PATH_START}(?:${escaped.join('|')})${PATH_END}((?:/[\\w.@+-]+)*)`, 'g');
     if (!this.targets.has(seen)) this.targets.set(seen, existsSync(real) ? realpathSync(real) : real);
     this.mounts.push({ real, seen, pattern });
     this.mounts.sort((a, b) => b.real.length - a.real.length);

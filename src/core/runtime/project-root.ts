@@ -2,21 +2,22 @@ import { existsSync, realpathSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
-/** Directories that hold many unrelated things, whatever marker files are in them. */
-const GENERAL = /^\/((usr|var)(\/(local|tmp|lib|share|src))?|tmp|home|opt|etc|dev(\/shm)?|mnt|srv)?$/;
+/** General-purpose directories. They are never a project root, even if they contain `.git` or `package.json`. */
+const GENERAL_DIRECTORY =
+  /^\/((usr|var)(\/(local|tmp|lib|share|src))?|tmp|home|opt|etc|dev(\/shm)?|mnt|srv)?$/;
 
 export function isGeneralDirectory(directory: string): boolean {
-  return GENERAL.test(directory) || directory === tmpdir();
+  return GENERAL_DIRECTORY.test(directory) || directory === tmpdir();
 }
 
-/** A directory and its ancestors, innermost first. */
+/** Returns a directory and its ancestors, innermost first. */
 export function ancestorsOf(directory: string): string[] {
   return directory === dirname(directory) ? [directory] : [directory, ...ancestorsOf(dirname(directory))];
 }
 
 /**
- * The root of the project that contains a directory, without symlinks: the Git work tree, or else the outermost npm package, or else the directory
- * itself. The search stops below the home directory.
+ * Returns the real path of the project that contains a directory: the Git work tree, or else the outermost npm
+ * package, or else the directory itself. The search stops below the home directory.
  */
 export function projectRootOf(directory: string): string {
   const start = existsSync(directory) ? realpathSync(directory) : resolve(directory);

@@ -1,4 +1,5 @@
-// In Node 24 before 24.13, `rmSync` follows a symbolic link: it leaves a dangling link in place, and rejects a link to a directory (nodejs/node#61020).
+// These functions avoid calling `rmSync` on symbolic links. In Node 24 before 24.13 it follows the link, so it
+// leaves a dangling link in place and rejects a link to a directory (nodejs/node#61020).
 import { lstatSync, rmSync, unlinkSync } from 'node:fs';
 
 /** Removes a file or a symbolic link, but never the link's target. Does nothing if the path does not exist; throws for a directory. */

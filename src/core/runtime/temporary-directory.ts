@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from './remove.ts';
 
-/** Waits until its stdin closes, which happens however this process ends, and then removes the directory. */
+/** A shell script that waits for its stdin to close, which happens however this process ends, and then removes the directory. */
 const CLEANER = 'read -r _; sleep 0.1; chmod -R u+rwX "$0"; rm -rf "$0"';
 
 export interface TemporaryDirectory {
@@ -20,7 +20,7 @@ export function temporaryDirectory(prefix: string): TemporaryDirectory {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
-  // Windows has no such shell.
+  // Ignore a failed spawn: Windows has no /bin/sh.
   cleaner.on('error', () => {}).unref();
   // An open pipe alone would keep this process alive.
   (cleaner.stdin as unknown as { unref(): void }).unref();

@@ -3,7 +3,7 @@ import { type BranchPoints, RandomStream } from '../../world/random.ts';
 
 /** The bias of the nemeses' random generator. */
 export interface Leaning {
-  /** Whether integers are biased upwards, and with them the strengths and durations drawn on a logarithmic scale. */
+  /** Whether to bias integers upwards. This also makes faults stronger and longer, since those values are derived from integers. */
   readonly strong: boolean;
   /** The node that is preferred whenever a node is chosen, if any. */
   readonly node: NodeId | undefined;
@@ -17,22 +17,21 @@ const STRONG_DRAWS = 3;
  * including a user's, without making it do anything that it could not do by itself.
  */
 export class LoadedDice extends RandomStream {
-  private readonly leaning: Leaning;
+  private readonly bias: Leaning;
 
   constructor(path: string, branch: BranchPoints | null, leaning: Leaning) {
     super(path, branch);
-    this.leaning = leaning;
+    this.bias = leaning;
   }
 
   override fork(name: string): RandomStream {
-    return new LoadedDice(`${this.path}/${name}`, this.branch, this.leaning);
+    return new LoadedDice(`${this.path}/${name}`, this.branch, this.bias);
   }
 
   override int(below: number): number {
-    let greatest = super.int(below);
-    if (this.leaning.strong)
-      for (let i = 1; i < STRONG_DRAWS; i++) greatest = Math.max(greatest, super.int(below));
-    return greatest;
+    let max = super.int(below);
+    if (this.bias.strong) for (let i = 1; i < STRONG_DRAWS; i++) max = Math.max(max, super.int(below));
+    return max;
   }
 
   override pick<T>(items: readonly T[]): T {
@@ -48,7 +47,7 @@ export class LoadedDice extends RandomStream {
   }
 
   private favouredIn(items: readonly unknown[]): number {
-    const { node } = this.leaning;
+    const { node } = this.bias;
     return node === undefined ? -1 : items.indexOf(node);
   }
 }

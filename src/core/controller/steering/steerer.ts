@@ -49,13 +49,13 @@ export function steererOf(
  */
 export class Steerer {
   private readonly options: SteererOptions;
-  private readonly leaning: { readonly strong: boolean; node: NodeId | undefined };
+  private readonly bias: { readonly strong: boolean; node: NodeId | undefined };
   private readonly faults = new OpenFaults();
   /** The scaled clock that the nemeses see. */
   private time: Nanos;
   /** World time at which `time` was last updated. */
   private updatedAt: Nanos;
-  /** The node of the cue that makes the next fault due now, if any. */
+  /** The node of the pending cue, if any. While it is set, the next fault is due immediately. */
   private cuedNode: NodeId | undefined;
   /** World time until which cues are ignored. */
   private cooldownUntil: Nanos = 0;
@@ -63,14 +63,14 @@ export class Steerer {
 
   constructor(options: SteererOptions) {
     this.options = options;
-    this.leaning = { strong: options.steering.strong, node: undefined };
+    this.bias = { strong: options.steering.strong, node: undefined };
     this.time = this.updatedAt = options.world.now();
     this.cooldown = options.random.pick(COOLDOWNS);
   }
 
   /** Returns a biased replacement for a nemesis's random stream. */
   load({ path, branch }: RandomStream): RandomStream {
-    return new LoadedDice(path, branch, this.leaning);
+    return new LoadedDice(path, branch, this.bias);
   }
 
   /** Wraps the nemeses' generator. `wake` makes the interpreter poll it again. Call `end` to stop steering. */
@@ -103,9 +103,9 @@ export class Steerer {
 
   private next(nemeses: Generator, context: GeneratorContext): Step {
     for (let skipped = 0; ; skipped++) {
-      this.leaning.node = this.cuedNode;
+      this.bias.node = this.cuedNode;
       const step = nemeses.next(this.withScaledTime(context));
-      this.leaning.node = undefined;
+      this.bias.node = undefined;
       if (step === 'done') return step;
       if ('op' in step) {
         if (this.faults.note(step.op)) this.beginCooldown(context.time);

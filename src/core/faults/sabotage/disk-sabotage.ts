@@ -18,8 +18,9 @@ export function rollsBack(sabotage: DiskSabotage | undefined): sabotage is DiskS
 }
 
 /**
- * Decides how many of the `count` changes since the last rollback survive the next, and reports the loss. The survivors are a prefix, so the
- * result is a state that the disk once had. The first `spared` changes were made before the sabotage began, and always survive.
+ * Decides how many of the `count` changes since the last rollback survive this rollback, and reports the loss.
+ * The survivors are a prefix, so the result is a state that the disk once had. The first `spared` changes
+ * predate the sabotage and always survive.
  */
 export function rollBack(
   { kind, onLoss }: DiskSabotage,

@@ -1,7 +1,10 @@
 /** Sabotage of the disk of a host. */
 export const DISK_SABOTAGE = ['ignore-fsync', 'old-data', 'empty-data'] as const;
 
-/** Sabotage of one kind of operation: it is executed twice, or acknowledged with a fixed or the previous result without being executed. */
+/**
+ * Ways to sabotage an operation: `twice` executes it twice; `skip` returns a fixed result and `stale` the
+ * previous result, without executing it.
+ */
 export const OPERATION_SABOTAGE = ['twice', 'skip', 'stale'] as const;
 
 export type DiskSabotageKind = (typeof DISK_SABOTAGE)[number];
@@ -9,7 +12,10 @@ export type DiskSabotageKind = (typeof DISK_SABOTAGE)[number];
 /** The target that stands for every host. */
 export const ALL_HOSTS = '*';
 
-/** A deliberate defect of the world, which a good test notices. Unlike a fault, no system is expected to tolerate it. */
+/**
+ * A defect that mutation testing injects on purpose, and that a good test should detect. Unlike a fault, no
+ * system is expected to tolerate it.
+ */
 export interface Sabotage {
   /** `observe` changes nothing; the run only reports what could be sabotaged. */
   readonly kind: DiskSabotageKind | (typeof OPERATION_SABOTAGE)[number] | 'observe';

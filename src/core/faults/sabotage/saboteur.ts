@@ -29,7 +29,7 @@ export class Saboteur {
   private readonly effects: SabotageEffect[] = [];
   private attempts = 0;
   private calls = 0;
-  /** The last real result of the target for each key and argument, as JSON. */
+  /** The target operation's last real result for each key and argument, as JSON. */
   private readonly results = new Map<string, string>();
 
   constructor(sabotage: Sabotage, now: () => number) {
@@ -41,7 +41,10 @@ export class Saboteur {
     return { hosts: [...this.hosts], effects: this.effects, attempts: this.attempts };
   }
 
-  /** Called when a host starts a program. Only `empty-data` begins before the host is ready: losing the setup would only prevent the start. */
+  /**
+   * Called when a host starts a program. Only `empty-data` begins before the host is ready; the other kinds wait,
+   * because losing part of the setup would merely prevent the program from starting.
+   */
   onStarting(host: string, disks: Disks | undefined): void {
     this.hosts.add(host);
     if (this.sabotage.kind === 'empty-data' || this.ready.has(host)) this.attach(host, disks);
@@ -73,7 +76,7 @@ export class Saboteur {
   trickFor(operation: Operation): Trick | null {
     const { kind, target, result } = this.sabotage;
     if (operation.f !== target || isOfDisks(kind) || kind === 'observe') return null;
-    const previous = kind === 'stale' ? this.results.get(nameOf(operation)) : undefined;
+    const previous = kind === 'stale' ? this.results.get(resultKey(operation)) : undefined;
     if (kind === 'stale' && previous === undefined) return null;
     if (kind === 'skip' && readsInTransaction(operation.value)) return null;
     if (++this.calls > STRIDE && this.calls % STRIDE !== 0) return null;
@@ -84,15 +87,15 @@ export class Saboteur {
     return { does: 'skip', result: previous ?? result };
   }
 
-  /** Remembers the result of a successful operation. Both must be plain data. */
+  /** Remembers the result of a successful operation. The operation and the result must be plain data. */
   onResult(operation: Operation, result: unknown): void {
     const { kind, target } = this.sabotage;
     if (kind === 'stale' && operation.f === target)
-      this.results.set(nameOf(operation), JSON.stringify(result ?? null));
+      this.results.set(resultKey(operation), JSON.stringify(result ?? null));
   }
 }
 
-function nameOf({ key, value }: Operation): string {
+function resultKey({ key, value }: Operation): string {
   return JSON.stringify([key ?? null, value ?? null]);
 }
 

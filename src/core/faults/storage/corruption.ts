@@ -4,7 +4,7 @@ import type { Dice } from '../random.ts';
 import { BLOCK, blocksOf, rangeIn, undoInBlock } from './dirty-file.ts';
 import type { ByteRange, FileRanges } from './disk-event.ts';
 
-/** A file of a world that corruption may hit. */
+/** A file that a corruption fault may damage. */
 export interface DataFile<File> {
   readonly id: File;
   readonly file: string;
@@ -50,8 +50,8 @@ export function matchesFile(path: string, pattern: string): boolean {
  * suitable data. It skips blocks of zeros, since servers preallocate far more space than a test fills.
  */
 export function corrupt(how: Corruption | 'bit-flip', victims: readonly Victim[], dice: Dice): Damage | null {
-  for (const left = [...victims]; left.length > 0; ) {
-    const victim = left.splice(dice.int(left.length), 1)[0]!;
+  for (const remaining = [...victims]; remaining.length > 0; ) {
+    const victim = remaining.splice(dice.int(remaining.length), 1)[0]!;
     const bytes = victim.open();
     const range = how === 'stale' ? staleBlock(victim, bytes, dice) : damageBlock(how, victim, bytes, dice);
     if (range !== null) return { file: victim.file, at: range[0], ranges: [range] };
@@ -82,10 +82,11 @@ function damageBlock(
       return [at, size];
     }
     case 'misdirected': {
-      // The block gets the content of another one. A file of one block gets a block of free space.
-      const other = new Uint8Array(content.length);
-      if (blocks.length > 0) other.set(bytes.copy(blocks[dice.int(blocks.length)]! * BLOCK, content.length));
-      bytes.write(other, start);
+      // Overwrite the block with another block of the file. If there is no other block, use zeros, as if from free space.
+      const replacement = new Uint8Array(content.length);
+      if (blocks.length > 0)
+        replacement.set(bytes.copy(blocks[dice.int(blocks.length)]! * BLOCK, content.length));
+      bytes.write(replacement, start);
       return whole;
     }
     case 'unreadable':

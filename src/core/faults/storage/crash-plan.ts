@@ -73,38 +73,41 @@ function unorderedLosses<File>(
   transactions: ReadonlyMap<number, readonly NameChange<File>[]>,
   chooser: Chooser,
 ): number[] {
-  const names = new NameSet<File>();
-  const folders = new Set<File>();
+  const lostEntries = new NameSet<File>();
+  const lostDirectories = new Set<File>();
   const lost = new Set<number>();
-  const depends = (change: NameChange<File>): boolean =>
-    names.has(change) ||
+  const dependsOnLost = (change: NameChange<File>): boolean =>
+    lostEntries.has(change) ||
     (change.follows !== undefined && lost.has(change.follows)) ||
-    (change.folder !== null && folders.has(change.folder)) ||
-    (change.movedFolder != null && (folders.size > 0 || names.hasIn(change.movedFolder)));
+    (change.folder !== null && lostDirectories.has(change.folder)) ||
+    (change.movedFolder != null && (lostDirectories.size > 0 || lostEntries.hasIn(change.movedFolder)));
   return [...transactions].flatMap(([number, changes]) => {
-    if (!changes.some(depends) && chooser.pick([0, number]) === 1) return [];
+    if (!changes.some(dependsOnLost) && chooser.pick([0, number]) === 1) return [];
     for (const change of changes) {
-      names.add(change);
-      if (change.movedFolder != null) folders.add(change.movedFolder);
+      lostEntries.add(change);
+      if (change.movedFolder != null) lostDirectories.add(change.movedFolder);
     }
     lost.add(number);
     return [number];
   });
 }
 
-/** Probabilities that a block or name is up to date. Some bugs need nearly everything to survive, others nearly nothing. */
-const SURVIVAL = [0.1, 0.5, 0.5, 0.9];
+/**
+ * Each power loss picks one of these as the probability that a block or name is up to date. Some bugs need
+ * nearly everything to survive, and some need nearly everything to be lost.
+ */
+const SURVIVAL_PROBABILITIES = [0.1, 0.5, 0.5, 0.9];
 
-/** Probabilities that a block in flight is torn. */
-const TEARING = [0, 0.1, 0.5];
+/** Each power loss picks one of these as the probability that a block in flight is torn. */
+const TEAR_PROBABILITIES = [0, 0.1, 0.5];
 
 /**
- * Makes random choices, with a bias that is itself random. One time in three it favours the later of the unsynced changes (`numbers`)
- * over the earlier ones, which is the order that programs expect least.
+ * Returns a chooser that makes random choices, with a bias that is itself random. One time in three it favours later
+ * unsynced changes (`numbers`) over earlier changes, which is the order that programs expect least.
  */
 export function randomChooser(dice: Dice, numbers: readonly number[]): Chooser {
-  const survival = SURVIVAL[dice.int(SURVIVAL.length)]!;
-  const tearing = TEARING[dice.int(TEARING.length)]!;
+  const survival = SURVIVAL_PROBABILITIES[dice.int(SURVIVAL_PROBABILITIES.length)]!;
+  const tearing = TEAR_PROBABILITIES[dice.int(TEAR_PROBABILITIES.length)]!;
   const pivot = numbers.length > 1 && dice.int(3) === 0 ? numbers[1 + dice.int(numbers.length - 1)]! : null;
   return {
     pick(versions) {

@@ -6,7 +6,7 @@ import { type Chooser, lossesOf } from './file-plan.ts';
 export interface CrashStates {
   /** One digest per state. Equal digests mean equal disks, even at different moments of one run. */
   readonly digests: readonly string[];
-  /** False if there are more than `MAX_CRASH_STATES`, of which `digests` has a systematic sample. */
+  /** False if there are more than `MAX_CRASH_STATES` states. `digests` then holds a systematic sample. */
   readonly isComplete: boolean;
 }
 
@@ -38,7 +38,7 @@ export function listCrashStates<File>(
   if (!hasTooMany(disk) && collect(combinations(disk)) && collect(tears(disk)))
     return { plans, isComplete: true };
   plans.clear();
-  const prefixes = spread(numbers).map((number) => planPrefix(disk, number));
+  const prefixes = sampleEvenly(numbers).map((number) => planPrefix(disk, number));
   collect(interleave([deviations(disk, false), deviations(disk, true), prefixes.values(), tears(disk)]));
   return { plans, isComplete: false };
 }
@@ -54,7 +54,7 @@ function hasTooMany<File>(disk: Unsynced<File>): boolean {
   return product > 4 * MAX_CRASH_STATES;
 }
 
-/** Every sequence of choices, counted like an odometer. */
+/** Yields a plan for every sequence of choices, counting through them like an odometer. */
 function* combinations<File>(disk: Unsynced<File>): Generator<CrashPlan<File>> {
   const digits: { value: number; readonly count: number }[] = [];
   do {
@@ -80,11 +80,11 @@ function* deviations<File>(disk: Unsynced<File>, isNewest: boolean): Generator<C
     };
   };
   yield planCrash(disk, chooser(-1));
-  for (const deviant of spread(Array.from({ length: choices }, (_, i) => i)))
+  for (const deviant of sampleEvenly(Array.from({ length: choices }, (_, i) => i)))
     yield planCrash(disk, chooser(deviant));
 }
 
-/** The states in which everything survives, except the first or the last sector of one block. */
+/** Yields the states in which everything survives except the first or the last sector of one block. */
 function* tears<File>(disk: Unsynced<File>): Generator<CrashPlan<File>> {
   for (let victim = 0; ; victim++) {
     let seen = 0;
@@ -117,28 +117,31 @@ function digestOf<File>({ files }: Unsynced<File>, plan: CrashPlan<File>, latest
   return createHash('sha1').update(text).digest('base64');
 }
 
-/** At most `MAX_CRASH_STATES / 4` of the items, evenly spaced. */
-function spread<T>(items: readonly T[]): T[] {
+/** Returns at most `MAX_CRASH_STATES / 4` of the items, evenly spaced. */
+function sampleEvenly<T>(items: readonly T[]): T[] {
   const count = Math.min(items.length, MAX_CRASH_STATES / 4);
   return Array.from({ length: count }, (_, i) => items[Math.floor(((i + 1) * items.length) / count) - 1]!);
 }
 
 function* interleave<T>(sources: readonly Iterator<T>[]): Generator<T> {
-  for (let left = sources; left.length > 0; ) {
-    const results = left.map((source) => source.next());
+  for (let active = sources; active.length > 0; ) {
+    const results = active.map((source) => source.next());
     for (const result of results) if (!result.done) yield result.value;
-    left = left.filter((_, i) => !results[i]!.done);
+    active = active.filter((_, i) => !results[i]!.done);
   }
 }
 
-/** The states of several disks that lose power together: each disk's states, while the others lose everything unsynced. */
+/**
+ * Combines the crash states of several disks that lose power together. It varies one disk at a time; the other
+ * disks lose all unsynced data.
+ */
 export function joinCrashStates(
   disks: readonly CrashStates[],
 ): CrashStates & { readonly states: number[][] } {
-  const none = disks.map(() => 0);
+  const allLost = disks.map(() => 0);
   const states = [
-    none,
-    ...disks.flatMap(({ digests }, i) => digests.slice(1).map((_, k) => none.with(i, k + 1))),
+    allLost,
+    ...disks.flatMap(({ digests }, i) => digests.slice(1).map((_, k) => allLost.with(i, k + 1))),
   ];
   return {
     states,

@@ -18,10 +18,10 @@ export interface DataEntry extends Stamp {
   readonly change: DataChange;
 }
 
-/** Removes the leading entries for which `holds` is true, and returns them. */
-export function takeWhile<Entry>(entries: Entry[], holds: (entry: Entry) => boolean): Entry[] {
-  const stay = entries.findIndex((entry) => !holds(entry));
-  return entries.splice(0, stay === -1 ? entries.length : stay);
+/** Removes the leading entries for which `predicate` is true, and returns them. */
+export function takeWhile<Entry>(entries: Entry[], predicate: (entry: Entry) => boolean): Entry[] {
+  const firstKept = entries.findIndex((entry) => !predicate(entry));
+  return entries.splice(0, firstKept === -1 ? entries.length : firstKept);
 }
 
 /** Returns the numbers of the blocks that a byte range touches. */
@@ -60,13 +60,13 @@ export class DirtyFile {
   readonly changes: DataEntry[] = [];
   /** For blocks that a range sync covered: the number of the latest change that is durable in the block. */
   readonly syncedBlocks = new Map<number, number>();
-  /** The number of the latest change whose size is durable without all of its data. */
+  /** The sequence number of the latest change whose file size is durable, even though some of its data may not be. */
   syncedSize = 0;
   /** Blocks that a failed fsync marked clean without writing them, each with its content on the disk. */
   readonly dropped = new Map<number, Uint8Array>();
   /** Blocks that cannot be read until they are overwritten. */
   readonly unreadable = new Set<number>();
-  /** Memory held to undo `changes`. */
+  /** Bytes of memory held to undo `changes`. */
   held = 0;
   private lastResize = 0;
   private index: Map<number, DataEntry[]> | null = null;
@@ -112,12 +112,12 @@ export class DirtyFile {
   /** Removes the changes after `number` from the list, and returns them. They are not undone. */
   takeAfter(number: number): DataEntry[] {
     const first = this.changes.findLastIndex((entry) => entry.number <= number) + 1;
-    return this.released(this.changes.splice(first));
+    return this.releaseUndoData(this.changes.splice(first));
   }
 
   /** Makes the leading changes durable, and returns them. A write repairs a dropped block, because the whole block is written again. */
   settle(isDurable: (entry: DataEntry) => boolean): DataEntry[] {
-    const done = this.released(takeWhile(this.changes, isDurable));
+    const done = this.releaseUndoData(takeWhile(this.changes, isDurable));
     if (this.dropped.size > 0)
       for (const entry of done) {
         for (const block of blocksOf(entry.change)) this.dropped.delete(block);
@@ -126,7 +126,10 @@ export class DirtyFile {
     return done;
   }
 
-  /** Syncs the blocks of a range, and the size, as of change `upTo`. Returns the number of the latest unsynced change of the size, or 0. */
+  /**
+   * Syncs a byte range and the file size, as of change `upTo`. Returns the sequence number of the latest resize
+   * that this made durable, or 0.
+   */
   syncRange([from, to]: ByteRange, upTo: number): number {
     const wasResized = this.changes.length > 0 && this.lastResize > this.syncedSize;
     this.syncedSize = Math.max(this.syncedSize, upTo);
@@ -161,7 +164,7 @@ export class DirtyFile {
       const onDisk = this.readBlock(block);
       const writes = dirtyWrites(block);
       undoInBlock(onDisk, block, writes);
-      // An earlier drop still holds, unless the block was truncated or synced since.
+      // Keep the on-disk content from an earlier failed fsync, unless the block was truncated or synced since.
       const earlier =
         writes.length === this.writesByBlock.get(block)!.length ? this.dropped.get(block) : undefined;
       const isTruncated = truncations.some((entry) => truncates(entry, block));
@@ -189,7 +192,7 @@ export class DirtyFile {
     });
   }
 
-  /** A whole block as programs see it now, padded with zeros. */
+  /** Returns a whole block as programs see it now, padded with zeros. */
   readBlock(block: number): Uint8Array {
     const bytes = new Uint8Array(BLOCK);
     bytes.set(this.bytes.copy(block * BLOCK, BLOCK));
@@ -207,7 +210,7 @@ export class DirtyFile {
       if (truncates(entry, block)) onDisk.fill(0, Math.max(0, entry.change.sizeAfter - block * BLOCK));
   }
 
-  private released(entries: DataEntry[]): DataEntry[] {
+  private releaseUndoData(entries: DataEntry[]): DataEntry[] {
     for (const { change } of entries) this.held -= heldBy(change);
     if (entries.length > 0) this.index = null;
     if (this.changes.length === 0) this.syncedBlocks.clear();
@@ -216,7 +219,7 @@ export class DirtyFile {
   }
 }
 
-/** The part of a write that is in a block. */
+/** Returns the byte range of a write, clipped to a block. */
 export function rangeIn(block: number, { at, length }: DataChange): ByteRange {
   return [Math.max(at, block * BLOCK), Math.min(at + length, (block + 1) * BLOCK)];
 }

@@ -12,7 +12,7 @@ export type DiskEvent =
   | { readonly call: 'write'; readonly file: string; readonly at: number; readonly bytes: Uint8Array }
   | { readonly call: 'truncate'; readonly file: string; readonly size: number }
   | { readonly call: 'create' | 'remove'; readonly file: string }
-  /** `hasMappedWrites`: the sync found writes through a mapping, which have no events of their own. */
+  /** `hasMappedWrites`: the sync found writes made through mmap, which have no events of their own. */
   | { readonly call: 'sync'; readonly file: string; readonly hasMappedWrites?: true }
   | { readonly call: 'rename'; readonly file: string; readonly to: string }
   | { readonly call: 'synced'; readonly file: string; readonly failed: boolean }
@@ -23,7 +23,7 @@ export const LATE_LOSS = 'power/lost';
 
 export type DiskObservers = Set<(event: DiskEvent) => void>;
 
-/** Sends an event to the observers. The event is built only if there are any. */
+/** Sends an event to the observers. The event is built only if there are observers. */
 export function notify(observers: DiskObservers, make: () => DiskEvent): void {
   if (observers.size === 0) return;
   const event = make();
@@ -52,7 +52,7 @@ export function mergeFiles(files: readonly FileRanges[]): FileRanges[] {
   return [...byName.keys()].sort().map((file) => ({ file, ranges: mergeRanges(byName.get(file)!.flat()) }));
 }
 
-/** Limits for the outcome of a fault in a history. */
+/** Limits on the files and ranges that the history lists for one fault. */
 const MAX_FILES = 20;
 const MAX_RANGES = 8;
 

@@ -13,7 +13,7 @@ interface Layout {
 }
 
 /** One period in which the disk is full. */
-interface Shortage {
+interface FullPeriod {
   /** The probability that a call fails for lack of room for metadata. */
   readonly refusal: number;
   /** The probability that a freed block is still free when a program needs it. Otherwise the program that filled the disk has taken it. */
@@ -21,8 +21,8 @@ interface Shortage {
   freed: number;
 }
 
-const REFUSAL = [0, 0.5, 1];
-const REUSE = [0, 0, 0.5, 1];
+const REFUSAL_PROBABILITIES = [0, 0.5, 1];
+const REUSE_PROBABILITIES = [0, 0, 0.5, 1];
 
 /** The number of blocks that hold this many bytes. */
 const blocksIn = (size: number): number => Math.ceil(size / BLOCK);
@@ -33,7 +33,7 @@ export class DiskSpace<File> {
   private readonly dice: Dice;
   private readonly layouts = new Map<File, Layout>();
   private isFull = false;
-  private current: Shortage | null = null;
+  private currentPeriod: FullPeriod | null = null;
 
   constructor(rules: SpaceRules | null, dice: Dice) {
     this.rules = rules;
@@ -42,7 +42,7 @@ export class DiskSpace<File> {
 
   setFull(isFull: boolean): void {
     this.isFull = isFull;
-    if (!isFull) this.current = null;
+    if (!isFull) this.currentPeriod = null;
   }
 
   /** Returns how many leading bytes of a write fit on the disk. `size` is the file's size. */
@@ -53,14 +53,14 @@ export class DiskSpace<File> {
     for (let block = Math.floor(at / BLOCK); block < blocksIn(at + length); block++) {
       if (layout?.reserved.has(block)) continue;
       const isNew = block >= blocksIn(size) || layout?.holes.has(block);
-      // A copy frees the block that it replaces.
-      const fits = isNew ? this.take(1) : !this.rules.copiesOnWrite || this.take(1, 0);
+      // A copy-on-write overwrite needs a free block, but also frees the block that it replaces.
+      const fits = isNew ? this.takeFreed(1) : !this.rules.copiesOnWrite || this.takeFreed(1, 0);
       if (!fits) return Math.max(0, block * BLOCK - at);
     }
     return length;
   }
 
-  /** Whether a write of `length` bytes, of which `admit` admitted `fitting`, fails with ENOSPC. */
+  /** Whether a write of `length` bytes fails with ENOSPC. `fitting` is the result of `admit`. */
   fails(length: number, fitting: number): boolean {
     return this.isFull && fitting === 0 && (length > 0 || this.rules === null);
   }
@@ -68,9 +68,9 @@ export class DiskSpace<File> {
   /** Whether a call that needs room for metadata fails with ENOSPC. */
   refuses(call: SpaceCall): boolean {
     if (!this.isFull || this.rules === null) return false;
-    if (this.rules.mayFail.includes(call)) return this.dice.float() < this.shortage.refusal;
+    if (this.rules.mayFail.includes(call)) return this.dice.float() < this.fullPeriod.refusal;
     // A directory that does not fit into its inode needs a block.
-    return call === 'mkdir' && !this.take(1);
+    return call === 'mkdir' && !this.takeFreed(1);
   }
 
   /** Reserves the blocks of a range, as `fallocate` does. Returns false if that fails with ENOSPC. */
@@ -80,7 +80,7 @@ export class DiskSpace<File> {
     const { holes, reserved } = this.layoutOf(file);
     const beyond = Math.min(to, Math.max(from, blocksIn(size)));
     const needed = holes.count(from, to) + to - beyond - reserved.count(beyond, to);
-    if (this.isFull && (this.refuses('allocate') || (needed > 0 && !this.take(needed)))) return false;
+    if (this.isFull && (this.refuses('allocate') || (needed > 0 && !this.takeFreed(needed)))) return false;
     for (const [begin, end] of holes.within(from, to)) reserved.add(begin, end);
     holes.delete(from, to);
     reserved.add(beyond, to);
@@ -128,18 +128,18 @@ export class DiskSpace<File> {
     this.layouts.delete(file);
   }
 
-  private get shortage(): Shortage {
+  private get fullPeriod(): FullPeriod {
     const { dice } = this;
-    this.current ??= {
-      refusal: REFUSAL[dice.int(REFUSAL.length)]!,
-      reuse: REUSE[dice.int(REUSE.length)]!,
+    this.currentPeriod ??= {
+      refusal: REFUSAL_PROBABILITIES[dice.int(REFUSAL_PROBABILITIES.length)]!,
+      reuse: REUSE_PROBABILITIES[dice.int(REUSE_PROBABILITIES.length)]!,
       freed: 0,
     };
-    return this.current;
+    return this.currentPeriod;
   }
 
-  /** Whether `needed` freed blocks are available. If so, `kept` of them are taken. */
-  private take(needed: number, kept = needed): boolean {
+  /** Whether `needed` freed blocks are available. If so, consumes `kept` blocks. */
+  private takeFreed(needed: number, kept = needed): boolean {
     const { shortage } = this;
     if (shortage.freed < needed || this.dice.float() >= shortage.reuse) return false;
     shortage.freed -= kept;
@@ -155,7 +155,7 @@ export class DiskSpace<File> {
 
   private free(file: File, from: number, to: number): void {
     if (!this.isFull || this.rules === null || from >= to) return;
-    this.shortage.freed += to - from - (this.layouts.get(file)?.holes.count(from, to) ?? 0);
+    this.fullPeriod.freed += to - from - (this.layouts.get(file)?.holes.count(from, to) ?? 0);
   }
 
   private layoutOf(file: File): Layout {

@@ -11,7 +11,7 @@ export interface Crash {
   readonly fate: UnsyncedFate;
   /** Selects one of the listed crash states instead of a random one. */
   readonly state: number | undefined;
-  /** The numbers of the unsynced changes. */
+  /** The sequence numbers of the unsynced changes. */
   readonly numbers: readonly number[];
   readonly latest: number;
   readonly sabotage: DiskSabotage | undefined;
@@ -26,7 +26,7 @@ export function drawPlan<File>(
   dice: Dice,
 ): { plan: CrashPlan<File>; isTorn?: boolean } {
   if (state !== undefined && !rollsBack(sabotage)) {
-    // A shrunk or edited run may have fewer states than the run that the number comes from.
+    // Wrap around, because a shrunk or edited run may have fewer states than the run that chose `state`.
     const plans = [...listCrashStates(disk, numbers, latest).plans.values()];
     return { plan: plans[state % plans.length]! };
   }

@@ -15,9 +15,12 @@ import type { ByteRange } from './disk-event.ts';
 
 /** Makes the choices that a file system leaves open in a power loss. */
 export interface Chooser {
-  /** Picks a version and returns its index. Each version is given as the number of its latest change; the first is the durable one. */
+  /**
+   * Picks a version and returns its index. Each version is given as the sequence number of its latest change;
+   * index 0 is the durable version.
+   */
   pick(versions: readonly number[]): number;
-  /** Picks the sectors of a block that keep their previous content, out of those being `written`. Both are bit masks. */
+  /** Given the sectors being `written`, picks the sectors that keep their previous content. Both sets are bit masks. */
   tear(written: number): number;
 }
 
@@ -26,19 +29,22 @@ export interface FilePlan {
   /** Changes from this number on are lost, unless `blocks` says otherwise. */
   readonly lostFrom: number;
   readonly size: number;
-  /** For each block below `size`: how many of its writes survive, and the sectors that lack the last of them. */
+  /**
+   * For each block below `size`: how many of its writes survive (`kept`), and a mask of the sectors that missed
+   * the last surviving write (`torn`).
+   */
   readonly blocks: ReadonlyMap<number, { readonly kept: number; readonly torn: number }> | null;
-  /** The leading bytes of change `lostFrom` that survive. */
+  /** How many leading bytes of change `lostFrom` survive. */
   readonly tornBytes?: number;
 }
 
 /** Bounds that the journal sets for a file. */
 export interface FileBounds {
-  /** The data up to this change was flushed for a surviving journal entry. */
+  /** A surviving journal entry forced the file's data to disk up to this change. */
   readonly flushed: number;
-  /** The size as of this change was flushed for a surviving journal entry. */
+  /** A surviving journal entry forced the file's size to disk as of this change. */
   readonly sized: number;
-  /** The size is metadata, so no change of it survives from this number on. */
+  /** The first lost journal entry. The file size is journaled metadata, so resizes from this change on are lost. */
   readonly journalEnd: number;
 }
 
@@ -55,9 +61,12 @@ export function planFile(file: DirtyFile, rules: Durability, bounds: FileBounds,
   for (const [block, writes] of file.writesByBlock) {
     if (block * BLOCK >= size) continue;
     const end = (block + 1) * BLOCK;
-    // A truncation frees blocks. Data written before a surviving truncation cannot reappear, and data written after a lost one cannot appear.
-    const cuts = truncations.filter((entry) => truncates(entry, block)).map(({ number }) => number);
-    const ceiling = cuts.find((number) => number > sized) ?? Infinity;
+    // A truncation frees blocks. Data written before a surviving truncation cannot reappear, and data written after
+    // a lost truncation cannot appear.
+    const truncationNumbers = truncations
+      .filter((entry) => truncates(entry, block))
+      .map(({ number }) => number);
+    const ceiling = truncationNumbers.find((number) => number > sized) ?? Infinity;
     const precedesSize =
       rules.sizeFollows === 'all blocks' || (rules.sizeFollows === 'last block' && end >= size);
     const appended = writes.findLast(
@@ -66,20 +75,20 @@ export function planFile(file: DirtyFile, rules: Durability, bounds: FileBounds,
     const floor = Math.max(
       bounds.flushed,
       file.syncedBlocks.get(block) ?? 0,
-      cuts.findLast((number) => number <= sized) ?? 0,
+      truncationNumbers.findLast((number) => number <= sized) ?? 0,
       precedesSize ? (appended?.number ?? 0) : 0,
     );
-    const least = writes.findLastIndex(({ number }) => number <= floor) + 1;
-    const most = writes.findLastIndex(({ number, change }) => number < ceiling && change.at < size) + 1;
-    const kept = least + chooser.pick([0, ...writes.slice(least, most).map(({ number }) => number)]);
-    const mayTear = rules.tearsBlocks && kept > least;
+    const minKept = writes.findLastIndex(({ number }) => number <= floor) + 1;
+    const maxKept = writes.findLastIndex(({ number, change }) => number < ceiling && change.at < size) + 1;
+    const kept = minKept + chooser.pick([0, ...writes.slice(minKept, maxKept).map(({ number }) => number)]);
+    const mayTear = rules.tearsBlocks && kept > minKept;
     blocks.set(block, { kept, torn: mayTear ? chooser.tear(sectorsOf(block, writes[kept - 1]!, size)) : 0 });
   }
   const lostFrom = file.changes.find((entry) => entry.number > sized && isResize(entry))?.number ?? Infinity;
   return { lostFrom, size, blocks };
 }
 
-/** The plan in which exactly the changes before `lostFrom` survive. */
+/** Returns the plan in which exactly the changes before `lostFrom` survive. */
 export function prefixPlan({ changes, bytes }: DirtyFile, lostFrom: number): FilePlan {
   return {
     lostFrom,
@@ -88,7 +97,7 @@ export function prefixPlan({ changes, bytes }: DirtyFile, lostFrom: number): Fil
   };
 }
 
-/** The sizes that the file may have on the disk. A long append may end at any block boundary. */
+/** Returns the sizes that the file may have on the disk. A long append may end at any block boundary. */
 function sizeVersions(
   { changes, bytes }: DirtyFile,
   durable: number,
@@ -106,7 +115,7 @@ function sizeVersions(
   return versions;
 }
 
-/** The sectors of a block that a write touches below `size`, as a bit mask. */
+/** Returns the sectors of a block that a write touches below `size`, as a bit mask. */
 function sectorsOf(block: number, { change }: DataEntry, size: number): number {
   const [from, to] = rangeIn(block, change);
   const first = Math.floor((from - block * BLOCK) / SECTOR);
@@ -171,19 +180,25 @@ export function applyPlan(file: DirtyFile, { lostFrom, size, blocks, tornBytes =
       change.undo(undone === lostFrom ? tornBytes : 0);
   };
   // Undo the changes in one backward pass, and copy each block that needs a different version when the pass reaches it.
-  const stops = [...(blocks ?? [])].flatMap(([block, { kept, torn }]) => {
+  const blocksToCopy = [...(blocks ?? [])].flatMap(([block, { kept, torn }]) => {
     const writes = writesByBlock.get(block)!;
     const present = Math.max(kept, writes.findLastIndex(({ number }) => number < lostFrom) + 1);
-    const moment = Math.max(lostFrom - 1, writes[kept - 1]?.number ?? 0);
-    if (kept === present && torn === 0 && !(moment >= lostFrom && Number.isFinite(lostFrom))) return [];
+    const copyAfter = Math.max(lostFrom - 1, writes[kept - 1]?.number ?? 0);
+    if (kept === present && torn === 0 && !(copyAfter >= lostFrom && Number.isFinite(lostFrom))) return [];
     return [
-      { block, moment, torn, last: writes.slice(kept - 1, kept), surplus: writes.slice(kept, present) },
+      {
+        block,
+        moment: copyAfter,
+        torn,
+        last: writes.slice(kept - 1, kept),
+        surplus: writes.slice(kept, present),
+      },
     ];
   });
-  const contents = stops
+  const contents = blocksToCopy
     .sort((a, b) => (a.moment === b.moment ? 0 : b.moment - a.moment))
-    .map(({ block, moment, torn, last, surplus }) => {
-      undoAfter(moment);
+    .map(({ block, moment: copyAfter, torn, last, surplus }) => {
+      undoAfter(copyAfter);
       const bytes = file.readBlock(block);
       undoInBlock(bytes, block, surplus);
       if (torn === 0) return { block, bytes };

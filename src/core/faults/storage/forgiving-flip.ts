@@ -4,7 +4,10 @@ import type { DataEntry, DirtyFile } from './dirty-file.ts';
 /** Maximum number of random positions to try. */
 const TRIES = 1000;
 
-/** Draws the bit to flip under `Semantics.forgivingDisk`: any bit of a durable byte in one of these files. Returns null if it finds none. */
+/**
+ * Draws the bit to flip under `Semantics.forgivingDisk`: any bit of a durable byte in one of `files`. Returns
+ * null if it finds no durable byte.
+ */
 export function drawDurableBit<File, Candidate extends { readonly id: File; readonly size: number }>(
   dirty: ReadonlyMap<File, DirtyFile>,
   files: readonly Candidate[],
@@ -13,10 +16,11 @@ export function drawDurableBit<File, Candidate extends { readonly id: File; read
   for (let tries = files.length === 0 ? 0 : TRIES; tries > 0; tries--) {
     const file = files[dice.int(files.length)]!;
     const at = dice.int(file.size);
-    const spares = ({ change }: DataEntry) =>
+    const leavesByteIntact = ({ change }: DataEntry) =>
       at < Math.min(change.sizeBefore, change.sizeAfter) &&
       (at < change.at || at >= change.at + change.length);
-    if ((dirty.get(file.id)?.changes ?? []).every(spares)) return { in: file, at, bit: dice.int(8) };
+    if ((dirty.get(file.id)?.changes ?? []).every(leavesByteIntact))
+      return { in: file, at, bit: dice.int(8) };
   }
   return null;
 }

@@ -2,17 +2,17 @@ import { type Stamp, takeWhile } from './dirty-file.ts';
 
 /** A change of a name or of a file's attributes. Changes with the same number, such as the halves of a rename, are atomic. */
 export interface NameChange<File> {
-  /** The directory that has the name; null if attributes changed. */
+  /** The directory that contains the name; null for a change of attributes. */
   readonly folder: File | null;
   /** The name in that directory. */
   readonly name?: string;
   /** Files that had the name or have it now, or whose attributes changed. */
   readonly files: readonly File[];
-  /** The directory that was created, moved or removed, if it was one. */
+  /** Set if the entry that was created, moved or removed is itself a directory. */
   readonly movedFolder?: File | null;
-  /** Whether `movedFolder` was removed. Its earlier changes then become durable with this one. */
+  /** Whether `movedFolder` was removed. Earlier changes in that directory then become durable together with the removal. */
   readonly removesFolder?: boolean;
-  /** Whether it creates its file. */
+  /** Whether the change creates the file. */
   readonly creates?: boolean;
   /** The number of an earlier change that must be durable before this one. */
   readonly follows?: number | undefined;
@@ -33,7 +33,7 @@ export interface FlushEntry<File> extends Stamp {
   readonly sizeOnly?: boolean;
 }
 
-/** The position in the journal between this change and the next one. */
+/** Returns the journal position between this change and the next. */
 export function after(number: number): number {
   return number + 0.5;
 }
@@ -108,7 +108,7 @@ export class Journal<File> {
       this.entries.push({ ...entry, number: after(latest) });
   }
 
-  /** The number of the latest change up to `upTo` that involves a file or directory, or 0. */
+  /** Returns the sequence number of the latest change up to `upTo` that involves a file or directory, or 0 if there is none. */
   latestOf(file: File, upTo: number, creationOnly: boolean): number {
     const involves = ({ folder, files, creates = false }: NameChange<File>): boolean =>
       folder === file || (files.includes(file) && (creates || !creationOnly));
@@ -129,9 +129,9 @@ export class Journal<File> {
   }
 
   /**
-   * Makes the entries of a directory, or the attributes of a file, durable. Earlier changes of the same names are committed
-   * too, as are earlier moves of a directory, so that it is never in two places. With `withName`, the commit also covers the
-   * names of the file and of its ancestor directories.
+   * Commits only the entries of one directory, or the attributes of one file. Earlier changes of the same names
+   * are committed too, as are earlier moves of a directory, so that the directory is never in two places. With
+   * `withName`, the commit also covers the names of the file and of its ancestor directories.
    */
   commitOwn(synced: File, upTo: number, withName: boolean): void {
     const durable = new Set<number>();
@@ -164,7 +164,7 @@ export class Journal<File> {
     this.finish(done);
   }
 
-  /** Undoes the changes with these numbers, and makes all others durable. */
+  /** Undoes the changes whose sequence numbers are in `lost`, and makes the remaining changes durable. */
   crash(lost: ReadonlySet<number>): void {
     const { names } = this;
     this.entries = [];

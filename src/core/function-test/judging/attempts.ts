@@ -8,8 +8,9 @@ import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
 import { UNFINISHED } from '../tools/clients.ts';
 
 /**
- * Returns `unknown` if no operation succeeded, or only a blind spot with `lenient`. A low success rate is a blind spot, as
- * are clients or faults that the test did not await. `refused` is the reason why a connection was last refused.
+ * Checks that enough operations succeeded. If none did, the verdict is `unknown`, or only a blind spot with
+ * `lenient`. A low success rate is a blind spot, and so are clients or faults that the test did not await.
+ * `refused` says why a connection was last refused.
  */
 export function attempts(refused: string | undefined, lenient = false): Checker {
   return {
@@ -45,14 +46,14 @@ function checkAttempts(history: History, refused: string | undefined, lenient: b
     ...listing([...pending, ...spots]),
   });
   if (ok >= LEAST_SHARE * operations) return verdictWith(...mostlyFailed(history));
-  const [[most], ...others] = errors.sorted as [[string, number], ...[string, number][]];
+  const [[topError], ...otherErrors] = errors.sorted as [[string, number], ...[string, number][]];
   if (ok > 0) {
-    const few = `only ${ok} of ${operations} operations succeeded; most often the error was "${most}"`;
-    return verdictWith(blindSpot('failed-operations', few));
+    const lowRateText = `only ${ok} of ${operations} operations succeeded; most often the error was "${topError}"`;
+    return verdictWith(blindSpot('failed-operations', lowRateText));
   }
-  const why = most === 'ECONNREFUSED' && refused !== undefined ? ` (${refused})` : '';
-  const none = `no operation succeeded: ${others.length === 0 ? most : errors.describe()}${why}`;
+  const refusalNote = topError === 'ECONNREFUSED' && refused !== undefined ? ` (${refused})` : '';
+  const noSuccessText = `no operation succeeded: ${otherErrors.length === 0 ? topError : errors.describe()}${refusalNote}`;
   return lenient
-    ? verdictWith(blindSpot('failed-operations', none))
-    : { ...verdictWith(), valid: 'unknown', reason: none };
+    ? verdictWith(blindSpot('failed-operations', noSuccessText))
+    : { ...verdictWith(), valid: 'unknown', reason: noSuccessText };
 }

@@ -1,4 +1,7 @@
-/** History event: a simulated database made one transaction wait for another. A real one does so only if they touch the same rows. */
+/**
+ * History event: a simulated database made one transaction wait for another. A real database would do so only if
+ * they touched the same rows.
+ */
 export const TOOK_TURNS = 'database/turns';
 
 /** History event: two transactions that ran serially might have conflicted. The value names the `table`. */

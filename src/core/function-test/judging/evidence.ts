@@ -21,7 +21,7 @@ export function evidenceVerdicts(
   lenient: boolean,
 ): Verdict[] {
   const evaluated = evaluatedInvariants(history);
-  const silent = Object.entries(unanswered)
+  const unansweredSpots = Object.entries(unanswered)
     .filter(([name]) => !evaluated.has(name))
     .map(([name, error]) =>
       blindSpot(
@@ -29,7 +29,7 @@ export function evidenceVerdicts(
         `the function of "${name}" never returned an answer: ${error}`,
       ),
     );
-  // The `vacuity` checker reports such writes in more detail than `nothingChecked` and `unreadWrites` do.
+  // Acknowledged but unverified writes are reported in more detail by the `vacuity` checker, so do not report them twice.
   const isReported = unverifiedWrites(history, checked.length > 0).length > 0;
   const afterFault = isReported || uncheckedFault === undefined ? [] : [nothingChecked(uncheckedFault)];
   if (checked.length > 0) {
@@ -38,21 +38,23 @@ export function evidenceVerdicts(
     if (needsOperations && !history.process.some((process) => process !== NEMESIS))
       return [nothingVerified('check(...) was called, but no operation was recorded')];
     const final = runChecker(finalState({ finalReads, lenient }), history, { budget: DEFAULT_BUDGET });
-    const isQuiet = final.valid === true && final.vacuous.length === 0;
+    const hasNothingToReport = final.valid === true && final.vacuous.length === 0;
     return [
-      ...(isQuiet ? [] : [final]),
+      ...(hasNothingToReport ? [] : [final]),
       ...blindSpots([
         ...uncheckedOperations(history, checked),
         ...(isReported ? [] : unreadWrites(history)),
         ...afterFault,
-        ...silent,
+        ...unansweredSpots,
       ]),
     ];
   }
-  // `always` may verify the results of operations without a checker. `eventually` is often just a health check.
+  // An `always` invariant may verify operations without a checker. An `eventually` invariant does not count: it is
+  // often just a health check.
   const unchecked = [...evaluated.values()].includes('always') ? [] : uncheckedOperations(history, []);
-  if (evaluated.size > 0 || silent.length === 0) return blindSpots([...unchecked, ...afterFault, ...silent]);
-  return [nothingVerified(silent.map(({ text }) => text).join('; ')), ...blindSpots(unchecked)];
+  if (evaluated.size > 0 || unansweredSpots.length === 0)
+    return blindSpots([...unchecked, ...afterFault, ...unansweredSpots]);
+  return [nothingVerified(unansweredSpots.map(({ text }) => text).join('; ')), ...blindSpots(unchecked)];
 }
 
 function nothingChecked(fault: string): BlindSpot {
@@ -71,7 +73,7 @@ function blindSpots(spots: readonly BlindSpot[]): Verdict[] {
   return blindSpotVerdicts('evidence', spots).map(inPrint);
 }
 
-/** Maps the name of each `always` or `eventually` invariant that was evaluated at least once to its kind. */
+/** Returns the kind (`always` or `eventually`) of each invariant that was evaluated at least once, by name. */
 function evaluatedInvariants(history: History): Map<string, string> {
   const names = new Map<string, string>();
   for (let i = 0; i < history.length; i++) {
@@ -83,8 +85,9 @@ function evaluatedInvariants(history: History): Map<string, string> {
 }
 
 /**
- * The reads that the test made on purpose after its last update. A client of a mixed workload may happen to end with a read while faults are still
- * being repaired, so reads count only if they come from the test itself or from hosts that were not active before.
+ * Returns the reads that the test made on purpose after its last update. A client of a mixed workload may happen
+ * to end with a read while faults are still being repaired, so a read counts only if it comes from the test
+ * itself or from a host that was not active before.
  */
 function finalReads(history: History): number[] {
   const operations = operationsOf(history);

@@ -7,8 +7,9 @@ import type { LedgerEvidence } from '../../ledger/ledger.ts';
 const ADVICE = 'record plain data, or give the class a toJSON method';
 
 /**
- * Reports values that checkers compared although the history does not record them faithfully. If they all look equal in the
- * history, the verdict is `unknown`. If the comparison may not depend on the missing part, they are a blind spot.
+ * Reports values that checkers compared but that the history does not record faithfully. If all such values are
+ * recorded as the same string, the verdict is `unknown`. If only a part is missing, which the comparison may not
+ * need, the result is a blind spot.
  */
 export function flawedValues({ checked, flaws = [] }: LedgerEvidence): Verdict[] {
   const spots: BlindSpot[] = [];

@@ -28,10 +28,10 @@ import { unended } from './unended.ts';
 import { unreadLines } from './unread-lines.ts';
 
 /** The parts of a run on which its verdict depends. */
-interface Performed {
+interface RunRecord {
   readonly history: History;
   readonly counts: Readonly<Record<string, number>>;
-  /** Verdicts of the checkers that the test has called itself, and of its ledger. */
+  /** Verdicts of the checkers that the test called with `check(...)`, and of its ledger. */
   readonly verdicts?: readonly Verdict[] | undefined;
   /** Absent if the run was not recorded with a ledger. */
   readonly evidence?: LedgerEvidence | undefined;
@@ -65,7 +65,7 @@ export function judgeFunctionTest(
     endedBy,
     output,
     faults,
-    verdicts: asked = [],
+    verdicts: requested = [],
     evidence,
     refused,
     traced = [],
@@ -76,7 +76,7 @@ export function judgeFunctionTest(
     variables,
     notes = [],
     hints,
-  }: Performed,
+  }: RunRecord,
 ): Outcome {
   const hasTraced = spec.world === 'virtual' || traced.length > 0;
   const lenient = spec.fewSuccesses === true;
@@ -90,19 +90,19 @@ export function judgeFunctionTest(
     ...(hasTraced ? [repetition()] : []),
     ...(spec.world === 'linux' || images !== undefined || notes.length > 0 ? [setup(() => [...notes])] : []),
   ];
-  const found = [
-    ...asked,
+  const baseVerdicts = [
+    ...requested,
     ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }),
     ...unreadLines(history),
     ...(evidence === undefined ? [] : flawedValues(evidence)),
     ...tracingLimits(counts, spec.switches),
   ];
   // A violation needs no further evidence.
-  const verdicts = found.some(({ valid }) => valid === false)
-    ? withHints(found, hints)
+  const verdicts = baseVerdicts.some(({ valid }) => valid === false)
+    ? withHints(baseVerdicts, hints)
     : withStrictVerdict(
         [
-          ...found,
+          ...baseVerdicts,
           ...(evidence === undefined ? [] : evidenceVerdicts(history, evidence, lenient)),
           ...unended(history),
           ...missedFaults(spec.script, faults),
@@ -128,15 +128,15 @@ export function judgeFunctionTest(
 
 /** Returns the spec that replays a run. It records the programs that were traced, and the images and variables that were used. */
 function asPerformed(
-  asked: TestSpec,
-  { traced = [], images, variables }: Pick<Performed, 'traced' | 'images' | 'variables'>,
+  requested: TestSpec,
+  { traced = [], images, variables }: Pick<RunRecord, 'traced' | 'images' | 'variables'>,
 ): TestSpec {
-  const { traced: _, schedule, ...spec } = asked;
+  const { traced: _, schedule, ...spec } = requested;
   return {
     ...spec,
-    // Exploration draws a schedule before it is known whether the run traces a program.
-    ...(schedule !== undefined && (!isAuto(asked) || traced.length > 0) && { schedule }),
-    ...((isAuto(asked) || traced.length > 0) && { traced }),
+    // Exploration picks a schedule before it knows whether any program will be traced. Drop the schedule if none was.
+    ...(schedule !== undefined && (!isAuto(requested) || traced.length > 0) && { schedule }),
+    ...((isAuto(requested) || traced.length > 0) && { traced }),
     ...(images && { images }),
     ...(variables && { variables }),
   };

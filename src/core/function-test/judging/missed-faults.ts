@@ -14,20 +14,22 @@ export function missedFaults(
   { faults = [] }: Partial<Script> = {},
   injected: readonly ScriptedFault[] = [],
 ): Verdict[] {
-  const wanted = faults.filter(isFault);
-  const missed = new Set(wanted);
+  const scripted = faults.filter(isFault);
+  const missed = new Set(scripted);
   for (const { at: began, ...fault } of injected) {
     // A fault may begin later than planned if the previous fault was still in progress.
-    const planned = wanted.findLast((one) => missed.has(one) && one.at <= began && isSame(one, fault));
+    const planned = scripted.findLast(
+      (candidate) => missed.has(candidate) && candidate.at <= began && isSame(candidate, fault),
+    );
     if (planned !== undefined) missed.delete(planned);
   }
   if (missed.size === 0) return [];
   const names = [...missed].slice(0, MAX_NAMED).map(({ kind, at }) => `${kind} at ${formatDuration(at)}`);
   const more = missed.size > MAX_NAMED ? ' ...' : '';
   const text =
-    missed.size === wanted.length
+    missed.size === scripted.length
       ? 'no fault of the script was injected: none falls into the time of a faults(...) of the test'
-      : `${missed.size} of ${wanted.length} faults of the script were not injected, since they fall into the time of no faults(...) of the test: ${names.join(', ')}${more}`;
+      : `${missed.size} of ${scripted.length} faults of the script were not injected, since they fall into the time of no faults(...) of the test: ${names.join(', ')}${more}`;
   return blindSpotVerdicts('vacuity', [blindSpot('ineffective-fault:script', text)]);
 }
 

@@ -3,7 +3,7 @@ import type { History } from '../../../../histories/history.ts';
 import { KEPT_APART, TOOK_TURNS } from './database-events.ts';
 
 /** Advice on how to get a database that runs transactions concurrently. */
-const ELSEWHERE = 'the real one runs in its place on Linux, where it is installed';
+const REAL_DATABASE_ADVICE = 'the real one runs in its place on Linux, where it is installed';
 
 /**
  * Turns a pass into `unknown` if a simulated database serialized transactions that might have conflicted, since only a real
@@ -20,28 +20,28 @@ function check(history: History) {
   const nodes = eventsOf(history, TOOK_TURNS).map(({ node }) => node);
   const note =
     `the simulated PostgreSQL on ${nodes.join(', ')} ran transactions one after another, ` +
-    `so what comes only of running them at once, as deadlocks, could not show; ${ELSEWHERE}`;
+    `so what comes only of running them at once, as deadlocks, could not show; ${REAL_DATABASE_ADVICE}`;
   return { ...common, valid: true as const, ...(nodes.length > 0 && { notes: [note] }) };
 }
 
-interface Turn {
+interface SerializationEvent {
   readonly node: string;
   readonly table: string;
 }
 
-function eventsOf(history: History, f: string): Turn[] {
+function eventsOf(history: History, f: string): SerializationEvent[] {
   return Array.from({ length: history.length }, (_, i) => i)
     .filter((i) => history.fName(i) === f)
     .map((i) => ({
       node: history.node(i) ?? 'a database',
-      table: String((history.value(i) as Partial<Turn> | null)?.table ?? '*'),
+      table: String((history.value(i) as Partial<SerializationEvent> | null)?.table ?? '*'),
     }));
 }
 
-function reasonFor({ node, table }: Turn): string {
-  const what = table === '*' ? 'data' : table;
+function reasonFor({ node, table }: SerializationEvent): string {
+  const subject = table === '*' ? 'data' : table;
   return (
-    `a transaction read ${what} that another one changed meanwhile, and the simulated PostgreSQL on ${node} ran them one after another, ` +
-    `so no lost update or write skew between them could show; ${ELSEWHERE}. If the test doesn't ask for that, declare it with { serialTransactions: true }`
+    `a transaction read ${subject} that another one changed meanwhile, and the simulated PostgreSQL on ${node} ran them one after another, ` +
+    `so no lost update or write skew between them could show; ${REAL_DATABASE_ADVICE}. If the test doesn't ask for that, declare it with { serialTransactions: true }`
   );
 }

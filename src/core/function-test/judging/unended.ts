@@ -17,8 +17,8 @@ export function unended(history: History): Verdict[] {
     (i) => history.type[i] === INVOKE && history.process[i] !== NEMESIS && history.pair[i]! < 0,
   );
   if (open.length === 0) return [];
-  const own = open.filter((i) => history.node(i) === TESTER);
-  const others = open.filter((i) => history.node(i) !== TESTER);
+  const testOperations = open.filter((i) => history.node(i) === TESTER);
+  const programOperations = open.filter((i) => history.node(i) !== TESTER);
   return [
     {
       checker: 'operations',
@@ -26,24 +26,24 @@ export function unended(history: History): Verdict[] {
       anomalies: [],
       counts: { unended: open.length },
       ...listing(
-        own.length === 0
+        testOperations.length === 0
           ? []
           : [
               blindSpot(
                 'pending-work',
-                `the test did not wait for the end of ${describeOperations(history, own)}`,
+                `the test did not wait for the end of ${describeOperations(history, testOperations)}`,
               ),
             ],
       ),
       notes:
-        others.length === 0
+        programOperations.length === 0
           ? []
-          : [`still under way when the test ended: ${describeOperations(history, others)}`],
+          : [`still under way when the test ended: ${describeOperations(history, programOperations)}`],
     },
   ];
 }
 
-/** For example `3 operations (add at ann, read at bob)`. */
+/** Summarizes operations, for example `3 operations (add at ann, read at bob)`. */
 function describeOperations(history: History, operations: readonly number[]): string {
   const kinds = new Set(operations.map((i) => `${history.fName(i)} at ${history.node(i)}`));
   const names = [...kinds].slice(0, MAX_NAMED).join(', ');

@@ -16,7 +16,7 @@ interface Unread {
   readonly why: string;
 }
 
-/** Returns `unknown` if a program wrote lines to `MOMUS_OUTPUT` that could not be parsed, since one of them may report a violation. */
+/** Returns `unknown` if a program wrote lines to `MOMUS_OUTPUT` that could not be parsed, since an unparsed line may report a violation. */
 export function unreadLines(history: History): Verdict[] {
   const lines = Array.from({ length: history.length }, (_, i) => i).filter(
     (i) => history.process[i] === NEMESIS && history.fName(i) === UNREAD,

@@ -6,12 +6,13 @@ import { identity } from '../../../../checkers/history/identity.ts';
 import { type Operation, operationsOf } from '../../../../checkers/history/operations.ts';
 import type { History } from '../../../../histories/history.ts';
 
-/** Names that tests give to writes, besides those of the built-in checkers. */
+/** Operation names that suggest a write, in addition to the names that the built-in checkers know. */
 const WRITE_NAME = /^(put|set|insert|store|save|update|upsert)(?![a-z])/i;
 
 /**
- * Reports acknowledged writes whose loss no checker could notice, in the cases that `unverifiedWrites` leaves out: the test never reads, or writes
- * after its last reads. A mixed workload ends with a few such writes, so they count only if they are at least half of all writes.
+ * Reports acknowledged writes whose loss no checker could notice. It covers two cases that `unverifiedWrites`
+ * does not: the test never reads, or it writes after its last reads. A mixed workload always ends with a few
+ * unread writes, so they are reported only if they make up at least half of all writes.
  */
 export function unreadWrites(history: History): BlindSpot[] {
   const all = operationsOf(history);

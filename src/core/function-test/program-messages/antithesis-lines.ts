@@ -4,8 +4,8 @@ import type { Note } from '../run/recording.ts';
 import { promiseNote } from './promise-note.ts';
 
 /**
- * An assertion, as all SDKs write it: `src/antithesis/_assertinfo.py` in antithesishq/antithesis-sdk-python, `assert/assert.go` in
- * antithesishq/antithesis-sdk-go.
+ * An assertion in the format that all Antithesis SDKs write. See `src/antithesis/_assertinfo.py` in
+ * antithesishq/antithesis-sdk-python and `assert/assert.go` in antithesishq/antithesis-sdk-go.
  */
 const ASSERTION = z.object({
   /** False for a catalogue entry, generated at build time, which only declares that the assertion exists. */

@@ -15,8 +15,8 @@ const MAX_ANCESTORS = 32;
  * also searches the ancestors' environments, since a parent may have cleared the variables.
  */
 export function channelToTest(): Send | undefined {
-  const own = channelIn(process.env);
-  if (own !== undefined || process.platform !== 'linux') return own;
+  const direct = channelIn(process.env);
+  if (direct !== undefined || process.platform !== 'linux') return direct;
   if (existsSync(LINES_FILE)) return linesTo(LINES_FILE);
   for (const environment of inheritedEnvironments()) {
     const channel = channelIn(environment);
@@ -40,13 +40,13 @@ function linesTo(file: string): Send {
   return (message) => appendFileSync(file, `${messageLine(message)}\n`);
 }
 
-/** The environments with which this process and its ancestors started, as far as they can be read. */
+/** Yields the initial environments of this process and its ancestors, until one cannot be read. */
 function* inheritedEnvironments(): Iterable<Environment> {
   try {
     for (let pid = 'self', depth = 0; pid !== '0' && depth < MAX_ANCESTORS; depth++) {
       const entries = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
       yield Object.fromEntries(
-        entries.filter((one) => one.startsWith('MOMUS_')).map((one) => one.split(/=(.*)/s)),
+        entries.filter((entry) => entry.startsWith('MOMUS_')).map((entry) => entry.split(/=(.*)/s)),
       );
       pid = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '0';
     }

@@ -10,7 +10,7 @@ import { KIND_FIELDS, type OperationLine, readOwnLine } from './own-lines.ts';
 /** The history event for a line that could not be parsed. */
 export const UNREAD = 'line/unread';
 
-/** Maximum number of characters recorded from such a line. */
+/** Maximum number of characters recorded from an unparsable line. */
 const MAX_LINE_LENGTH = 500;
 
 /** Maximum number of positions that `skipPartialLine` tries. */
@@ -24,7 +24,7 @@ export class LineReader {
   private operations = 0;
   /** The ID of each process's operation in flight. */
   private readonly open = new Map<string | number, string>();
-  /** Assertion results that are already in the history. Only the first of each kind is recorded. */
+  /** Assertion results that are already in the history. Each combination of assertion and result is recorded only once. */
   private readonly reported = new Set<string>();
 
   private readonly semantics: Semantics;
@@ -60,13 +60,13 @@ export class LineReader {
   private operation(line: OperationLine): Message {
     const { open } = this;
     const { process } = line;
-    const known = open.get(process);
+    const inFlight = open.get(process);
     if ('ended' in line) {
-      if (known === undefined) throw new Error(`process ${process} has begun no operation that could end`);
+      if (inFlight === undefined) throw new Error(`process ${process} has begun no operation that could end`);
       open.delete(process);
-      return { operation: known, ended: line.ended };
+      return { operation: inFlight, ended: line.ended };
     }
-    if (known !== undefined)
+    if (inFlight !== undefined)
       throw new Error(
         `process ${process} does something already; give operations at the same time different processes`,
       );
@@ -80,17 +80,17 @@ function parseLine(text: string, { legacyCompose }: Semantics): Note | Operation
   const line: unknown = JSON.parse(isJson(text) ? text : skipPartialLine(text));
   if (typeof line !== 'object' || line === null || Array.isArray(line))
     throw new Error('it is no JSON object');
-  const [[name, content] = ['', null], ...more] = Object.entries(line);
+  const [[name, content] = ['', null], ...otherFields] = Object.entries(line);
   const isObject = typeof content === 'object' && content !== null;
   // An SDK writes an event as `{ NAME: DETAILS }`, with any name and any details.
-  const isSdkEvent = !legacyCompose && more.length === 0 && name !== '';
+  const isSdkEvent = !legacyCompose && otherFields.length === 0 && name !== '';
   if (isSdkEvent && (name === 'event' || name === 'type') && typeof content === 'object')
     return readAntithesisLine(name, content);
   const kind = KIND_FIELDS.find((field) => Object.hasOwn(line, field));
   if (kind !== undefined) return readOwnLine(kind, line);
-  // A scalar under a name such as `alway` is more likely a mistyped assertion.
+  // Do not take a scalar under a name such as `alway` for an event: it is more likely a mistyped assertion.
   const isEvent = isObject || (isSdkEvent && (content === null || didYouMean(name, KIND_FIELDS) === ''));
-  if (more.length === 0 && isEvent) return readAntithesisLine(name, content);
+  if (otherFields.length === 0 && isEvent) return readAntithesisLine(name, content);
   throw new Error(`none of its fields is ${KIND_FIELDS.join(', ')}${didYouMean(name, KIND_FIELDS)}`);
 }
 

@@ -8,7 +8,7 @@ import type { Message } from './messages.ts';
 /** Records the messages of programs in the test's history and ledger. */
 export interface MessageRecorder {
   message(program: object, host: string, message: Message): void;
-  /** Parses a line that the program called `name` wrote. Returns null if the line is ignored or a duplicate. */
+  /** Parses a line written by the program named `name`. Returns null if the line is ignored or a duplicate. */
   read(program: object, name: string, line: string): Message | null;
   /** Parses a line and records its message. */
   line(program: object, name: string, host: string, line: string): void;
@@ -27,7 +27,7 @@ export function messageRecorder(
   let readerCount = 0;
   return {
     message(program, host, message) {
-      // A real program reports only the first evaluation of an invariant.
+      // A real program reports only the first evaluation of an invariant, so assume that it keeps evaluating it.
       if ('f' in message && message.f === PROMISE) ledger.lastFault.onHiddenVerification();
       if ('f' in message) recording.note(host, message);
       else if ('raised' in message)

@@ -10,7 +10,7 @@ export type Message =
   | LedgerMessage
   | Note;
 
-/** An entry for the ledger. `raised` and `withdrawn` identify an error among those of its host. */
+/** An entry for the ledger. `raised` and `withdrawn` hold an error ID that is unique on the host. */
 export type LedgerMessage =
   | { readonly raised: string; readonly error: unknown; readonly source: ErrorSource }
   | { readonly withdrawn: string }

@@ -14,7 +14,7 @@ const process = z.union([z.string(), z.number()]).default(0);
 const key = z.union([z.string(), z.number()]).optional();
 const value = z.unknown();
 const annotations = { details: z.unknown().optional(), at: z.string().optional() };
-/** Null declares an assertion that is in the program's code but has not been reached yet. */
+/** Null declares an assertion that exists in the program's code but has not been reached yet. */
 const holds = z.boolean().nullable();
 
 /** The schema of each kind of line, keyed by the field that identifies the kind. */

@@ -26,7 +26,7 @@ function toolsFor(send: Send | undefined): TestTools | undefined {
 
 /** Creates a backend that sends records to the test. Tools that need a response throw, since the channel is one-way. */
 function sendingBackend(send: Send): Backend {
-  const operation = (number: number) => `${process.pid}/${threadId}/${number}`;
+  const operationId = (sequence: number) => `${process.pid}/${threadId}/${sequence}`;
   let operations = 0;
   const errors = new WeakMap<object, string>();
   const supported: Partial<Backend> = {
@@ -35,18 +35,18 @@ function sendingBackend(send: Send): Backend {
     trickFor: () => null,
     begin({ f, value, key }) {
       send({
-        operation: operation(++operations),
+        operation: operationId(++operations),
         asked: { f, value: nearestValue(value), key: nearestKey(key) },
       });
       return operations;
     },
-    end: (number, { value, ...ended }) =>
-      send({ operation: operation(number), ended: { ...ended, value: nearestValue(value) } }),
+    end: (sequence, { value, ...ended }) =>
+      send({ operation: operationId(sequence), ended: { ...ended, value: nearestValue(value) } }),
     note: (f, value, place) => send({ f, value: nearestValue(value) as object, stack: place?.stack }),
     raise(error, source) {
       const entry = entryFor(error, source);
       if (entry === undefined) return false;
-      const id = errors.get(error as object) ?? operation(++operations);
+      const id = errors.get(error as object) ?? operationId(++operations);
       if (Object(error) === error) errors.set(error as object, id);
       send({ raised: id, error: portableError(error), source });
       return entry.kind !== 'blind-spot';
@@ -57,9 +57,9 @@ function sendingBackend(send: Send): Backend {
     },
     unanswered: (unanswered, why) => send({ unanswered, why }),
     blindSpot: (name, blindSpot) => send({ blindSpot, name }),
-    // A message for each evaluation would be too slow.
+    // Not reported, because a message for each evaluation would be too slow.
     verified() {},
-    // The tool throws the error itself.
+    // Nothing to do: the tool that calls this throws the error itself.
     misuse() {},
   };
   return new Proxy(supported as Backend, {

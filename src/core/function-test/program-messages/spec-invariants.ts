@@ -4,7 +4,7 @@ import type { TestTools } from '../tools/test-tools.ts';
 
 type Invariants = Pick<TestTools, 'always' | 'sometimes'>;
 
-/** A key on `globalThis`, since a system may import another copy of Momus than the one that runs it. */
+/** Stored on `globalThis`, because the system under test may import a different copy of Momus than the copy that runs it. */
 const INVARIANTS = Symbol.for('momus/spec-invariants');
 const shared = globalThis as { [INVARIANTS]?: Invariants | undefined };
 
@@ -25,14 +25,14 @@ export async function withSpecInvariants<T>(onNote: (note: Note) => void, run: (
     const value = { promise, name, held, ...(!held && details !== undefined && { details: shown(details) }) };
     onNote({ f: 'promise', value, stack: new Error().stack });
   };
-  const own: Invariants = {
+  const invariants: Invariants = {
     always: (name: string, holds: unknown, details?: unknown) => note('always', name, holds, details),
-    sometimes: (name, ...given) => note('sometimes', name, given.length === 0 || given[0]),
+    sometimes: (name, ...args) => note('sometimes', name, args.length === 0 || args[0]),
   };
-  shared[INVARIANTS] = own;
+  shared[INVARIANTS] = invariants;
   try {
     return await run();
   } finally {
-    if (shared[INVARIANTS] === own) shared[INVARIANTS] = undefined;
+    if (shared[INVARIANTS] === invariants) shared[INVARIANTS] = undefined;
   }
 }

@@ -8,13 +8,13 @@ const MAX_ORIGINS = 100;
 export class AwaitedLines {
   private readonly origins: Error[] = [];
 
-  /** Records the origin of a promise, given as an error that was created at the same point for its stack. */
+  /** Records where a promise was created. `origin` is an error that was created at the same point to capture the stack. */
   add(origin: Error): void {
     this.origins.push(origin);
     if (this.origins.length > MAX_ORIGINS) this.origins.shift();
   }
 
-  /** Returns the latest origin in the user's code. Call it while the errors' process can still format their stacks. */
+  /** Returns the latest origin in the user's code. Call it while the simulated process is alive, since that process formats the stacks. */
   last(): Place | undefined {
     const last = this.origins.findLast(({ stack = '' }) =>
       framesOf(stack, '').some(({ of }) => of === 'user'),

@@ -29,7 +29,10 @@ export interface CrashProgress {
   readonly powerLosses: number;
 }
 
-/** The crash-point logic of a function test's run: it either lists the crash points or crashes a host at one of them. */
+/**
+ * Implements crash points for one run of a function test. A survey run lists the crash points; any other run crashes a host at one
+ * point. An early crash strikes at a step before the test's `losePower()`, and the host stays down until that call.
+ */
 export class CrashRun {
   crash: Crash;
   /** Whether the early crash made a call of `run` or `start` throw, or return nothing. */
@@ -102,9 +105,9 @@ export class CrashRun {
   }
 
   /** Called when `faults(...)` starts a nemesis that cuts the power of these hosts. */
-  onNemesis(hosts: readonly NodeId[], lasts: Nanos): void {
+  onNemesis(hosts: readonly NodeId[], duration: Nanos): void {
     this.hasNemesis = true;
-    if (this.options.isScripted) this.survey?.openWindow(hosts, this.options.hosts.now(), lasts);
+    if (this.options.isScripted) this.survey?.openWindow(hosts, this.options.hosts.now(), duration);
   }
 
   /** Called when the test throws during `faults(...)`. */
@@ -142,11 +145,11 @@ export class CrashRun {
     if (this.visits > 0) this.survey?.acknowledge();
     if (this.hasNemesis) this.survey?.addTimed(step);
     if (this.hasNemesis || time <= (this.lostPower.get(host) ?? -1)) return;
-    const number = (this.steps.get(host) ?? 0) + 1;
-    this.steps.set(host, number);
+    const stepNumber = (this.steps.get(host) ?? 0) + 1;
+    this.steps.set(host, stepNumber);
     this.active.add(host);
-    this.survey?.addEarly(step, number);
-    if (host === this.crash.host && number === this.crash.step) this.strike(step);
+    this.survey?.addEarly(step, stepNumber);
+    if (host === this.crash.host && stepNumber === this.crash.step) this.strike(step);
   }
 
   private strike({ host, what, time }: Step): void {

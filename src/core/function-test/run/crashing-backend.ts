@@ -13,7 +13,10 @@ export interface CrashingOptions {
 export function crashingBackend(backend: Backend, { caller, hosts, run }: CrashingOptions): Backend {
   if (run === undefined) return backend;
   const killsOf = (host: string) => caller.killsOf?.(host) ?? 0;
-  /** Defers a callback until a power loss is complete. It kills the programs first and then undoes their writes; the test must not run in between. */
+  /**
+   * Defers a callback until a power loss is complete. A power loss first kills the programs and then undoes their
+   * writes, and the test must not run in between.
+   */
   const afterFault = <Result>(host: string, done: (result: Result) => void) => {
     const kills = killsOf(host);
     return (result: Result): void => {
@@ -24,12 +27,12 @@ export function crashingBackend(backend: Backend, { caller, hosts, run }: Crashi
       }
     };
   };
-  /** The error of a call to a host that is down; null if such calls return nothing instead. */
+  /** Returns the error for a call to a host that is down, or null if this run makes such calls return nothing instead. */
   const errorOn = (host: string): string | null => {
     run.hitCall = true;
     return run.crash.skips ? null : `${host} lost power`;
   };
-  const unlessOut = (host: string, done: Done, call: (done: Done) => void) =>
+  const unlessDown = (host: string, done: Done, call: (done: Done) => void) =>
     run.isOut(host) ? done(errorOn(host)) : call(afterFault(host, done));
   return {
     ...backend,
@@ -51,7 +54,7 @@ export function crashingBackend(backend: Backend, { caller, hosts, run }: Crashi
       };
     },
     start: (host, program, args, env, done) =>
-      unlessOut(host, done, (started) => {
+      unlessDown(host, done, (started) => {
         backend.start(host, program, args, env, started);
         run.onCall(host);
       }),
@@ -66,12 +69,12 @@ export function crashingBackend(backend: Backend, { caller, hosts, run }: Crashi
       run.onCall(host);
     },
     restart: (host, done) =>
-      unlessOut(host, done, (restarted) =>
+      unlessDown(host, done, (restarted) =>
         backend.restart(host, (error) => {
           run.restartFailed ||= error !== null && host === run.crash.host;
           restarted(error);
         }),
       ),
-    ready: (host, done) => unlessOut(host, done, (ready) => backend.ready(host, ready)),
+    ready: (host, done) => unlessDown(host, done, (ready) => backend.ready(host, ready)),
   };
 }

@@ -62,20 +62,25 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
 export async function playFaults(plan: readonly AimedNemesis[], options: FaultsOptions): Promise<void> {
   const { world, random, lasts, script, steerer, staged, onEvent } = options;
   refuseUnsupported('the script', kindsIn(script), world, policyIn(script));
-  const dice = steerer?.load(random) ?? random;
+  const nemesisRandom = steerer?.load(random) ?? random;
   const combined = any(
-    ...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`), random.fork(`${i}/events`))),
+    ...plan.map((aimed, i) =>
+      generatorOf(aimed, options, nemesisRandom.fork(`${i}`), random.fork(`${i}/events`)),
+    ),
   );
   const steered = steerer?.steer(combined, () => interpreter.wake()) ?? combined;
-  const calls = { 'process/kill': random.fork('calls'), 'disk/lose-unsynced': random.fork('calls/power') };
-  const drawn = onNemesis(
+  const delayStreams = {
+    'process/kill': random.fork('calls'),
+    'disk/lose-unsynced': random.fork('calls/power'),
+  };
+  const randomFaults = onNemesis(
     withRandom(
       random.fork('nemesis'),
-      isSimulated(world.kind) ? map((op) => amidCalls(op, calls), steered) : steered,
+      isSimulated(world.kind) ? map((op) => delayBySyscalls(op, delayStreams), steered) : steered,
     ),
   );
   const isStaged = script?.faults.some(({ after }) => after !== undefined) === true;
-  const faults = script === undefined || isStaged ? drawn : scripted(script, world.now(), lasts);
+  const faults = script === undefined || isStaged ? randomFaults : scripted(script, world.now(), lasts);
   const interpreter = new Interpreter({ world, concurrency: 0, timeout: 0, random, onEvent });
   const duration = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
   const all = isStaged
@@ -104,7 +109,7 @@ function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
 }
 
 /** Delays half of all kills and power losses by a few system calls, so that they can also strike between calls at the same virtual time. */
-function amidCalls(op: Planned, streams: Readonly<Record<string, RandomStream>>): Planned {
+function delayBySyscalls(op: Planned, streams: Readonly<Record<string, RandomStream>>): Planned {
   const random = own(streams, op.f);
   if (random === undefined || random.chance(0.5) || isAimed(op.value)) return op;
   return { ...op, value: { ...(op.value as object), afterCalls: 1 + random.int(MAX_CALLS) } };
@@ -132,33 +137,33 @@ function generatorOf(
   const named = 'but' in hosts ? nodes.filter((node) => !hosts.but.includes(node)) : hosts;
   if (links.length > 0 && links.length < named.length)
     throw new UsageError(`faults: ${name}: specify either hosts or the links between them, not both`);
-  const aim = links.length > 0 ? nodes : named.flatMap((host) => hostsCalled(host, nodes, 'faults'));
-  const given = readNemesisParameters(nemesis, {
+  const targets = links.length > 0 ? nodes : named.flatMap((host) => hostsCalled(host, nodes, 'faults'));
+  const parsed = readNemesisParameters(nemesis, {
     ...parameters,
     ...(links.length > 0 && { between: links.join('+') }),
   });
-  const kinds = nemesis.uses(given, MODEL);
+  const kinds = nemesis.uses(parsed, MODEL);
   if (options.script === undefined) options.onNemesis({ name, kinds });
-  refuseUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(given));
+  refuseUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(parsed));
   if (name === 'disk' && kinds.has('disk/lose-unsynced')) {
-    const places = given.hosts === undefined ? undefined : String(given.hosts).split('+');
-    options.onPowerLoss(places?.flatMap((host) => hostsCalled(host, nodes, 'faults')) ?? aim);
+    const diskHosts = parsed.hosts === undefined ? undefined : String(parsed.hosts).split('+');
+    options.onPowerLoss(diskHosts?.flatMap((host) => hostsCalled(host, nodes, 'faults')) ?? targets);
   }
   const isVirtual = isSimulated(world.kind);
-  if (!isVirtual && asksForEvents(name, given)) throw new UsageError(`faults: ${name}: ${NO_EVENTS}`);
+  if (!isVirtual && asksForEvents(name, parsed)) throw new UsageError(`faults: ${name}: ${NO_EVENTS}`);
   const faults = nemesis.generator({
     nodes,
     mayFail: nodes,
-    aim: links.length > 0 || (aim.length === nodes.length && 'but' in hosts) ? undefined : aim,
+    aim: links.length > 0 || (targets.length === nodes.length && 'but' in hosts) ? undefined : targets,
     mayLie: [],
     primaries: () => [],
     sites: sitesOf(world, options.triedSites),
     random,
     model: MODEL,
-    parameters: given,
+    parameters: parsed,
     semantics: options.semantics,
   });
-  // A steered run times its faults by cues instead.
+  // Faults wait for events by default, except in a steered run, which times its faults by cues.
   const byDefault = isVirtual && options.steerer === undefined && !options.semantics.timedFaults;
-  return aimedAtEvents(faults, { name, parameters: given, byDefault, random: events });
+  return aimedAtEvents(faults, { name, parameters: parsed, byDefault, random: events });
 }

@@ -30,7 +30,7 @@ export interface TestFailure extends Place, Explanation {
   readonly expected?: string | undefined;
   /** The checker whose violation caused the error, if any. */
   readonly checker?: string | undefined;
-  /** Set if Momus failed the test, so that `error` is a message of Momus. */
+  /** Set if Momus itself failed the test. `error` is then one of Momus's messages. */
   readonly code?: MessageCode | undefined;
 }
 
@@ -49,17 +49,17 @@ const MAX_LENGTH = 10_000;
 
 /** Describes an error that a test threw. Call it while the test's process is alive, since that process formats the stack. */
 export function failureOf(error: unknown): TestFailure {
-  const { error: what, at = syntaxErrorLocation(error), stack } = thrownBy(error);
+  const { error: summary, at = syntaxErrorLocation(error), stack } = thrownBy(error);
   const message = propertyOf(error, 'message');
   const [actual, expected] = [propertyOf(error, 'actual'), propertyOf(error, 'expected')];
-  const isLong = typeof message === 'string' && message.includes('\n');
-  const compares = actual !== undefined || expected !== undefined;
+  const isMultiline = typeof message === 'string' && message.includes('\n');
+  const hasComparison = actual !== undefined || expected !== undefined;
   return {
-    error: what,
+    error: summary,
     at,
     stack,
-    ...(isLong ? { message: message.slice(0, MAX_LENGTH) } : {}),
-    ...(compares ? { actual: formatValue(actual), expected: formatValue(expected) } : {}),
+    ...(isMultiline ? { message: message.slice(0, MAX_LENGTH) } : {}),
+    ...(hasComparison ? { actual: formatValue(actual), expected: formatValue(expected) } : {}),
   };
 }
 

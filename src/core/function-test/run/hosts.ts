@@ -23,7 +23,7 @@ export interface ProgramToStart {
  * names it. Results go to callbacks, which may be synchronous in virtual time: a promise would let time pass.
  */
 export interface Hosts {
-  /** All hosts so far, that of the test itself included. */
+  /** The names of all hosts so far, including the test's own host. */
   readonly names: readonly NodeId[];
   /** Time since the run began. */
   now(): Nanos;
@@ -43,7 +43,7 @@ export interface Hosts {
   outputOf(host: NodeId): string;
   /** The last lines of the hosts' log files. */
   lastLines?(): LastOutput;
-  /** The program that ran for each server that the test named, if the name could mean several programs. */
+  /** The actual program behind each server name that could refer to several programs. */
   servers?(): Servers;
   /** The images that Compose services use, if any. */
   images?(): TestSpec['images'];
@@ -66,13 +66,13 @@ export interface Hosts {
   receiveMessages?(): void;
   /** Explains network errors, if the world knows more about them than programs do. */
   readonly hints?: NetworkExplanations;
-  /** These hosts as nemeses see them. */
+  /** Returns these hosts as a `World`, for nemeses. */
   asWorld(): World;
   /** Runs the test's function, and lets time pass until `ended` resolves. */
   play(ended: Promise<void>): Promise<void>;
   /** The kinds of work that the test's own process still waits for, such as `a timer`. Idle connections do not count. */
   pendingWork(): readonly string[];
-  /** Undoes every fault, ends every program, and returns counts of what happened. */
+  /** Undoes every fault, ends every program, and returns the run's event counts. */
   stop(): Promise<Readonly<Record<string, number>>>;
   /** Finds the line at which an aborted test was waiting, in worlds that need a second run for that. */
   findPlace?(): Promise<Partial<Place>>;
@@ -80,7 +80,7 @@ export interface Hosts {
 
 export interface NetworkExplanations {
   explain(error: string, host: NodeId): string | undefined;
-  /** Why the latest connection was refused. `key` limits the search to a target address or a source host. */
+  /** Returns why the latest connection was refused. `key` limits the search to a target address or a source host. */
   whyRefused(key?: string, isHttp?: boolean): string | undefined;
 }
 
@@ -94,7 +94,7 @@ export interface Caller {
   isAlive(): boolean;
   /** Sets the function that returns the host on whose behalf the current code acts, or undefined for the process's own host. */
   readonly setWhere: Backend['setWhere'];
-  /** How often faults have killed the programs of a host. Absent in real-time worlds. */
+  /** Returns how many times faults have killed the programs of a host. Absent in real-time worlds. */
   readonly killsOf?: Backend['killsOf'];
   /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */
   visit(host: NodeId, killed: () => void): () => void;

@@ -9,21 +9,21 @@ export class OperationCounts {
   /** Records a history event. */
   note({ process, type, node, time }: Pick<Op, 'process' | 'type' | 'node' | 'time'>): void {
     if (process === 'nemesis' || node === undefined) return;
-    this.of(node, type === 'invoke').push(time);
+    this.timesOf(node, type === 'invoke').push(time);
   }
 
-  /** Counts a host's invocations if `haveBegun` is true, otherwise its completions. */
-  count(host: string, haveBegun: boolean): number {
-    return this.of(host, haveBegun).length;
+  /** Counts a host's invocations if `isInvocation` is true, otherwise its completions. */
+  count(host: string, isInvocation: boolean): number {
+    return this.timesOf(host, isInvocation).length;
   }
 
   /** Returns the time of the invocation or completion that a `Moment` refers to, or undefined if it has not happened yet. */
   timeOf({ host, begun, ended }: Moment & { readonly host: string }): Nanos | undefined {
-    return this.of(host, begun !== undefined)[(begun ?? ended ?? 1) - 1];
+    return this.timesOf(host, begun !== undefined)[(begun ?? ended ?? 1) - 1];
   }
 
-  private of(host: string, haveBegun: boolean): Nanos[] {
-    const key = `${haveBegun} ${host}`;
+  private timesOf(host: string, isInvocation: boolean): Nanos[] {
+    const key = `${isInvocation} ${host}`;
     const times = this.times.get(key) ?? [];
     this.times.set(key, times);
     return times;

@@ -9,7 +9,7 @@ const MAX_OUTPUT_LENGTH = 1_000_000;
 /** Lines per host that are shown with a failure. More are shown if the output ends with an error. */
 const LAST_LINES = 5;
 
-/** Lines kept per host, from which those lines are chosen. */
+/** Lines kept per host, from which the lines shown with a failure are chosen. */
 const KEPT_LINES = 100;
 
 /** Limits for `printed`: lines across all hosts, and characters per line. */
@@ -29,8 +29,8 @@ export class Outputs {
   private readonly texts = new Map<NodeId, string>();
   private readonly lines = new Map<NodeId, Line[]>();
   /** The first lines of all hosts, in chronological order. */
-  private readonly first: Line[] = [];
-  private count = 0;
+  private readonly firstLines: Line[] = [];
+  private lineCount = 0;
 
   /** Appends output. If `isShown` is false, the text is kept but left out of `printed`. */
   add(host: NodeId, text: string, at: Nanos, isShown = true): void {
@@ -50,20 +50,20 @@ export class Outputs {
 
   private startLine(line: Line, isShown: boolean): Line {
     if (!isShown || line.text.trim() === '') return line;
-    this.count++;
-    if (this.first.length < MAX_LINES) this.first.push(line);
+    this.lineCount++;
+    if (this.firstLines.length < MAX_LINES) this.firstLines.push(line);
     return line;
   }
 
   /** Returns the output of all hosts in chronological order, or undefined if there is none. */
   printed(): Printed | undefined {
-    if (this.count === 0) return undefined;
-    const lines = this.first.map(({ host, at, text }) => ({
+    if (this.lineCount === 0) return undefined;
+    const lines = this.firstLines.map(({ host, at, text }) => ({
       host,
       at,
       text: text.trimEnd().slice(0, MAX_LINE_LENGTH),
     }));
-    return { lines, more: this.count - lines.length };
+    return { lines, more: this.lineCount - lines.length };
   }
 
   /** Returns a host's output, or only its end if it is long. */

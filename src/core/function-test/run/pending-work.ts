@@ -19,7 +19,7 @@ export function awaitPendingWork(hosts: Hosts, ledger: Ledger, isDecided: () => 
   const grace = isSimulated(hosts.asWorld().kind) ? VIRTUAL_GRACE : REAL_GRACE;
   const began = hosts.now();
   const report = (pending: readonly string[]): void => {
-    // Node itself needs a moment to close connections and files.
+    // Do not report work that finished at once: Node itself needs a moment to close connections and files.
     if (pending.length === 0 && hosts.now() < began + 2 * POLL_INTERVAL) return;
     const returned = `the test returned with pending work (${list(pending.length === 0 ? atReturn : pending)})`;
     if (pending.length === 0) ledger.addNote(`${returned}, which then finished`);

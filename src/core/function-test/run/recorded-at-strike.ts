@@ -6,7 +6,7 @@ type Event = Omit<Op, 'index' | 'time'>;
 
 /**
  * Delays recording the invocation of an event-triggered fault until the fault strikes. Programs' reports and manual faults
- * are nemesis events too, so one that arrived in between would be paired with the invocation.
+ * are nemesis events too, so if either arrived in between, it would be mistaken for the fault's completion.
  */
 export function recordedAtStrike(
   world: World,

@@ -38,7 +38,7 @@ export class Recording {
   readonly flaws = new ValueFlaws();
   /** Replaces the real machine's paths in an event. */
   portable = <T>(event: T): T => event;
-  /** Recognizes a message of Momus in the text of an event. */
+  /** Returns the message code if an event's text is one of Momus's own messages. */
   codeIn = (_text: string | undefined): MessageCode | undefined => undefined;
   private readonly builder = new HistoryBuilder();
   private readonly now: () => Nanos;
@@ -48,7 +48,7 @@ export class Recording {
   private readonly idle = new Map<Actor, number[]>();
   private readonly open = new Map<number, OpenOperation>();
   /** Keys of the locks that each actor holds. */
-  private readonly held = new Map<Actor, Set<Key | undefined>>();
+  private readonly heldLocks = new Map<Actor, Set<Key | undefined>>();
   private operations = 0;
   private processes = 0;
 
@@ -69,11 +69,11 @@ export class Recording {
     const process = this.idle.get(actor)?.shift() ?? this.processes++;
     const { f, value, key } = asked;
     const operation = { actor, process, node, asked: { f, value: copyValue(value), key: nearestKey(key) } };
-    const number = ++this.operations;
-    this.open.set(number, operation);
+    const id = ++this.operations;
+    this.open.set(id, operation);
     this.append({ process, node, type: 'invoke', ...operation.asked });
-    for (const given of [value, key]) this.flaws.onArgument(f, this.builder.length - 1, given);
-    return number;
+    for (const recorded of [value, key]) this.flaws.onArgument(f, this.builder.length - 1, recorded);
+    return id;
   }
 
   /** Records a completion. If it has no value, it gets the invocation's value. */
@@ -83,8 +83,8 @@ export class Recording {
     if (open === undefined) return;
     this.open.delete(operation);
     const { actor, process, node, asked } = open;
-    const given = value === undefined ? asked.value : copyValue(value);
-    this.append({ process, node, type, f: asked.f, key: asked.key, value: given, error });
+    const recorded = value === undefined ? asked.value : copyValue(value);
+    this.append({ process, node, type, f: asked.f, key: asked.key, value: recorded, error });
     if (type === 'ok') this.flaws.onResult(asked.f, this.builder.length - 1, asked.value, value);
     if (type === 'ok') this.trackLocks(actor, asked);
     // An operation with an unknown outcome may still take effect, so its process is not reused.
@@ -99,15 +99,15 @@ export class Recording {
   lose(actor: Actor, node: string, error: string): void {
     for (const [operation, open] of [...this.open])
       if (open.actor === actor) this.end(operation, { type: 'info', error });
-    for (const key of this.held.get(actor) ?? [])
+    for (const key of this.heldLocks.get(actor) ?? [])
       this.end(this.begin(actor, node, { f: RELEASE, value: null, key }), { type: 'info', error });
-    this.held.delete(actor);
+    this.heldLocks.delete(actor);
     this.idle.delete(actor);
   }
 
   private trackLocks(actor: Actor, { f, key }: Invocation): void {
-    const held = this.held.get(actor) ?? new Set();
-    if (f === ACQUIRE) this.held.set(actor, held.add(key));
+    const held = this.heldLocks.get(actor) ?? new Set();
+    if (f === ACQUIRE) this.heldLocks.set(actor, held.add(key));
     else if (f === RELEASE) held.delete(key);
   }
 

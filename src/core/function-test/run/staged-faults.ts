@@ -10,7 +10,7 @@ import type { OperationCounts } from './operation-counts.ts';
 /** How often to check whether the operation that a fault waits for has happened. */
 const POLL_INTERVAL: Nanos = MILLISECOND;
 
-/** A call may last this many times its recorded duration, since operations are slower on a busy machine. */
+/** A replayed call of `faults(...)` may last this many times its recorded duration, since operations are slower on a busy machine. */
 const MAX_SLOWDOWN = 3;
 
 /** The progress of a test at a call of `faults(...)`, which determines when scripted faults are due. */
@@ -20,7 +20,10 @@ export interface Staged {
   readonly operations: OperationCounts;
 }
 
-/** Replays the faults that a recorded run injected in this call. Each fault waits until the operations have made the same progress. */
+/**
+ * Replays the faults that a recorded run injected in this call of `faults(...)`. Each fault waits until the
+ * test's operations have progressed as far as they had in the recorded run.
+ */
 export function stagedFaults(
   { faults, until }: Script,
   lasts: Nanos,
@@ -28,7 +31,7 @@ export function stagedFaults(
 ): Generator {
   const due = faults.filter(({ after }) => after?.call === call);
   const injected = inSequence(due, operations);
-  // A shrunk run repairs all faults as soon as they have done their harm.
+  // With `until` (in a shrunk run), end early, so that the faults are repaired as soon as they have done their damage.
   const all =
     until === undefined
       ? any(injected, sleep(lasts))

@@ -63,11 +63,14 @@ type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 export interface TestListeners {
   /** Receives each event of the history; may return `stop`. */
   readonly onEvent?: EventListener | undefined;
-  /** Receives every event of the simulator, far more than the history has. */
+  /** Receives every simulator event. These are far more numerous than history events. */
   readonly onHappening?: HappeningListener | undefined;
   /** The moment at which a run in virtual time halts, and the action to take there. */
   readonly halt?: Halt | undefined;
-  /** Called when the run restarts, to trace a program that was simulated or to move to another process. Earlier events are void. */
+  /**
+   * Called when the run restarts, to trace a program that was simulated or to move to another process. Discard the
+   * events received before.
+   */
   readonly onRestart?: (() => void) | undefined;
 }
 
@@ -84,7 +87,7 @@ export interface TestResult {
   readonly faultsBegan: readonly Nanos[];
   /** The programs that were traced in the simulator, named as in the spec. Absent in other worlds. */
   readonly traced?: readonly string[] | undefined;
-  /** The program that ran for each server that the test named, by host: `PostgreSQL 15.18`. */
+  /** The actual program behind each server that the test named, by host, such as `PostgreSQL 15.18`. */
   readonly servers?: Servers | undefined;
   /** The installed programs that the run started. */
   readonly programs?: readonly UsedProgram[] | undefined;

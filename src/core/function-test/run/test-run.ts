@@ -43,14 +43,17 @@ import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
 import { TESTER } from './tester.ts';
 import { createBackend } from './tool-backend.ts';
 
-/** A test that ends within this fraction of its `faults(...)` forgot to await the call. A later end may be deliberate. */
+/**
+ * A test that ends within this fraction of the duration of its `faults(...)` call is assumed to have forgotten
+ * to await it. A later end may be deliberate.
+ */
 const UNAWAITED_FRACTION = 0.1;
 
-/** A run at the moment when its test returned. */
+/** The state of a run at the moment when its test function returned. */
 interface AtReturn {
   readonly history: History;
   readonly time: Nanos;
-  /** The number of faults that had been drawn. */
+  /** The number of faults injected so far. */
   readonly faults: number;
   readonly output: TestResult['output'];
 }
@@ -68,7 +71,7 @@ export class TestRun {
   failure: TestFailure | undefined;
   /** Undefined unless the run belongs to a crash-point search. */
   readonly crashRun: CrashRun | undefined;
-  /** Called when the test calls `faults(...)`, which begins in a later event of the same virtual time. */
+  /** Called when the test calls `faults(...)`. The faults themselves begin in a later event at the same virtual time. */
   beforeFaults: (() => void) | undefined;
   private thrown: ThrownInside | undefined;
   private readonly hosts: Hosts;
@@ -86,13 +89,13 @@ export class TestRun {
   /** Set once teardown begins. No more faults are injected, and errors from the teardown do not count against the test. */
   private isOver = false;
   /** When each call of `faults(...)` began. */
-  private readonly plans: Nanos[] = [];
+  private readonly faultStartTimes: Nanos[] = [];
   private readonly operations = new OperationCounts();
   private readonly signals = new Signals();
   /** The call of `faults(...)` in progress. */
-  private plan: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
+  private activeFaults: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
   /** Faults that `faults(...)` has injected. */
-  private readonly drawn: ScriptedFault[] = [];
+  private readonly injectedFaults: ScriptedFault[] = [];
 
   /** Pass `outputs` if the test's own output is already being collected. */
   constructor(
@@ -135,7 +138,7 @@ export class TestRun {
 
   /** Whether the test has called `faults(...)`, which reads the script. */
   get hasBegunFaults(): boolean {
-    return this.plans.length > 0;
+    return this.faultStartTimes.length > 0;
   }
 
   /** Turns a restored snapshot into a different run that has been identical so far. */
@@ -185,8 +188,8 @@ export class TestRun {
       evidence: { ...ledger.evidence, flaws: recording.flaws.all },
       sabotaged: this.saboteur?.log,
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
-      faults: this.drawn.slice(0, atReturn?.faults),
-      faultsBegan: this.plans,
+      faults: this.injectedFaults.slice(0, atReturn?.faults),
+      faultsBegan: this.faultStartTimes,
       output,
       printed: outputs.printed(),
       servers: hosts.servers?.(),
@@ -206,13 +209,16 @@ export class TestRun {
   /** Waits for the work that a returned test left pending. Returns the run's state before that wait, or undefined if nothing was pending. */
   private async finishPendingWork(): Promise<AtReturn | undefined> {
     const { hosts, recording, ledger } = this;
-    if (this.plan !== null && hosts.now() - this.plan.began < this.plan.lasts * UNAWAITED_FRACTION) {
+    if (
+      this.activeFaults !== null &&
+      hosts.now() - this.activeFaults.began < this.activeFaults.lasts * UNAWAITED_FRACTION
+    ) {
       recording.observe({ f: UNFINISHED, value: { what: 'faults(...)' } });
       // The run cannot pass any more, so it injects no further faults into real processes.
       if (!isSimulated(hosts.asWorld().kind)) return undefined;
     }
     if (!this.hasReturned || hosts.pendingWork().length === 0 || this.hasFailed()) return undefined;
-    const atReturn = { history: recording.history, time: hosts.now(), faults: this.drawn.length };
+    const atReturn = { history: recording.history, time: hosts.now(), faults: this.injectedFaults.length };
     const output = this.lastOutput();
     const events: Op[] = [];
     this.lateEvents = events;
@@ -247,8 +253,8 @@ export class TestRun {
   }
 
   /**
-   * Ends the test once the currently running code has finished. An uncaught error before then, such as the error of a function
-   * that the test did not await, still fails the test.
+   * Ends the test once the currently running code has finished. An uncaught error before then, for example from a
+   * function that the test did not await, still fails the test.
    */
   end(failure?: TestFailure): void {
     if (this.isOver) return;
@@ -260,8 +266,8 @@ export class TestRun {
   fail(error: unknown, how?: string): void {
     if (this.isOver) return;
     const isLate = this.lateEvents !== null;
-    const isOfChecker = this.ledger.checks.codeIn(messageOf(error)) !== undefined;
-    if (this.plan !== null && !isOfChecker) this.crashRun?.onErrorAmidFaults(error);
+    const isFromChecker = this.ledger.checks.codeIn(messageOf(error)) !== undefined;
+    if (this.activeFaults !== null && !isFromChecker) this.crashRun?.onErrorAmidFaults(error);
     // A client that the test left open may lose its connection, which is not a violation.
     if (isLate && !isBug(error) && !isThrownByUser(error))
       this.ledger.addBlindSpot(
@@ -275,9 +281,9 @@ export class TestRun {
     const entry = this.ledger.withdraw(error);
     const how = entry?.explains ? entry.how : given;
     const checker = this.ledger.checks.checkerOf(propertyOf(error, 'message'));
-    const known = { ...failureOf(error), ...(checker !== undefined && { checker }) };
-    const hint = this.hosts.hints?.explain(known.error, TESTER);
-    const failure = { ...known, ...(how && { how }), ...(hint && { hint }) };
+    const described = { ...failureOf(error), ...(checker !== undefined && { checker }) };
+    const hint = this.hosts.hints?.explain(described.error, TESTER);
+    const failure = { ...described, ...(how && { how }), ...(hint && { hint }) };
     this.thrown = thrownInside(error, failure);
     return failure;
   }
@@ -310,14 +316,14 @@ export class TestRun {
     });
   }
 
-  private inject(asked: Fault, caller: Caller, done: Done): void {
+  private inject(requested: Fault, caller: Caller, done: Done): void {
     if (this.isOver) return;
-    const can = this.hosts.asWorld().can(asked.kind);
-    if (can !== true) {
-      done(can);
+    const support = this.hosts.asWorld().can(requested.kind);
+    if (support !== true) {
+      done(support);
       return;
     }
-    const { fault, onStrike } = this.crashRun?.prepare(asked) ?? { fault: asked };
+    const { fault, onStrike } = this.crashRun?.prepare(requested) ?? { fault: requested };
     const begin = () => {
       onStrike?.();
       if (!(fault.kind in REPAIRS))
@@ -354,32 +360,33 @@ export class TestRun {
     if (nemeses.length === 0 && task.script === undefined)
       this.ledger.addBlindSpot('idle-nemesis', 'faults(...) names no nemesis');
     const plan = { began: hosts.now(), lasts: ms * 1e6 };
-    this.plan = plan;
-    const call = this.plans.push(plan.began);
+    this.activeFaults = plan;
+    const call = this.faultStartTimes.push(plan.began);
     const finish = (error: string | null) => {
-      if (this.plan === plan) this.plan = null;
+      if (this.activeFaults === plan) this.activeFaults = null;
       done(error);
     };
     const { world, record } = recordedAtStrike(hosts.asWorld(), (event) => recording.append(event));
-    const own = random.fork(`faults/${call}`);
-    const drawnBefore = this.drawn.length;
+    const faultRandom = random.fork(`faults/${call}`);
+    const injectedBefore = this.injectedFaults.length;
     playFaults(nemeses, {
       world,
-      random: own,
+      random: faultRandom,
       semantics: semanticsOf({ ...task, written: true }),
-      steerer: steererOf(task, world, this.coverage, own),
+      steerer: steererOf(task, world, this.coverage, faultRandom),
       lasts: plan.lasts,
       triedSites: task.triedSites,
       stop,
       script: task.script,
       staged: { call, operations: this.operations },
-      onPowerLoss: (hit) => this.crashRun?.onNemesis(hit, plan.lasts),
+      onPowerLoss: (targets) => this.crashRun?.onNemesis(targets, plan.lasts),
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
       onEvent: ({ index, time, ...event }) => {
         record(event);
-        const isFirst = this.drawn.length === drawnBefore;
-        this.noteDrawn(event);
-        if (isFirst && this.drawn.length > drawnBefore) this.ledger.lastFault.onFault('faults(...)');
+        const isFirst = this.injectedFaults.length === injectedBefore;
+        this.noteInjected(event);
+        if (isFirst && this.injectedFaults.length > injectedBefore)
+          this.ledger.lastFault.onFault('faults(...)');
       },
     }).then(
       () => finish(null),
@@ -390,8 +397,8 @@ export class TestRun {
     );
   }
 
-  private noteDrawn({ type, process, f, value }: Omit<Op, 'index' | 'time'>): void {
+  private noteInjected({ type, process, f, value }: Omit<Op, 'index' | 'time'>): void {
     if (type !== 'invoke' || process !== 'nemesis' || f === HEAL) return;
-    this.drawn.push({ at: this.hosts.now(), kind: f, ...(value as object) } as ScriptedFault);
+    this.injectedFaults.push({ at: this.hosts.now(), kind: f, ...(value as object) } as ScriptedFault);
   }
 }

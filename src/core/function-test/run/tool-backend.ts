@@ -26,7 +26,10 @@ export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'pla
 /** The operation number returned when nothing was recorded, because the process had already been killed. */
 const NOT_RECORDED = 0;
 
-/** Alternates by seed, so that a test with one seed loses all unsynced data and a test with two also loses a subset. */
+/**
+ * Returns what `losePower()` does to unsynced data by default. It alternates by seed: a test with one seed loses
+ * all unsynced data, and a test with two seeds also has a run that loses a subset.
+ */
 function defaultFate({ semantics, seed }: BackendOptions): 'lost' | 'subset' {
   return semantics.forgivingDisk || Number(seed) % 2 === 1 ? 'lost' : 'subset';
 }
@@ -35,21 +38,21 @@ function defaultFate({ semantics, seed }: BackendOptions): 'lost' | 'subset' {
 export function createBackend(caller: Caller, options: BackendOptions): Backend {
   const { hosts, recording, ledger, folder, inject } = options;
   /** Returns the host on whose behalf the code runs inside `host(name).run`, or undefined outside it. */
-  let where: () => NodeId | undefined = () => undefined;
+  let visitedHost: () => NodeId | undefined = () => undefined;
   const started = new Set<string>();
-  const here = () => where() ?? caller.host;
+  const currentHost = () => visitedHost() ?? caller.host;
   /** If an invariant's details contain a network error, appends the error's likely cause. */
   const withHint = (value: { readonly details?: unknown }): object => {
     const { details } = value;
-    const hint = typeof details === 'string' ? hosts.hints?.explain(details, here()) : undefined;
+    const hint = typeof details === 'string' ? hosts.hints?.explain(details, currentHost()) : undefined;
     return hint === undefined ? value : { ...value, details: explained(String(details), { hint }) };
   };
   return {
     random: options.random,
     killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
-    setWhere(asked, cutOff) {
-      where = asked;
-      caller.setWhere(asked, cutOff);
+    setWhere(request, cutOff) {
+      visitedHost = request;
+      caller.setWhere(request, cutOff);
     },
     visit(host, killed) {
       hosts.add(host);
@@ -67,7 +70,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     start(host, file, args, env, done) {
       hosts.add(host);
       ledger.diskFaults.start(host);
-      // A new program, unlike a restarted one, may be the test's verifier.
+      // Starting a new program counts as verification, since it may be the test's verifier. Restarting a program does not count.
       if (!started.has(`${file} ${args}`)) ledger.lastFault.onVerification();
       started.add(`${file} ${args}`);
       hosts.start(host, { file, args: [...args], env: { ...env }, folder }, caller.entering(done));
@@ -106,8 +109,10 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     ready: (host, done) => hosts.stillReady(host, caller.entering(done)),
     ...faultsByHand(hosts, inject, defaultFate(options)),
     faults: (nemeses, ms, done) => options.faults(nemeses, ms, caller.entering(done)),
-    begin: (asked) =>
-      caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,
+    begin: (request) =>
+      caller.isAlive()
+        ? recording.begin(visitedHost() ?? caller.program, currentHost(), request)
+        : NOT_RECORDED,
     trickFor: () => null,
     end: (operation, ended) => recording.end(operation, ended),
     check(checker) {
@@ -116,14 +121,14 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       return failure;
     },
     // Ignore the errors of a killed process, whose calls all fail.
-    raise: (error, source) => caller.isAlive() && ledger.raise(error, source, here()),
+    raise: (error, source) => caller.isAlive() && ledger.raise(error, source, currentHost()),
     withdraw: (error) => void ledger.withdraw(error),
     unanswered: (invariant, error) => ledger.addUnanswered(invariant, error),
     blindSpot: (name, description) => ledger.addBlindSpot(name, description),
     verified: () => ledger.lastFault.onVerification(),
     misuse: options.misuse,
     note(f, value, place) {
-      if (caller.isAlive()) recording.note(here(), { f, value: withHint(value), stack: place?.stack });
+      if (caller.isAlive()) recording.note(currentHost(), { f, value: withHint(value), stack: place?.stack });
     },
   };
 }

@@ -10,7 +10,10 @@ export interface ValueFlaw {
   readonly hidden?: HiddenState;
 }
 
-/** Operations besides reads whose results checkers compare. An update may return anything, such as its `Response`. */
+/**
+ * The operations, besides reads, whose results checkers compare. Other results are ignored, since an update may
+ * return anything, such as a `Response`.
+ */
 const RETURNS_DATA: readonly string[] = ['dequeue', 'pop', 'generate', 'txn', 'echo', 'propose'];
 
 /** Matches the placeholder, such as `[Map]`, for an object that a real program could not send. */
@@ -42,7 +45,7 @@ export class ValueFlaws {
 }
 
 function hiddenIn(value: unknown): HiddenState | undefined {
-  // The program may also have sent this very text, so it is not certain that anything was lost.
+  // The program may really have sent this string, so report only that fields may be missing.
   const [, className] = (typeof value === 'string' && PLACEHOLDER.exec(value)) || [];
   if (className !== undefined) return { className, extent: 'fields' };
   try {

@@ -21,14 +21,14 @@ import type { AimedNemesis, Done, TemplatePlan } from '../tools/backend.ts';
 import type { Signals } from './signals.ts';
 import { type Stage, Timeline } from './timeline.ts';
 
-/** Nemeses that stop processes. Aimed at all hosts, they spare the hosts with test commands. */
-const ON_PROCESSES = /^(kill|pause|disk)\b/;
+/** Nemeses that stop processes. When they target all hosts, they spare the hosts that run test commands. */
+const PROCESS_NEMESES = /^(kill|pause|disk)\b/;
 
 /** The number of characters of a failed command's output that its violation shows. */
 const MAX_OUTPUT = 500;
 
-/** How often a command checks whether its killed container is back. */
-const RETRY_AFTER = 100 * MILLISECOND;
+/** How often to check whether a command's killed container is running again. */
+const RETRY_INTERVAL = 100 * MILLISECOND;
 
 /** The parts of a run that test templates use. */
 export interface TemplateRun {
@@ -55,7 +55,7 @@ export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promi
       `compose(...): unknown test template "${plan.name}"${didYouMean(plan.name, names)}; there are ${names.join(', ')}`,
     );
   const candidates = plan.name === undefined ? names : [plan.name];
-  // Declared, so that a command which no run reaches is a blind spot.
+  // Declare each command's invariant up front, so that a command that no run reaches is reported as a blind spot.
   for (const invariant of new Set(
     all.filter(({ template }) => candidates.includes(template)).map(invariantOf),
   ))
@@ -75,9 +75,11 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
   const hasServers = hosts.names.some((host) => host !== TESTER && !clients.includes(host));
   const aimed = nemeses.map(
     ([text, targets]): AimedNemesis =>
-      'but' in targets && hasServers && ON_PROCESSES.test(text) ? [text, { but: clients }] : [text, targets],
+      'but' in targets && hasServers && PROCESS_NEMESES.test(text)
+        ? [text, { but: clients }]
+        : [text, targets],
   );
-  const killed = new Set<string>();
+  const killedKinds = new Set<string>();
   const recorded = new Set<string>();
   const note = (command: TestCommand, event: string, details: object = {}) =>
     recording.note(command.host, {
@@ -91,8 +93,8 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
         `${command.template}/${command.name} could not be started: ${error}`,
       );
     // A command that was killed has not failed.
-    if (exitCode === null || (exitCode !== 0 && killed.has(command.kind))) {
-      note(command, 'was interrupted', { details: killed.has(command.kind) ? undefined : error });
+    if (exitCode === null || (exitCode !== 0 && killedKinds.has(command.kind))) {
+      note(command, 'was interrupted', { details: killedKinds.has(command.kind) ? undefined : error });
       return;
     }
     note(command, 'ended');
@@ -105,8 +107,9 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     recording.note(command.host, promiseNote('always', invariantOf(command), { holds, details }));
   };
   const execute = (command: TestCommand, done: (isComplete: boolean) => void): void => {
-    if (killed.has(command.kind)) return void done(false);
-    if (hosts.suite?.isDown(command.host)) return void hosts.after(RETRY_AFTER, () => execute(command, done));
+    if (killedKinds.has(command.kind)) return void done(false);
+    if (hosts.suite?.isDown(command.host))
+      return void hosts.after(RETRY_INTERVAL, () => execute(command, done));
     note(command, 'started');
     hosts.execute(command.host, { file: pathOfCommand(command), args: [], env: {}, folder: '/' }, (end) => {
       record(command, end);
@@ -121,9 +124,9 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     blindSpot: (description) => ledger.addBlindSpot('unfinished-command', description),
     run: (command) => new Promise((resolve) => execute(command, resolve)),
     kill(kinds) {
-      for (const kind of kinds) killed.add(kind);
+      for (const kind of kinds) killedKinds.add(kind);
       hosts.suite?.kill(
-        (path) => path.startsWith(TEMPLATES) && killed.has(kindOfCommand(path.split('/').at(-1)!) ?? ''),
+        (path) => path.startsWith(TEMPLATES) && killedKinds.has(kindOfCommand(path.split('/').at(-1)!) ?? ''),
       );
     },
     faults: (lasts, stop) =>

@@ -3,7 +3,7 @@ import { type Nanos, SECOND } from '../../world/nanos.ts';
 import { STOP_FAULTS } from '../../world/test-commands.ts';
 import { SETUP_COMPLETE } from '../program-messages/antithesis-lines.ts';
 
-/** Tracks the events by which programs steer the test templates: the end of the setup, and quiet periods. */
+/** Tracks the events by which programs control the test templates: the end of the setup, and requests for a period without faults. */
 export class Signals {
   isSetUp = false;
   /** No fault may be injected before this time. */

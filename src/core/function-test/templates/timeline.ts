@@ -41,7 +41,7 @@ export class Timeline {
   private readonly random: RandomStream;
   private readonly running = new Map<TestCommand, number>();
   /** Functions that check the conditions of pending `until` calls. */
-  private readonly waiting = new Set<() => void>();
+  private readonly waiters = new Set<() => void>();
   /** Whether new drivers, `anytime_` commands and faults may start. */
   private isDriving = true;
   private wasAnyKilled = false;
@@ -50,7 +50,7 @@ export class Timeline {
     this.stage = stage;
     this.commands = commands;
     this.random = random;
-    stage.signals.onSignal = () => void stage.after(0, () => this.changed());
+    stage.signals.onSignal = () => void stage.after(0, () => this.recheckWaiters());
   }
 
   /** Plays the timeline, with faults for at most `lasts`. Rejects if the system never reports that it is set up. */
@@ -66,7 +66,7 @@ export class Timeline {
     const end = stage.now() + lasts;
     const drive = this.drive(end).finally(() => {
       this.isDriving = false;
-      this.changed();
+      this.recheckWaiters();
     });
     await Promise.all([drive, this.injectFaults(end), this.checkAnytime()]);
 
@@ -75,13 +75,16 @@ export class Timeline {
     await this.finish('eventually', 'finally', 'anytime');
   }
 
-  /** Chooses the last command, and ends the others: an `eventually_` command kills them, and a `finally_` command waits for them. */
+  /**
+   * Chooses the last command and ends the running commands: they are killed before an `eventually_` command, and
+   * awaited before a `finally_` command.
+   */
   private async prepareEnding(random: RandomStream): Promise<TestCommand | undefined> {
     const { isLoose } = this.stage;
-    const others: CommandKind[] = isLoose ? [...DRIVERS] : [...DRIVERS, 'anytime'];
+    const runningKinds: CommandKind[] = isLoose ? [...DRIVERS] : [...DRIVERS, 'anytime'];
     const ending = this.pick(this.ofKind('eventually', 'finally'), random);
-    if (ending?.kind === 'eventually') await this.kill(others);
-    const isComplete = await this.finish(...others);
+    if (ending?.kind === 'eventually') await this.kill(runningKinds);
+    const isComplete = await this.finish(...runningKinds);
     if (isLoose) return isComplete ? ending : undefined;
     // `finally_` commands may assume that every command has run to its end.
     if (ending?.kind !== 'finally' || (isComplete && !this.wasAnyKilled)) return ending;
@@ -102,10 +105,10 @@ export class Timeline {
       await this.until(() => this.count('singleton_driver') === 0, left() + TIMEOUT);
       return;
     }
-    const width = 2 + random.int(MAX_PARALLEL - 1);
+    const parallelism = 2 + random.int(MAX_PARALLEL - 1);
     while (left() > 0) {
       const next = this.pick(repeated, random);
-      const maxRunning = next?.kind === 'parallel_driver' ? width - 1 : 0;
+      const maxRunning = next?.kind === 'parallel_driver' ? parallelism - 1 : 0;
       const mayStart = () => this.count('serial_driver') === 0 && this.count('parallel_driver') <= maxRunning;
       if (!(await this.until(mayStart, left()))) return;
       if (next !== undefined) this.start(next);
@@ -145,7 +148,7 @@ export class Timeline {
   /** Waits for the commands of these kinds. If they take too long, kills them and returns false. */
   private async finish(...kinds: CommandKind[]): Promise<boolean> {
     if (await this.until(() => this.count(...kinds) === 0, TIMEOUT)) return true;
-    for (const command of this.ofKind(...kinds).filter((one) => this.running.get(one)))
+    for (const command of this.ofKind(...kinds).filter((command) => this.running.get(command)))
       this.stage.blindSpot(
         `${command.template}/${command.name} did not finish within ${formatDuration(TIMEOUT)} and was killed`,
       );
@@ -182,12 +185,12 @@ export class Timeline {
     void this.stage.run(command).then((isComplete) => {
       this.wasAnyKilled ||= !isComplete;
       add(-1);
-      this.changed();
+      this.recheckWaiters();
     });
   }
 
-  private changed(): void {
-    for (const check of [...this.waiting]) check();
+  private recheckWaiters(): void {
+    for (const check of [...this.waiters]) check();
   }
 
   /** Resolves to true as soon as the condition holds, or to false after `timeout`. */
@@ -195,7 +198,7 @@ export class Timeline {
     if (holds()) return Promise.resolve(true);
     return new Promise((resolve) => {
       const settle = (result: boolean) => {
-        this.waiting.delete(check);
+        this.waiters.delete(check);
         resolve(result);
       };
       const cancel = this.stage.after(Math.max(0, timeout), () => settle(false));
@@ -204,7 +207,7 @@ export class Timeline {
         cancel();
         settle(true);
       };
-      this.waiting.add(check);
+      this.waiters.add(check);
     });
   }
 }

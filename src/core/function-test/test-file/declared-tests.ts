@@ -88,7 +88,7 @@ const SUGGESTIONS = {
   only: 'use test.only',
 };
 
-/** Limit for the seeds of one test, as for `--runs`. */
+/** Maximum number of seeds for one test. `--runs` has the same limit. */
 const MAX_SEEDS = 1_000_000;
 
 /** A declared test with its function, which exists only in the process that has loaded its file. */
@@ -107,7 +107,7 @@ export function createModule(
   suites: Suites,
 ): { readonly exports: object; readonly declared: Declared[] } {
   const declared: Declared[] = [];
-  const marked = (mark?: Mark) => {
+  const testWithMark = (mark?: Mark) => {
     const each =
       (seeds: number | readonly Seed[]) =>
       (
@@ -122,14 +122,14 @@ export function createModule(
           throw new Error(`duplicate test name "${name}"; give each test a unique name`);
         const all = seedsOf(name, seeds);
         const { running, serialTransactions } = options;
-        const read = readOptions(options, name);
+        const parsedOptions = readOptions(options, name);
         const text = String(act);
-        const how = { mark, running, serialTransactions };
+        const extras = { mark, running, serialTransactions };
         declared.push({
           name,
           seeds: all,
-          ...read,
-          ...how,
+          ...parsedOptions,
+          ...extras,
           act: misuseOf(name, options) ?? suites.withHooks(act),
           text,
           begin: suites.begin,
@@ -138,10 +138,14 @@ export function createModule(
     return Object.assign(each(1), { each });
   };
   const todo = (name: string) =>
-    marked('todo')(name, () => {
+    testWithMark('todo')(name, () => {
       throw new Error('this test is still to be written');
     });
-  const test = Object.assign(marked(), { only: marked('only'), skip: marked('skip'), todo });
+  const test = Object.assign(testWithMark(), {
+    only: testWithMark('only'),
+    skip: testWithMark('skip'),
+    todo,
+  });
   return { exports: { test, ...tools }, declared };
 }
 
@@ -157,7 +161,7 @@ function misuseOf(name: string, options: TestOptions): Declared['act'] | undefin
   }
 }
 
-/** The first mistake in the option `accept`; undefined if there is none. */
+/** Returns the first mistake in the `accept` option, or undefined if it is valid. */
 function mistakeIn({ accept = {} }: TestOptions): string | undefined {
   if (typeof accept !== 'object' || accept === null || Array.isArray(accept)) return ACCEPT_FORM;
   return Object.entries(accept)
@@ -186,8 +190,8 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
   if (timeZone !== undefined) Intl.DateTimeFormat('en', { timeZone });
   if (fileSystem !== undefined && !FILE_SYSTEMS.includes(fileSystem))
     throw new TypeError(`test "${name}": fileSystem must be ext4, xfs, btrfs or posix; got ${fileSystem}`);
-  const begins = date === undefined ? undefined : new Date(date).getTime();
-  if (Number.isNaN(begins)) throw new TypeError(`test "${name}": "${date}" is not a valid date`);
+  const startTime = date === undefined ? undefined : new Date(date).getTime();
+  if (Number.isNaN(startTime)) throw new TypeError(`test "${name}": "${date}" is not a valid date`);
   for (const [parameter, value] of Object.entries(parameters ?? {}))
     if (!Number.isSafeInteger(value) || value < 1)
       throw new TypeError(`test "${name}": parameter ${parameter} must be a positive integer; got ${value}`);
@@ -195,7 +199,7 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
     world: chosenWorld(world) ?? (running === undefined ? undefined : 'running'),
     timeZone,
     fileSystem,
-    date: begins,
+    date: startTime,
     timeLimit: timeLimit === undefined ? undefined : timeOf(timeLimit) * 1e6,
     parameters,
     crashPoints: crashPoints === false ? undefined : crashPoints,
@@ -213,13 +217,13 @@ export function runTest(
   { act, parameters, text, begin }: Declared,
   tools: TestTools,
   backend: Backend,
-  given: Counts,
+  overrides: Counts,
   done: (failure?: { readonly error: unknown }) => void,
 ): void {
   begin(backend.misuse);
   announcePromises(backend, text);
   Promise.resolve()
-    .then(() => act({ ...tools, parameters: { ...parameters, ...given } }))
+    .then(() => act({ ...tools, parameters: { ...parameters, ...overrides } }))
     .then((result) => {
       if (result === false)
         backend.blindSpot('returned-false', 'the test returned false, which does not fail it');

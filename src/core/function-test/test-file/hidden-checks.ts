@@ -4,8 +4,11 @@ import { dirname, resolve } from 'node:path';
 /** Any use of an assertion library. */
 const ANY_ASSERTION = /\b(assert\w*|expect|should)\s*[(.]|['"](node:)?assert(\/strict)?['"]/;
 
-/** The assertions that a simulated process does not report: all but `assert.method(...)` of a static import, and the `expect` of vitest. */
-const UNREPORTED = [
+/**
+ * Patterns for assertions that a simulated process does not report. It reports only `assert.method(...)` on a
+ * static import, and vitest's `expect`.
+ */
+const UNREPORTED_ASSERTIONS = [
   /\bassert\s*\(|\.should\b/,
   /[}]\s*(from|=\s*require\()\s*['"](node:)?assert(\/strict)?['"]|[}]\s*=\s*assert\b/,
   /\*\s*as\s+\w+\s+from\s*['"](node:)?assert|import\(\s*['"](node:)?assert/,
@@ -17,27 +20,33 @@ const LOCAL_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"]+)['"]/
 /** Where a test comes from, and where it runs. */
 export interface TestSource {
   readonly file: string;
-  /** The source of its function. */
+  /** The source code of the test function. */
   readonly text: string;
-  /** The sources of the file's other tests. */
+  /** The source code of the file's other tests. */
   readonly others: readonly string[];
   /** Whether its process reports assertions that pass. */
   readonly reportsAssertions: boolean;
 }
 
-/** Whether a test may verify something in a way that Momus cannot see: by its own `throw`, or by an assertion that passes unreported. */
+/**
+ * Whether a test may verify something without Momus noticing: with its own `throw`, or with an assertion that is
+ * not reported when it passes.
+ */
 export function mayCheckUnseen({ file, text, others, reportsAssertions }: TestSource): boolean {
   if (/\bthrow\b/.test(text)) return true;
-  const whole = textOf(file);
-  const own = others.reduce((rest, other) => (other === text ? rest : rest.replace(other, '')), whole);
-  const helpers = [...whole.matchAll(LOCAL_IMPORT)].map(([, path]) =>
+  const fileSource = textOf(file);
+  const withoutOtherTests = others.reduce(
+    (rest, other) => (other === text ? rest : rest.replace(other, '')),
+    fileSource,
+  );
+  const helpers = [...fileSource.matchAll(LOCAL_IMPORT)].map(([, path]) =>
     helperText(resolve(dirname(file), path!)),
   );
-  const patterns = reportsAssertions ? UNREPORTED : [ANY_ASSERTION];
-  return [own, ...helpers].some((source) => patterns.some((pattern) => pattern.test(source)));
+  const patterns = reportsAssertions ? UNREPORTED_ASSERTIONS : [ANY_ASSERTION];
+  return [withoutOtherTests, ...helpers].some((source) => patterns.some((pattern) => pattern.test(source)));
 }
 
-/** TypeScript imports may omit the extension, or name the compiled file. */
+/** Reads an imported file. It tries several names, because TypeScript imports may omit the extension or name the compiled file. */
 function helperText(path: string): string {
   return [path, path.replace(/js$/, 'ts'), `${path}.ts`, `${path}.js`].map(textOf).join('\n');
 }

@@ -7,13 +7,16 @@ type Untyped = any;
 type Load = (name: string) => Untyped;
 
 /** A no-op replacement for parts of test runners. Every property access and call returns the proxy itself. */
-const ignored: Untyped = new Proxy(() => {}, {
-  get: (target, name) => (name in target ? Reflect.get(target, name) : ignored),
-  apply: () => ignored,
+const noop: Untyped = new Proxy(() => {}, {
+  get: (target, name) => (name in target ? Reflect.get(target, name) : noop),
+  apply: () => noop,
 });
 
-/** The `test` of a runner, which declares nothing here. Inside a test it is an error, because its assertions would never run. */
-function runnerTest({ refuseNested }: Suites): Untyped {
+/**
+ * Returns a stub for the `test` function of vitest or `node:test`. At the top level, the stub ignores the
+ * declaration. Inside a running Momus test it throws, because the nested test's assertions would never run.
+ */
+function stubTest({ refuseNested }: Suites): Untyped {
   const test: Untyped = new Proxy(() => {}, {
     get: (target, name) => (name in target ? Reflect.get(target, name) : test),
     apply(_target, _this, [name]) {
@@ -25,15 +28,15 @@ function runnerTest({ refuseNested }: Suites): Untyped {
 }
 
 /** Creates the exports common to vitest and `node:test`. The runners' own tests are ignored, since they run outside the simulation. */
-function common(suites: Suites): Record<string, unknown> {
+function commonExports(suites: Suites): Record<string, unknown> {
   const { describe, before, after } = suites;
-  const test = runnerTest(suites);
+  const test = stubTest(suites);
   const group = (name: string, ...rest: readonly Untyped[]) =>
     describe(
       name,
-      rest.find((one) => typeof one === 'function'),
+      rest.find((arg) => typeof arg === 'function'),
     );
-  const groups = Object.assign(group, { only: group, skip: ignored, todo: ignored, each: ignored });
+  const groups = Object.assign(group, { only: group, skip: noop, todo: noop, each: noop });
   return {
     describe: groups,
     suite: groups,
@@ -48,7 +51,7 @@ function common(suites: Suites): Record<string, unknown> {
 export function createVitest(suites: Suites, load: Load, onExpect = () => {}): object {
   const { before, after } = suites;
   return {
-    ...common(suites),
+    ...commonExports(suites),
     beforeAll: before,
     afterAll: after,
     get expect() {
@@ -63,8 +66,8 @@ export function createVitest(suites: Suites, load: Load, onExpect = () => {}): o
 /** Creates the `node:test` module for the simulation: suites and hooks. */
 export function createNodeTest(suites: Suites): object {
   const { before, after } = suites;
-  const defaultExport = (...declared: readonly unknown[]) => runnerTest(suites)(...declared);
-  return Object.assign(defaultExport, common(suites), { before, after, default: defaultExport });
+  const defaultExport = (...declared: readonly unknown[]) => stubTest(suites)(...declared);
+  return Object.assign(defaultExport, commonExports(suites), { before, after, default: defaultExport });
 }
 
 let cachedExpect: Untyped;
@@ -72,9 +75,13 @@ let cachedExpect: Untyped;
 /** Builds vitest's `expect` from its own packages, without the features that need its runner: snapshots, `poll` and `soft`. */
 function createExpect(load: Load, onExpect: () => void): Untyped {
   if (cachedExpect !== undefined) return cachedExpect;
-  const parts = load('@vitest/expect');
-  const chai = parts.chai ?? load('chai');
-  for (const plugin of [parts.JestExtend, parts.JestChaiExpect, parts.JestAsymmetricMatchers])
+  const vitestExpect = load('@vitest/expect');
+  const chai = vitestExpect.chai ?? load('chai');
+  for (const plugin of [
+    vitestExpect.JestExtend,
+    vitestExpect.JestChaiExpect,
+    vitestExpect.JestAsymmetricMatchers,
+  ])
     chai.use(plugin);
   const expect = Object.assign(
     (value: unknown, message?: string) => {
@@ -82,11 +89,11 @@ function createExpect(load: Load, onExpect: () => void): Untyped {
       return chai.expect(value, message);
     },
     chai.expect,
-    (globalThis as Untyped)[parts.ASYMMETRIC_MATCHERS_OBJECT],
+    (globalThis as Untyped)[vitestExpect.ASYMMETRIC_MATCHERS_OBJECT],
     { assert: chai.assert, extend: (matchers: object) => chai.expect.extend(expect, matchers) },
   );
-  parts.setState({ assertionCalls: 0 }, expect);
-  (globalThis as Untyped)[parts.GLOBAL_EXPECT] = expect;
+  vitestExpect.setState({ assertionCalls: 0 }, expect);
+  (globalThis as Untyped)[vitestExpect.GLOBAL_EXPECT] = expect;
   cachedExpect = expect;
   return expect;
 }

@@ -16,7 +16,7 @@ export interface Suites {
   /** Prefixes a test's name with the names of the enclosing groups: `accounts > no deposit is lost`. */
   fullName(test: string): string;
   /** Wraps a test function in the hooks of the enclosing groups. */
-  withHooks<T>(act: (tools: T) => unknown): (tools: T) => Promise<unknown>;
+  withHooks<T>(body: (tools: T) => unknown): (tools: T) => Promise<unknown>;
   describe(name: string, define: () => unknown): void;
   before(hook: Hook): void;
   after(hook: Hook): void;
@@ -47,13 +47,13 @@ export function createSuites(): Suites {
       for (let suite = current; suite.parent !== null; suite = suite.parent) names.unshift(suite.name);
       return names.join(' > ');
     },
-    withHooks(act) {
+    withHooks(body) {
       const enclosing: Suite[] = [];
       for (let suite: Suite | null = current; suite !== null; suite = suite.parent) enclosing.unshift(suite);
       return async (tools) => {
         for (const { before } of enclosing) for (const hook of before) await hook();
         try {
-          return await act(tools);
+          return await body(tools);
         } finally {
           for (const { after } of enclosing.toReversed()) for (const hook of after) await hook();
         }

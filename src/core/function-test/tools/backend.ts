@@ -17,7 +17,7 @@ export type AimedNemesis = readonly [
 
 /** How to run the test templates of a compose project. */
 export interface TemplatePlan {
-  /** Undefined: the seed chooses a template. */
+  /** The template to run. If undefined, the seed chooses it. */
   readonly name: string | undefined;
   /** How long to keep starting drivers and injecting faults. */
   readonly ms: number;
@@ -53,9 +53,12 @@ export type ErrorSource =
 
 /** The state of a crash-point search, as needed by test functions that run on hosts. */
 export interface Crashes {
-  /** How often faults have killed the programs of a host. */
+  /** Returns how many times faults have killed the programs of a host. */
   killsOf(host: string): number;
-  /** Defined while a host is down after an early crash: the error of a call to it, or null if the call returns nothing. */
+  /**
+   * Returns undefined unless the host is down after an early crash. `error` is what a call to the host throws, or
+   * null if the call returns nothing.
+   */
   outageOf(host: string): { readonly error: string | null } | undefined;
   onSleep(host: string): void;
 }
@@ -65,14 +68,18 @@ export interface Crashes {
  * It uses callbacks, because its promises would never settle in a simulated process.
  */
 export interface Backend {
-  /** Draws a number in [0, 1) from the test's own stream, or from the one with this name. */
+  /** Draws a number in [0, 1) from the named random stream, or by default from the test's stream. */
   random(stream?: string): number;
   /**
-   * Registers two functions about the currently running code. `where` returns the host on whose behalf it acts, or undefined
-   * for the process's own host. `cutOff` returns a predicate for whether that host has crashed since the code began.
+   * Registers two functions that describe the currently running code. `where` returns the host on whose behalf the
+   * code acts, or undefined for the process's own host. `cutOff` returns a predicate that tells whether that host
+   * has crashed since the code began.
    */
   setWhere(where: () => string | undefined, cutOff?: () => (() => boolean) | undefined): void;
-  /** How often faults have killed the programs of a host. Absent if a kill cannot stop a test function's access to the host's files. */
+  /**
+   * Returns how many times faults have killed the programs of a host. Absent if a kill cannot stop a test function
+   * from using the host's files.
+   */
   readonly killsOf?: ((host: string) => number) | undefined;
   /** Present in a crash-point search. */
   readonly crashes?: Crashes;
@@ -126,7 +133,7 @@ export interface Backend {
   raise(error: unknown, source: ErrorSource): boolean;
   /** Removes an error from the ledger because it is reported in another way, or retried. */
   withdraw(error: unknown): void;
-  /** Records that the function of an invariant threw, or gave no answer in time. */
+  /** Records that an invariant's condition threw or timed out. */
   unanswered(invariant: string, error: string): void;
   blindSpot(name: BlindSpotName, description: string): void;
   /** Records that an invariant was evaluated. */

@@ -9,7 +9,7 @@ const DEFAULT_RATE = 100;
 /** Default time after which a client stops waiting for a response, and the operation's outcome is unknown. */
 const DEFAULT_TIMEOUT: Time = '5 s';
 
-/** Limit for the clients of one call, as for `--concurrency`. */
+/** Maximum number of clients in one call. `--concurrency` has the same limit. */
 const MAX_CLIENTS = 10_000;
 
 const OPTIONS = ['rate', 'for', 'operations', 'on', 'timeout', 'fails'] satisfies (keyof ClientsOptions)[];
@@ -30,13 +30,13 @@ export function areClientsLeft(): boolean {
   return [...activeCalls].some(({ ends }) => ends > soon);
 }
 
-/** Creates the `clients` tool. `drawing` builds a `random` tool from a source of numbers in [0, 1). */
+/** Creates the `clients` tool. `createRandom` builds a `random` tool from a source of numbers in [0, 1). */
 export function createClients(
   backend: Backend,
   tools: Omit<TestTools, 'clients'>,
-  drawing: (source: () => number) => TestTools['random'],
+  createRandom: (source: () => number) => TestTools['random'],
   /** Collects the hosts that exist only for clients. */
-  homes: Set<string>,
+  clientHosts: Set<string>,
   /** Whether the host of the calling code was killed. */
   isKilled: () => boolean,
 ): TestTools['clients'] {
@@ -44,25 +44,26 @@ export function createClients(
   return async (count, options, act) => {
     const {
       rate = DEFAULT_RATE,
-      for: lasts,
+      for: duration,
       operations,
       on,
       fails,
       timeout = DEFAULT_TIMEOUT,
     } = validated(backend.misuse, () => validateOptions(count, options, act));
-    const end = performance.now() + timeOf(lasts ?? (operations === undefined ? '10 s' : '1 h'));
-    let left = operations ?? Number.POSITIVE_INFINITY;
+    const end = performance.now() + timeOf(duration ?? (operations === undefined ? '10 s' : '1 h'));
+    let remaining = operations ?? Number.POSITIVE_INFINITY;
     let hasActed = false;
-    const given: RecordOptions = { timeout, ...(fails && { fails }) };
+    const defaults: RecordOptions = { timeout, ...(fails && { fails }) };
 
-    const runClient = async (name: string, home: string): Promise<void> => {
+    const runClient = async (name: string, hostName: string): Promise<void> => {
       // Each client has its own random stream, so that its choices never depend on how long other clients take.
       const source = () => backend.random(name);
       const client: Client = {
         ...tools,
         client: name,
-        random: drawing(source),
-        record: (f, value, does, more) => tools.record(f, value, does, { ...given, ...more }),
+        random: createRandom(source),
+        record: (f, value, action, overrides) =>
+          tools.record(f, value, action, { ...defaults, ...overrides }),
       };
       let isOver = false;
       /** When the next operation is due, regardless of how long the last one took. Missed operations are skipped. */
@@ -72,13 +73,13 @@ export function createClients(
           const now = performance.now();
           due = Math.max(due + (2 * source() * count * 1e3) / rate, now);
           await tools.sleep(due - now);
-          if (performance.now() >= end || left <= 0) break;
-          left--;
+          if (performance.now() >= end || remaining <= 0) break;
+          remaining--;
           hasActed = true;
           try {
             await act(client);
           } catch (error) {
-            // Only the first error of all clients reaches the test.
+            // Report the error to the ledger, because only the first error of all clients reaches the test.
             if (!isKilled()) backend.raise(error, 'clients');
             throw error;
           }
@@ -86,7 +87,7 @@ export function createClients(
         isOver = true;
       };
       // A client that is killed with its host restarts as a new process in the history.
-      while (!isOver) await tools.host(home).run(session);
+      while (!isOver) await tools.host(hostName).run(session);
     };
 
     const hosts = typeof on === 'string' ? [on] : on;
@@ -96,7 +97,7 @@ export function createClients(
       await Promise.all(
         Array.from({ length: count }, (_, i) => {
           const name = `client${++clientCount}`;
-          if (hosts === undefined) homes.add(name);
+          if (hosts === undefined) clientHosts.add(name);
           return runClient(name, hosts?.[i % hosts.length] ?? name);
         }),
       );
@@ -104,7 +105,7 @@ export function createClients(
       activeCalls.delete(thisCall);
     }
     if (hasActed) return;
-    const unit = typeof lasts === 'number' ? ` (for: ${lasts} means ${lasts} ms)` : '';
+    const unit = typeof duration === 'number' ? ` (for: ${duration} means ${duration} ms)` : '';
     backend.blindSpot('no-operations', `clients(...) ended before any client began an operation${unit}`);
   };
 }

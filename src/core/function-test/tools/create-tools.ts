@@ -25,29 +25,29 @@ import type {
 import { timeOf } from './time.ts';
 
 /** Wraps a callback-style backend call in a promise of this process. */
-function promised(begin: (done: Done) => void): Promise<void> {
+function promisify(begin: (done: Done) => void): Promise<void> {
   // Capture the caller's stack now, since the callback runs later.
-  const place = new Error();
+  const callSite = new Error();
   return new Promise((resolve, reject) =>
-    begin((error) => (error === null ? resolve() : reject(errorAt(place, error)))),
+    begin((error) => (error === null ? resolve() : reject(errorAt(callSite, error)))),
   );
 }
 
-/** Like `promised`, for the result of a command. */
-function promisedEnd(begin: (done: (end: CommandEnd) => void) => void): Promise<CommandResult> {
-  const place = new Error();
+/** Like `promisify`, for the result of a command. */
+function promisifyCommand(begin: (done: (end: CommandEnd) => void) => void): Promise<CommandResult> {
+  const callSite = new Error();
   return new Promise((resolve, reject) =>
     begin(({ error, stdout, stderr, exitCode }) => {
       const result = { stdout, stderr, exitCode };
       if (error === null) resolve(result);
-      else reject(Object.assign(errorAt(place, error), result));
+      else reject(Object.assign(errorAt(callSite, error), result));
     }),
   );
 }
 
-function errorAt(place: Error, message: string): Error {
-  const calls = (place.stack ?? '').split('\n').slice(1);
-  return Object.assign(place, { message, stack: [`Error: ${message}`, ...calls].join('\n') });
+function errorAt(callSite: Error, message: string): Error {
+  const calls = (callSite.stack ?? '').split('\n').slice(1);
+  return Object.assign(callSite, { message, stack: [`Error: ${message}`, ...calls].join('\n') });
 }
 
 const HOST_OPTIONS: readonly string[] = ['root', 'keep'] satisfies readonly (keyof HostOptions)[];
@@ -68,61 +68,61 @@ function tracked<T>(result: T): T {
     end = resolve;
   });
   inProgress.add(ended);
-  const over = () => {
+  const finished = () => {
     inProgress.delete(ended);
     end();
   };
   return result.then(
     (value) => {
-      over();
+      finished();
       return value;
     },
     (error) => {
-      over();
+      finished();
       throw error;
     },
   ) as T;
 }
 
-/** Resolves once all tracked promises have settled, or after `timeout`, since some never do. */
+/** Resolves once all tracked promises have settled, or after `timeout`, since some promises never settle. */
 export async function allSettled(timeout: Time): Promise<void> {
   if (inProgress.size === 0) return;
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise((resolve) => {
+  const timedOut = new Promise((resolve) => {
     timer = setTimeout(resolve, timeOf(timeout));
   });
-  await Promise.race([Promise.all(inProgress), late]);
+  await Promise.race([Promise.all(inProgress), timedOut]);
   clearTimeout(timer);
 }
 
 /** Creates the tools of a test for one process. In virtual time this module is loaded in the simulated process itself. */
 export function createTools(backend: Backend, { keepApart, countSent }: Connections): TestTools {
-  const where: CurrentVisit = new AsyncLocalStorage();
+  const currentVisit: CurrentVisit = new AsyncLocalStorage();
   const { crashes, killsOf } = backend;
   const isKilled = () => {
-    const visit = where.getStore();
+    const visit = currentVisit.getStore();
     return visit !== undefined && (visit.isKilled || visit.isCutOff());
   };
-  const here = () => where.getStore()?.name;
-  backend.setWhere(here, killsOf && (() => where.getStore()?.isCutOff));
+  const currentHost = () => currentVisit.getStore()?.name;
+  backend.setWhere(currentHost, killsOf && (() => currentVisit.getStore()?.isCutOff));
   let hasPerHostPools = false;
-  const visit: Visiting = (name, act, source) => {
-    if (!hasPerHostPools) keepApart(here);
+  const visit: RunOnHost = (name, act, source) => {
+    if (!hasPerHostPools) keepApart(currentHost);
     hasPerHostPools = true;
-    const call = () => visiting(name, backend, where, act, source);
+    const call = () => runOnHost(name, backend, currentVisit, act, source);
     return crashes === undefined ? call() : crashable(name, crashes, call, source);
   };
 
-  const sleeping = (keepsAlive: boolean) => (time: Time) =>
+  const createSleep = (keepsAlive: boolean) => (time: Time) =>
     new Promise<void>((resolve) => {
       const timer = setTimeout(() => isKilled() || resolve(), timeOf(time));
       if (!keepsAlive) timer.unref();
-      const name = crashes && here();
+      const name = crashes && currentHost();
       if (name !== undefined) crashes?.onSleep(name);
     });
-  const sleep = sleeping(true);
+  const sleep = createSleep(true);
 
-  const drawing = (source: () => number) =>
+  const createRandom = (source: () => number) =>
     ((of?: number | readonly unknown[]): unknown => {
       if (of === undefined) return source();
       const below = typeof of === 'number' ? of : of.length;
@@ -130,7 +130,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
       return typeof of === 'number' ? drawn : of[drawn];
     }) as TestTools['random'];
 
-  /** Rejects a mistyped host name, whose fault would hit nothing. */
+  /** Rejects a mistyped host name, because a fault on that host would have no effect. */
   const refuseUnknown = (has: 'name' | 'program', ...names: readonly (string | undefined)[]) => {
     for (const name of names) {
       const mistake = name === undefined ? null : backend.mistakeIn(name, has);
@@ -160,16 +160,16 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     const mistake =
       root === undefined ? null : backend.setRoot(name, root, typeof keep === 'string' ? [keep] : keep);
     if (mistake !== null) throw new Error(mistake);
-    let known = hosts.get(name);
-    if (known === undefined)
-      hosts.set(name, (known = hostOf(name, backend, visit, () => refuseUnknown('program', name))));
-    return known;
+    let testHost = hosts.get(name);
+    if (testHost === undefined)
+      hosts.set(name, (testHost = hostOf(name, backend, visit, () => refuseUnknown('program', name))));
+    return testHost;
   };
 
   /** The hosts created for clients. Faults hit them only if they are named explicitly. */
-  const homes = new Set<string>();
+  const clientHosts = new Set<string>();
   /** The calls of `faults` in progress. */
-  const plans = new Set<Promise<void>>();
+  const activeFaults = new Set<Promise<void>>();
 
   const tools = {
     host,
@@ -181,7 +181,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
           error === null ? resolve(names) : reject(new Error(error)),
         ),
       );
-      if (plan !== null) await promised((done) => backend.playTemplates(plan, done));
+      if (plan !== null) await promisify((done) => backend.playTemplates(plan, done));
       return Object.fromEntries(services.map((name) => [name, host(name)]));
     },
     network: {
@@ -190,33 +190,33 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
           refuseOther('network.cut(host, other, way)', 'way', way, ['in', 'out']),
         );
         prepareLinks('cut(host, other, way)', name, other, rest);
-        return promised((done) => backend.cut(name, other, way, done));
+        return promisify((done) => backend.cut(name, other, way, done));
       },
       heal(name, other, ...rest: readonly unknown[]) {
         prepareLinks('heal(host, other)', name, other, rest);
-        return promised((done) => backend.heal(name, other, done));
+        return promisify((done) => backend.heal(name, other, done));
       },
       reset(name, other, ...rest: readonly unknown[]) {
         prepareLinks('reset(host, other)', name, other, rest);
-        return promised((done) => backend.reset(name, other, done));
+        return promisify((done) => backend.reset(name, other, done));
       },
     },
     async faults(plan: FaultPlan) {
-      const nemeses = validated(backend.misuse, () => aimed(plan, [...homes]));
-      const over = promised((done) => backend.faults(nemeses, timeOf(plan.for ?? '10 s'), done));
-      plans.add(over);
-      await over.finally(() => plans.delete(over));
+      const nemeses = validated(backend.misuse, () => aimedNemeses(plan, [...clientHosts]));
+      const finished = promisify((done) => backend.faults(nemeses, timeOf(plan.for ?? '10 s'), done));
+      activeFaults.add(finished);
+      await finished.finally(() => activeFaults.delete(finished));
     },
     sleep,
-    random: drawing(() => backend.random()),
-    record: createRecord(backend, { isKilled, countSent: () => countSent(here) }),
-    ...createPromises(backend, { sleep, rest: sleeping(false) }, plans),
+    random: createRandom(() => backend.random()),
+    record: createRecord(backend, { isKilled, countSent: () => countSent(currentHost) }),
+    ...createPromises(backend, { sleep, rest: createSleep(false) }, activeFaults),
     async check(...checkers) {
       if (checkers.length === 0)
         throw new TypeError('check() was given no checker, so it would check nothing');
       if (checkers.some((checker) => typeof checker?.check !== 'function'))
         throw new TypeError('check takes checkers as their functions make them: check(counter())');
-      // A checker that cannot decide must not hide the violation that a later one finds.
+      // Run all checkers first: a checker that cannot decide must not hide a violation that a later checker finds.
       let undecided: CheckFailure | null = null;
       for (const checker of checkers) {
         const failure = backend.check(checker);
@@ -226,7 +226,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
       if (undecided !== null) throw checkError(undecided);
     },
   } satisfies Omit<TestTools, 'clients'>;
-  return { ...tools, clients: createClients(backend, tools, drawing, homes, isKilled) };
+  return { ...tools, clients: createClients(backend, tools, createRandom, clientHosts, isKilled) };
 }
 
 function templatePlan({ templates = false }: ComposeOptions): TemplatePlan | null {
@@ -235,11 +235,11 @@ function templatePlan({ templates = false }: ComposeOptions): TemplatePlan | nul
   refuseUnknownOptions('compose(..., { templates })', options, TEMPLATE_OPTIONS);
   // As in Antithesis, no container is killed by default.
   const { name, faults = { partition: true, packet: true, pause: true } } = options;
-  return { name, ms: timeOf(options.for ?? faults.for ?? '30 s'), nemeses: aimed(faults, []) };
+  return { name, ms: timeOf(options.for ?? faults.for ?? '30 s'), nemeses: aimedNemeses(faults, []) };
 }
 
 /** Returns the nemeses of a plan, with their targets. The hosts in `but` are hit only if they are named explicitly. */
-function aimed(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
+function aimedNemeses(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
   return Object.entries(plan).flatMap(([nemesis, hosts]): AimedNemesis[] => {
     if (nemesis === 'for' || hosts === undefined) return [];
     if (['duration', 'time', 'timeout'].includes(nemesis))
@@ -263,9 +263,9 @@ interface Visit {
 type CurrentVisit = AsyncLocalStorage<Visit>;
 
 /** Calls a function on behalf of the named host. `source` is the source text of the user's function. */
-type Visiting = <R>(name: string, act: () => R, source: string) => R;
+type RunOnHost = <R>(name: string, act: () => R, source: string) => R;
 
-function hostOf(name: string, backend: Backend, visit: Visiting, requireStarted: () => void): TestHost {
+function hostOf(name: string, backend: Backend, visit: RunOnHost, requireStarted: () => void): TestHost {
   const prepare = (method: string, rest: readonly unknown[]) => {
     validated(backend.misuse, () => refuseMore(`host('${name}').${method}`, rest));
     requireStarted();
@@ -276,56 +276,62 @@ function hostOf(name: string, backend: Backend, visit: Visiting, requireStarted:
     get output() {
       return backend.outputOf(name);
     },
-    start(program, ...given) {
-      const { args, env } = validated(backend.misuse, () => startArguments(program, given));
-      return tracked(promised((done) => backend.start(name, program, args.map(String), env, done)));
+    start(program, ...callArgs) {
+      const { args, env } = validated(backend.misuse, () => startArguments(program, callArgs));
+      return tracked(promisify((done) => backend.start(name, program, args.map(String), env, done)));
     },
-    run: ((act: string | ((...args: readonly unknown[]) => unknown), ...given: readonly unknown[]) => {
-      if (typeof act === 'function') return visit(name, () => act(...given), String(act));
+    run: ((act: string | ((...args: readonly unknown[]) => unknown), ...callArgs: readonly unknown[]) => {
+      if (typeof act === 'function') return visit(name, () => act(...callArgs), String(act));
       const { args, env } = validated(backend.misuse, () =>
-        startArguments(act, given as readonly (string | StartOptions)[], 'run'),
+        startArguments(act, callArgs as readonly (string | StartOptions)[], 'run'),
       );
-      return tracked(promisedEnd((done) => backend.execute(name, act, args.map(String), env, done)));
+      return tracked(promisifyCommand((done) => backend.execute(name, act, args.map(String), env, done)));
     }) as TestHost['run'],
     kill(...rest: readonly unknown[]) {
       prepare('kill()', rest);
-      return promised((done) => backend.kill(name, done));
+      return promisify((done) => backend.kill(name, done));
     },
     async restart(...rest: readonly unknown[]) {
       prepare('restart()', rest);
-      await promised((done) => backend.restart(name, done));
+      await promisify((done) => backend.restart(name, done));
     },
     ready(...rest: readonly unknown[]) {
       prepare('ready()', rest);
-      return promised((done) => backend.ready(name, done));
+      return promisify((done) => backend.ready(name, done));
     },
     pause(...rest: readonly unknown[]) {
       prepare('pause()', rest);
-      return promised((done) => backend.pause(name, done));
+      return promisify((done) => backend.pause(name, done));
     },
     resume(...rest: readonly unknown[]) {
       prepare('resume()', rest);
-      return promised((done) => backend.resume(name, done));
+      return promisify((done) => backend.resume(name, done));
     },
     losePower(fate: UnsyncedFate | null = null, ...rest: readonly unknown[]) {
       validated(backend.misuse, () => refuseOther(`host('${name}').losePower(fate)`, 'fate', fate, FATES));
       prepare('losePower(fate)', rest);
-      return promised((done) => backend.losePower(name, fate, done));
+      return promisify((done) => backend.losePower(name, fate, done));
     },
   };
 }
 
 /** Matches assertions in source text. */
-const VERIFIES = /\b(assert(\.\w+)*|expect|check)\(/;
+const ASSERTION_CALL = /\b(assert(\.\w+)*|expect|check)\(/;
 
 /** Calls a function on behalf of a host. If the host is killed meanwhile, the call resolves to undefined and has no further effect. */
-function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: () => R, source: string): R {
+function runOnHost<R>(
+  name: string,
+  backend: Backend,
+  currentVisit: CurrentVisit,
+  act: () => R,
+  source: string,
+): R {
   const kills = backend.killsOf?.(name);
   const visit: Visit = { name, isKilled: false, isCutOff: () => backend.killsOf?.(name) !== kills };
   let killed = () => {};
   const end = backend.visit(name, () => {
     visit.isKilled = true;
-    if (VERIFIES.test(source))
+    if (ASSERTION_CALL.test(source))
       backend.blindSpot(
         'killed-assertions',
         `a function with assertions was killed with ${name} before it ended`,
@@ -334,7 +340,7 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
   });
   let result: R;
   try {
-    result = where.run(visit, act);
+    result = currentVisit.run(visit, act);
   } catch (error) {
     end();
     if (visit.isCutOff()) return undefined as R;
@@ -356,5 +362,5 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
       });
     });
   // Create the promise in the host's context, so that an unhandled rejection is attributed to that host.
-  return where.run(visit, () => tracked(raceWithKill())) as R;
+  return currentVisit.run(visit, () => tracked(raceWithKill())) as R;
 }

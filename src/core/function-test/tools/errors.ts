@@ -38,7 +38,7 @@ export function isViolation(error: unknown): boolean {
 export function reasonOf(error: unknown): string {
   // Prefer string codes. Numeric codes, such as 23 for a timed-out request, are uninformative.
   const codes = [propertyOf(error, 'code'), propertyOf(propertyOf(error, 'cause'), 'code')];
-  return String(codes.find((one) => typeof one === 'string') ?? messageOf(error));
+  return String(codes.find((item) => typeof item === 'string') ?? messageOf(error));
 }
 
 /** Joins the messages of an error and its causes: `fetch failed: connect ECONNREFUSED 10.0.0.2:80`. */
@@ -47,10 +47,10 @@ export function messagesOf(error: unknown): string {
   let cause = error;
   for (let i = 0; i < MAX_CAUSES && cause !== undefined; i++) {
     messages.add(messageOf(cause));
-    const several = propertyOf(cause, 'errors');
-    cause = propertyOf(cause, 'cause') ?? (Array.isArray(several) ? several[0] : undefined);
+    const innerErrors = propertyOf(cause, 'errors');
+    cause = propertyOf(cause, 'cause') ?? (Array.isArray(innerErrors) ? innerErrors[0] : undefined);
   }
-  return [...messages].filter((one) => one !== '').join(': ');
+  return [...messages].filter((item) => item !== '').join(': ');
 }
 
 /** Returns the message of any thrown value. */

@@ -3,7 +3,7 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 import { MisuseError } from './options.ts';
 import { shown } from './promises.ts';
 
-/** The fates of unsynced writes. */
+/** The valid values of `UnsyncedFate`. */
 export const FATES: readonly string[] = Object.keys({
   lost: 0,
   prefix: 0,
@@ -11,30 +11,35 @@ export const FATES: readonly string[] = Object.keys({
   subset: 0,
 } satisfies Record<UnsyncedFate, 0>);
 
-/** Rejects arguments that `call` would ignore. A caller may pass on an optional argument that it did not get. */
+/** Rejects extra arguments, which `call` would ignore. Undefined is allowed, since a wrapper may forward an omitted optional argument. */
 export function refuseMore(call: string, rest: readonly unknown[]): void {
   const extra = rest.find((argument) => argument !== undefined);
-  if (extra !== undefined) throw new MisuseError(`${call}: unexpected argument ${described(extra)}`);
+  if (extra !== undefined) throw new MisuseError(`${call}: unexpected argument ${formatArgument(extra)}`);
 }
 
 /** Rejects an optional argument that is not one of `choices`. */
-export function refuseOther(call: string, what: string, given: unknown, choices: readonly string[]): void {
-  if (given === undefined || given === null || choices.includes(given as string)) return;
-  const [inner] = typeof given === 'object' ? Object.values(given) : [given];
+export function refuseOther(
+  call: string,
+  parameter: string,
+  value: unknown,
+  choices: readonly string[],
+): void {
+  if (value === undefined || value === null || choices.includes(value as string)) return;
+  const [inner] = typeof value === 'object' ? Object.values(value) : [value];
   const hint = typeof inner === 'string' ? didYouMean(inner, choices) : '';
   const all = choices.map((choice) => `'${choice}'`).join(', ');
-  throw new MisuseError(`${call}: ${what} must be one of ${all}; got ${described(given)}${hint}`);
+  throw new MisuseError(`${call}: ${parameter} must be one of ${all}; got ${formatArgument(value)}${hint}`);
 }
 
 /** Rejects host names that are not strings, such as a host object or a list. */
 export function refuseNonNames(call: string, ...names: readonly unknown[]): void {
-  const wrong = names.find((name) => name !== undefined && typeof name !== 'string');
-  if (wrong !== undefined)
+  const invalid = names.find((name) => name !== undefined && typeof name !== 'string');
+  if (invalid !== undefined)
     throw new MisuseError(
-      `${call}: expected the name of a host; got ${Array.isArray(wrong) ? 'a list' : typeof wrong}`,
+      `${call}: expected the name of a host; got ${Array.isArray(invalid) ? 'a list' : typeof invalid}`,
     );
 }
 
-function described(given: unknown): string {
-  return typeof given === 'string' ? `'${given}'` : shown(given);
+function formatArgument(value: unknown): string {
+  return typeof value === 'string' ? `'${value}'` : shown(value);
 }

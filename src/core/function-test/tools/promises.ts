@@ -31,38 +31,38 @@ export function stopWatching(): void {
   watched.clear();
 }
 
-/** Two ways to wait. */
+/** The sleep functions that polling uses. */
 interface Pauses {
   sleep(time: Time): Promise<void>;
   /** Waits without keeping the process alive. */
   rest(time: Time): Promise<void>;
 }
 
-/** Creates the tools `always`, `eventually` and `sometimes`. `plans` holds the calls of `faults(...)` in progress. */
+/** Creates the tools `always`, `eventually` and `sometimes`. `activeFaults` holds the calls of `faults(...)` in progress. */
 export function createPromises(
   backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse'>,
-  { sleep, rest }: Pauses,
-  plans: ReadonlySet<Promise<void>>,
+  { sleep, rest: sleepUnref }: Pauses,
+  activeFaults: ReadonlySet<Promise<void>>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
-  /** Results that are already in the history. Only the first of each kind is recorded. */
+  /** Results that are already in the history. Each combination of invariant and result is recorded only once. */
   const recorded = new Set<string>();
   /** The time (ms) at which each invariant last held. */
   const lastHeld = new Map<string, number>();
   /** The highest closeness that each `sometimes` has reached. */
   const closest = new Map<string, number>();
-  const record = (kind: Kind, name: string, held: boolean, place: Error, details?: unknown) => {
-    if (isFirst(kind, name, held)) note(kind, name, held, place, details);
+  const record = (kind: Kind, name: string, held: boolean, callSite: Error, details?: unknown) => {
+    if (isFirst(kind, name, held)) note(kind, name, held, callSite, details);
   };
-  /** Registers a result. Only the first of its kind needs a stack trace, which is expensive to capture. */
+  /** Registers a result, and returns whether it is new. Only a new result needs a stack trace, which is expensive to capture. */
   const isFirst = (kind: Kind, name: string, held: boolean): boolean => {
-    const what = `${kind} ${name} ${held}`;
+    const key = `${kind} ${name} ${held}`;
     if (kind !== 'sometimes') backend.verified();
     if (kind === 'always' && held) lastHeld.set(name, performance.now());
-    if (recorded.has(what)) return false;
-    recorded.add(what);
+    if (recorded.has(key)) return false;
+    recorded.add(key);
     return true;
   };
-  const note = (kind: Kind, name: string, held: boolean, place: Error, details?: unknown) => {
+  const note = (kind: Kind, name: string, held: boolean, callSite: Error, details?: unknown) => {
     const heldAt = lastHeld.get(name);
     backend.note(
       'promise',
@@ -73,7 +73,7 @@ export function createPromises(
         ...(details !== undefined && { details: shown(details) }),
         ...(!held && heldAt !== undefined && { heldBefore: Math.round((performance.now() - heldAt) * 1e6) }),
       },
-      place,
+      callSite,
     );
   };
 
@@ -82,33 +82,33 @@ export function createPromises(
     kind: Kind,
     name: string,
     holds: Condition,
-    onLate?: (answer: Answer) => void,
-  ): Promise<Answer> {
+    onLate?: (result: ConditionResult) => void,
+  ): Promise<ConditionResult> {
     let isLate = false;
-    const late = rest(CONDITION_TIMEOUT).then((): Answer => {
+    const timeout = sleepUnref(CONDITION_TIMEOUT).then((): ConditionResult => {
       isLate = true;
       return { why: `no answer within ${CONDITION_TIMEOUT}` };
     });
-    const asked = async (): Promise<Answer> => {
-      let answer: Answer;
+    const runCondition = async (): Promise<ConditionResult> => {
+      let result: ConditionResult;
       try {
-        answer = { holds: requireBoolean(kind, name, await holds()) };
+        result = { holds: requireBoolean(kind, name, await holds()) };
       } catch (error) {
-        answer = answerTo(kind, error);
+        result = resultOfError(kind, error);
       }
-      if (isLate) onLate?.(answer);
-      return answer;
+      if (isLate) onLate?.(result);
+      return result;
     };
-    return Promise.race([asked(), late]);
+    return Promise.race([runCondition(), timeout]);
   }
 
   /** Interprets an error thrown by an invariant's condition. Rethrows it if it indicates a bug in the test. */
-  function answerTo(kind: Kind, error: unknown): Answer {
+  function resultOfError(kind: Kind, error: unknown): ConditionResult {
     if (isAssertion(error) || isViolation(error)) {
       backend.withdraw(error);
       return { holds: false, why: messageOf(error) };
     }
-    // While `eventually` waits, a response may lack the fields that its function reads.
+    // `eventually` tolerates a `TypeError`: while it waits, a response may lack the fields that its condition reads.
     const isFatal = kind === 'always' || propertyOf(error, 'name') === 'ReferenceError';
     if (error instanceof NotBoolean || (isFatal && backend.raise(error, 'always'))) throw error;
     if (kind === 'always') backend.raise(error, 'ignored');
@@ -116,26 +116,26 @@ export function createPromises(
     return { why: messagesOf(error) };
   }
 
-  function watch(name: string, holds: Condition, place: Error): void {
+  function watch(name: string, holds: Condition, callSite: Error): void {
     const check = async (isLast = false) => {
       // A result that arrives after the timeout still counts if it is false.
-      const onAnswer = (answer: Answer) => {
-        if ('holds' in answer && !answer.holds) record('always', name, false, place, answer.why);
+      const onResult = (result: ConditionResult) => {
+        if ('holds' in result && !result.holds) record('always', name, false, callSite, result.why);
       };
-      const answer = await evaluate('always', name, holds, onAnswer);
-      if ('holds' in answer) record('always', name, answer.holds, place, answer.why);
-      else if (!lastHeld.has(name)) backend.unanswered(name, String(answer.why));
+      const result = await evaluate('always', name, holds, onResult);
+      if ('holds' in result) record('always', name, result.holds, callSite, result.why);
+      else if (!lastHeld.has(name)) backend.unanswered(name, String(result.why));
       else if (isLast)
         backend.blindSpot(
           `unanswered-invariant:${name}`,
-          `the function of "${name}" gave no answer at the end of the test: ${answer.why}`,
+          `the function of "${name}" gave no answer at the end of the test: ${result.why}`,
         );
     };
     watched.add(check);
     const checkAll = async () => {
       while (watched.has(check)) {
         await check();
-        await rest(POLL_INTERVAL);
+        await sleepUnref(POLL_INTERVAL);
       }
     };
     void checkAll();
@@ -147,9 +147,9 @@ export function createPromises(
       const held = requireBoolean('always', name, holds);
       if (isFirst('always', name, held)) note('always', name, held, new Error(), holds ? undefined : details);
     },
-    sometimes(name, ...given) {
-      const held = given.length === 0 || requireBoolean('sometimes', name, given[0]);
-      const [, closeness] = given;
+    sometimes(name, ...args) {
+      const held = args.length === 0 || requireBoolean('sometimes', name, args[0]);
+      const [, closeness] = args;
       if (held || closeness === undefined || !Number.isFinite(closeness))
         return isFirst('sometimes', name, held) ? note('sometimes', name, held, new Error()) : undefined;
       const level = levelOf(closeness);
@@ -162,20 +162,20 @@ export function createPromises(
         refuseUnknownOptions('eventually(...)', options, ['within'], { timeout: 'use within' }),
       );
       const { within = '10 s' } = options;
-      const place = new Error();
+      const callSite = new Error();
       if (typeof holds !== 'function')
         throw new TypeError(
           `eventually('${name}', holds) needs a function that is asked until it answers true`,
         );
-      const hadFaults = plans.size > 0;
-      await Promise.all(plans);
-      // In `Promise.all([eventually(...), faults(...)])` the faults begin after this call.
-      if (!hadFaults && plans.size > 0) await Promise.all(plans);
-      const until = performance.now() + timeOf(within);
+      const hadFaults = activeFaults.size > 0;
+      await Promise.all(activeFaults);
+      // Check again, because in `Promise.all([eventually(...), faults(...)])` the faults begin after this call.
+      if (!hadFaults && activeFaults.size > 0) await Promise.all(activeFaults);
+      const deadline = performance.now() + timeOf(within);
       for (;;) {
-        const answer = await evaluate('eventually', name, holds);
-        if ('holds' in answer && answer.holds) return record('eventually', name, true, place);
-        if (performance.now() >= until) return record('eventually', name, false, place, answer.why);
+        const result = await evaluate('eventually', name, holds);
+        if ('holds' in result && result.holds) return record('eventually', name, true, callSite);
+        if (performance.now() >= deadline) return record('eventually', name, false, callSite, result.why);
         await sleep(POLL_INTERVAL);
       }
     },
@@ -188,7 +188,7 @@ function levelOf(closeness: number): number {
 }
 
 /** The result of a condition. `holds` is absent after an error or a timeout, which a fault may have caused. */
-type Answer = { readonly holds: boolean; readonly why?: unknown } | { readonly why: unknown };
+type ConditionResult = { readonly holds: boolean; readonly why?: unknown } | { readonly why: unknown };
 
 /** Formats the details of an invariant as text. */
 export function shown(details: unknown): string {
@@ -203,7 +203,7 @@ export function shown(details: unknown): string {
 /** The error for a condition that is neither true nor false. */
 class NotBoolean extends TypeError {}
 
-/** Rejects non-boolean results, such as that of a condition with a missing `return`. */
+/** Rejects a non-boolean result, for example from a condition that lacks a `return`. */
 function requireBoolean(kind: Kind, name: string, value: unknown): boolean {
   if (typeof value === 'boolean') return value;
   throw new NotBoolean(
@@ -215,10 +215,10 @@ function requireBoolean(kind: Kind, name: string, value: unknown): boolean {
 const INVARIANT_CALL =
   /\b(always|eventually|sometimes)\(\s*(?:'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"|`([^`$\\]+)`)/g;
 
-/** Declares the invariants that appear in a source text, so that an invariant that no run reaches is reported. */
+/** Declares the invariants that appear in source code, so that Momus can report an invariant that no run reaches. */
 export function announcePromises(backend: Backend, text: string): void {
   for (const [, promise, ...quoted] of text.matchAll(INVARIANT_CALL)) {
-    const name = unescaped(quoted.find((one) => one !== undefined)!);
+    const name = unescaped(quoted.find((match) => match !== undefined)!);
     backend.note('promise', { promise, name });
   }
 }

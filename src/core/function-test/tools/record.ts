@@ -37,15 +37,15 @@ export function createRecord(
     const timeoutMs = timeout === undefined ? undefined : timeOf(timeout);
     if (isKilled()) return never();
     sent ??= countSent();
-    const before = sent();
-    // A refused connection proves nothing if the operation had already sent another request.
-    const isWithoutEffect = fails ?? ((error: unknown) => isRefused(error) && sent!() === before);
+    const sentBefore = sent();
+    // By default, a refused connection means `fail`, unless the operation had already sent another request.
+    const isWithoutEffect = fails ?? ((error: unknown) => isRefused(error) && sent!() === sentBefore);
     const operation = backend.begin({ f, value, key });
     const isBug = (error: unknown) => !isKilled() && (isViolation(error) || backend.raise(error, 'record'));
     const run = withTrick(act, backend.trickFor(operation));
-    let answer: Awaited<R>;
+    let result: Awaited<R>;
     try {
-      answer = await (timeoutMs === undefined
+      result = await (timeoutMs === undefined
         ? run(value)
         : withTimeout(timeoutMs, timeout!, () => run(value), isBug));
     } catch (error) {
@@ -63,8 +63,8 @@ export function createRecord(
       return undefined;
     }
     if (isKilled()) return never();
-    backend.end(operation, { type: 'ok', value: answer });
-    return answer;
+    backend.end(operation, { type: 'ok', value: result });
+    return result;
   };
 }
 
@@ -77,13 +77,13 @@ function withTimeout<R>(
 ): Promise<R> {
   return new Promise((resolve, reject) => {
     let fail: (error: unknown) => void = reject;
-    const late = () => {
+    const onTimeout = () => {
       reject(new Error(`no answer within ${timeoutText}`));
       fail = onLate;
     };
-    const timer = setTimeout(late, timeoutMs);
+    const timer = setTimeout(onTimeout, timeoutMs);
     const clearTimer = () => clearTimeout(timer);
-    new Promise<R>((answer) => answer(act())).finally(clearTimer).then(resolve, (error) => fail(error));
+    new Promise<R>((result) => result(act())).finally(clearTimer).then(resolve, (error) => fail(error));
   });
 }
 

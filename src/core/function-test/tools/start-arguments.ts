@@ -21,8 +21,8 @@ export function startArguments(
     );
   if (!hasOptions) return { args, env: {} };
   refuseUnknownOptions(`${tool}('${program}', ...)`, last, OPTIONS);
-  const { args: more = [], env = {} } = last;
-  if (!Array.isArray(more))
+  const { args: optionArgs = [], env = {} } = last;
+  if (!Array.isArray(optionArgs))
     throw new MisuseError(`${tool}('${program}', ...): args must be a list, as in { args: ['--port', 80] }`);
   if (typeof env !== 'object' || Array.isArray(env))
     throw new MisuseError(`${tool}('${program}', ...): env must be an object, as in { env: { PORT: '80' } }`);

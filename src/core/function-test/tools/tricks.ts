@@ -14,7 +14,7 @@ export function withTrick<V, R>(
       await act(value);
       trick.onRepeated();
     } catch {
-      // The caller of a duplicated request never sees the second response.
+      // Ignore the error: the caller of a duplicated request never sees the second response.
     }
     return result;
   };
