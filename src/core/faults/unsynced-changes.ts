@@ -270,7 +270,7 @@ export class UnsyncedChanges<File> {
    */
   crashStates(now = 0, unseen: readonly (readonly [File, DataChange])[] = []): CrashStates {
     this.writeBack(now);
-    const { count } = this;
+    const count = this.lastNumber;
     for (const [id, change] of unseen)
       this.dirtyFileOf(id, change.file).add({ number: ++this.lastNumber, time: now, change });
     const { plans, isComplete } = listCrashStates(this, this.unsyncedNumbers(), this.lastNumber);

@@ -7,7 +7,7 @@ export type Accept = Readonly<Record<string, string>>;
 export const ACCEPT_FORM =
   'expected the names of blind spots, each with a reason, as in { "pending-work": "the client polls forever" }';
 
-/** The error message for an entry of `accept`; undefined if it is valid. */
+/** Returns the error message for an entry of `accept`, or undefined if the entry is valid. */
 export function mistakeInAccept(name: string, reason: unknown): string | undefined {
   const kind = kindOf(name);
   const kinds = Object.keys(BLIND_SPOT_KINDS);
@@ -22,14 +22,20 @@ export function mistakeInAccept(name: string, reason: unknown): string | undefin
 
 /** Returns the reason for accepting a blind spot, looked up by full name and then by kind, or undefined if it is not accepted. */
 export function reasonFor(name: string, accept: Accept): string | undefined {
-  return [name, kindOf(name)].filter((one) => Object.hasOwn(accept, one)).map((one) => accept[one])[0];
+  return [name, kindOf(name)]
+    .filter((candidate) => Object.hasOwn(accept, candidate))
+    .map((candidate) => accept[candidate])[0];
 }
 
-/** Returns an accepted name that is probably a misspelling of `name`. Subjects (after the colon) can be checked only after a run. */
+/**
+ * Returns an accepted name that is probably a misspelling of `name`. The subject of a name (the part after the
+ * colon) cannot be validated before the run.
+ */
 export function misspellingOf(name: string, accept: Accept): string | undefined {
-  const subjectOf = (one: string) => one.slice(kindOf(one).length + 1);
+  const subjectOf = (candidate: string) => candidate.slice(kindOf(candidate).length + 1);
   return Object.keys(accept).find(
-    (one) => kindOf(one) === kindOf(name) && didYouMean(subjectOf(one), [subjectOf(name)]) !== '',
+    (candidate) =>
+      kindOf(candidate) === kindOf(name) && didYouMean(subjectOf(candidate), [subjectOf(name)]) !== '',
   );
 }
 

@@ -3,10 +3,12 @@ import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
 import type { SpecInput } from './schema.ts';
 import type { TestSpec } from './test-spec.ts';
 
-// `auto` is the default world. For a system it stands for one of the system's worlds. For a function test it is the simulator with traced programs
-// beside the simulated ones, which a resolved spec expresses as `world: 'sim'` with a `traced` setting.
+// The settings that determine a spec's world. `auto` is the default world:
+// - For a system, it resolves to one of the system's worlds.
+// - For a function test, it means the simulator with both simulated and traced programs. A resolved spec
+// expresses that as `world: 'sim'` with a `traced` setting.
 
-type Placed = Pick<TestSpec, 'world' | 'traced'>;
+type WorldSettings = Pick<TestSpec, 'world' | 'traced'>;
 
 /** Returns the world that a setting selects, or undefined for `auto`. */
 export function chosenWorld<World extends string>(world: World | typeof AUTO | undefined): World | undefined {
@@ -14,17 +16,17 @@ export function chosenWorld<World extends string>(world: World | typeof AUTO | u
 }
 
 /** Whether a function test runs in the `auto` world. */
-export function isAuto({ world, traced }: Placed): boolean {
+export function isAuto({ world, traced }: WorldSettings): boolean {
   return world === 'sim' && traced !== undefined;
 }
 
 /** The name of a spec's world in spec files and reports. */
-export function worldName(spec: Placed): WorldKind | typeof AUTO {
+export function worldName(spec: WorldSettings): WorldKind | typeof AUTO {
   return isAuto(spec) ? AUTO : spec.world;
 }
 
 /** Whether the runs of a spec are known to trace programs, and are therefore slow. */
-export function tracesPrograms({ world, traced }: Placed): boolean {
+export function tracesPrograms({ world, traced }: WorldSettings): boolean {
   return world === 'virtual' || (typeof traced === 'object' && traced.length > 0);
 }
 
@@ -38,7 +40,7 @@ export function autoWorld(system: System, input: SpecInput, needsVirtualTime = f
   const worlds = worldsOf(system);
   if ((switches === 'instructions' || schedule !== 'uniform' || cores !== 1) && worlds.includes('virtual'))
     return 'virtual';
-  const isControlled =
+  const needsDeterminism =
     needsVirtualTime || branch !== undefined || steering !== undefined || sabotage !== 'none';
-  return (isControlled ? worlds.find(isSimulated) : undefined) ?? worlds[0];
+  return (needsDeterminism ? worlds.find(isSimulated) : undefined) ?? worlds[0];
 }

@@ -6,20 +6,23 @@ import { type Accept, misspellingOf, reasonFor } from './accept.ts';
 /** Whether a run reached each goal (`sometimes`). The key is the sentence that reports the goal as unreached. */
 export type Reached = Readonly<Record<string, boolean>>;
 
-/** The contribution of a run to the blind spots of its test. Plain data. */
+/** What one run contributes to the blind spots of its test, as plain data. A blind spot is something that a passing run did not verify. */
 export interface Evidence {
   /** Blind spots of this run, regardless of other runs. */
   readonly doubts?: readonly string[] | undefined;
   /** An invariant or goal is a blind spot only if no run of the test reached it. */
   readonly reached?: Reached | undefined;
-  /** The names of the blind spots in `doubts` and `reached`, by their descriptions. */
+  /** Maps the description of each blind spot in `doubts` and `reached` to its name. */
   readonly names?: Verdict['names'];
   readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
   /** Permanent limitations of the world. */
   readonly limits?: readonly string[] | undefined;
 }
 
-/** The evidence in the verdicts of a run, without empty fields. A run with a violation has no blind spots, but the states that it reached count. */
+/**
+ * Extracts the evidence from a run's verdicts, omitting empty fields. A run with a violation has no blind spots,
+ * but the goals that it reached still count.
+ */
 export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
   const passes = verdicts.some(({ valid }) => valid === false) ? [] : verdicts;
   const doubts = doubtsOf(verdicts);
@@ -34,18 +37,21 @@ export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
   return Object.fromEntries(Object.entries(fields).filter(([, field]) => Object.keys(field).length > 0));
 }
 
-/** The blind spots of a run that do not depend on other runs. */
+/** Returns the blind spots of a run that do not depend on other runs. */
 export function doubtsOf(verdicts: readonly Verdict[]): BlindSpot[] {
   return verdicts.some(({ valid }) => valid === false) ? [] : distinct(verdicts.flatMap(blindSpotsIn));
 }
 
-/** All blind spots of a single run that are not accepted. */
+/** Returns all blind spots of a single run, except accepted blind spots. */
 export function blindSpotsOf(verdicts: readonly Verdict[]): BlindSpot[] {
   if (verdicts.some(({ valid }) => valid === false)) return [];
   return [...doubtsOf(verdicts), ...unreachedIn(evidenceOf(verdicts))];
 }
 
-/** Merges the names of all verdicts, since one verdict, such as a crash-point search's, may repeat another's goals without names. */
+/**
+ * Merges the name maps of all verdicts. A verdict, such as that of a crash-point search, may repeat the goals of
+ * another verdict without their names.
+ */
 function namesIn(verdicts: readonly Verdict[]): Verdict['names'] {
   return Object.assign({}, ...verdicts.map(({ names }) => names));
 }
@@ -54,7 +60,7 @@ function distinct<Spot extends BlindSpot>(spots: readonly Spot[]): Spot[] {
   return spots.filter(({ text }, i) => spots.findIndex((other) => other.text === text) === i);
 }
 
-/** A blind spot shared by several runs, as described in the first of them. */
+/** A blind spot shared by several runs. The description comes from the first run. */
 export interface SharedBlindSpot<Run> extends BlindSpot {
   readonly runs: number;
   readonly first: Run;
@@ -74,10 +80,10 @@ export class BlindSpots<Run> {
     // Campaigns of earlier releases stored no names.
     const named = doubts.map((text) => ({ name: nameIn(names, text) ?? 'vacuous-check', text }));
     for (const [key, spot] of new Map(named.map((spot) => [groupOf(spot), spot])))
-      this.count(key, { ...spot, runs: 1, first: run, isUnreached: false });
+      this.countRun(key, { ...spot, runs: 1, first: run, isUnreached: false });
     for (const text of Object.keys(reached)) if (reached[text]) this.reached.add(text);
     for (const spot of unreachedIn({ reached, names }))
-      this.count(spot.text, { ...spot, runs: 1, first: run, isUnreached: true });
+      this.countRun(spot.text, { ...spot, runs: 1, first: run, isUnreached: true });
     for (const spot of accepted) {
       const key = `${groupOf(spot)} ${spot.reason}`;
       if (!this.acceptedSpots.has(key)) this.acceptedSpots.set(key, spot);
@@ -85,38 +91,38 @@ export class BlindSpots<Run> {
     for (const limit of limits) this.limits.add(limit);
   }
 
-  /** The blind spots that are not accepted, in the order in which they first appeared; unreached states last. */
+  /** The blind spots that are not accepted, in order of first appearance, with unreached goals last. */
   get all(): SharedBlindSpot<Run>[] {
     return [...this.spots.values()]
       .filter(({ text, isUnreached }) => !(isUnreached && this.reached.has(text)))
       .sort((a, b) => Number(a.isUnreached) - Number(b.isUnreached));
   }
 
-  /** The states that no run reached. */
+  /** The goals and invariants that no run reached. */
   get unreached(): BlindSpot[] {
     return this.all.filter(({ isUnreached }) => isUnreached);
   }
 
-  /** The accepted blind spots, without states that another run reached. */
+  /** The accepted blind spots, except goals that another run did reach. */
   get accepted(): AcceptedBlindSpot[] {
     return [...this.acceptedSpots.values()].filter(({ text }) => !this.reached.has(text));
   }
 
-  private count(key: string, spot: SharedBlindSpot<Run>): void {
-    const known = this.spots.get(key);
-    this.spots.set(key, known === undefined ? spot : { ...known, runs: known.runs + 1 });
+  private countRun(key: string, spot: SharedBlindSpot<Run>): void {
+    const existing = this.spots.get(key);
+    this.spots.set(key, existing === undefined ? spot : { ...existing, runs: existing.runs + 1 });
   }
 }
 
-/** Blind spots whose descriptions list keys and errors, which differ from run to run. */
+/** These blind spots are grouped by name alone, because their descriptions list keys and errors that differ from run to run. */
 const GROUPED_BY_NAME: readonly string[] = ['unverified-writes', 'failed-operations'];
 
 function groupOf({ name, text }: BlindSpot): string {
-  return GROUPED_BY_NAME.includes(name) ? name : `${name} ${kindOfBlindSpot(text)}`;
+  return GROUPED_BY_NAME.includes(name) ? name : `${name} ${maskNumbers(text)}`;
 }
 
-/** A description without the counts and times that vary between runs. Digits in names (`n1`) and line numbers stay. */
-function kindOfBlindSpot(text: string): string {
+/** Masks the counts and times in a description, since they vary between runs. Digits in names (`n1`) and line numbers are kept. */
+function maskNumbers(text: string): string {
   return text.replace(/(?<![\w:.])\d[\d,.]*( \w+?)?s?\b/g, '#$1');
 }
 
@@ -126,13 +132,13 @@ export interface Strictness {
   readonly accept?: Accept | undefined;
 }
 
-/** The verdict that strict mode adds to a pass with these blind spots; none if there are none. */
+/** Returns the `unknown` verdict that strict mode adds to a pass with these blind spots. The list is empty if there are no blind spots. */
 export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {}): Verdict[] {
   if (spots.length === 0) return [];
   const names = [...new Set(spots.map(({ name }) => name))];
   const hints = names.flatMap((name) => {
-    const typed = misspellingOf(name, accept);
-    return typed === undefined ? [] : [`; the test accepts "${typed}" (did you mean "${name}"?)`];
+    const misspelled = misspellingOf(name, accept);
+    return misspelled === undefined ? [] : [`; the test accepts "${misspelled}" (did you mean "${name}"?)`];
   });
   const reason = printable(
     `strict mode allows no blind spot; fix or accept ${names.join(', ')}${hints.join('')}`,
@@ -141,13 +147,18 @@ export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {})
   return [{ checker: 'strict', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
-/** Marks the blind spots that a test accepts, and adds the verdict of strict mode if the test asks for it. Unreached states are left to `acrossRuns`. */
+/**
+ * Marks the blind spots that a test accepts, and adds the verdict of strict mode if it is enabled. Unreached
+ * goals are left to `acrossRuns`.
+ */
 export function withStrictVerdict(
-  given: readonly Verdict[],
+  original: readonly Verdict[],
   { strict, accept }: Strictness,
 ): readonly Verdict[] {
   const verdicts =
-    accept === undefined ? given : given.map((verdict) => withAccepted(verdict, accept, namesIn(given)));
+    accept === undefined
+      ? original
+      : original.map((verdict) => withAccepted(verdict, accept, namesIn(original)));
   const isPass = verdicts.every(({ valid }) => valid === true);
   return strict && isPass ? [...verdicts, ...strictVerdicts(doubtsOf(verdicts), accept)] : verdicts;
 }
@@ -159,17 +170,19 @@ function withAccepted(verdict: Verdict, accept: Accept, names: Verdict['names'])
     return reason === undefined ? [] : [{ ...spot, reason: printable(reason) }];
   });
   if (accepted.length === 0) return verdict;
-  const isOpen = (text: string) => !accepted.some((spot) => spot.text === text);
+  const isUnaccepted = (text: string) => !accepted.some((spot) => spot.text === text);
   const { vacuous, reached } = verdict;
   return {
     ...verdict,
-    vacuous: vacuous.filter(isOpen),
-    ...(reached && { reached: Object.fromEntries(Object.entries(reached).filter(([text]) => isOpen(text))) }),
+    vacuous: vacuous.filter(isUnaccepted),
+    ...(reached && {
+      reached: Object.fromEntries(Object.entries(reached).filter(([text]) => isUnaccepted(text))),
+    }),
     accepted: [...(verdict.accepted ?? []), ...accepted],
   };
 }
 
-/** A verdict that only reports blind spots; none if there are none. */
+/** Wraps blind spots in a passing verdict. The list is empty if there are no blind spots. */
 export function blindSpotVerdicts(checker: string, spots: readonly BlindSpot[]): Verdict[] {
   return spots.length === 0 ? [] : [{ checker, valid: true, anomalies: [], counts: {}, ...listing(spots) }];
 }

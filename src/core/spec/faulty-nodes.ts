@@ -11,9 +11,10 @@ export interface FaultyNodes {
 }
 
 /**
- * Draws the faulty nodes. In a Byzantine model, crashed and lying nodes share one budget, `bears`, the number that the system
- * tolerates. If the system declares none, fewer than a third of the nodes lie, which is the most that any system can tolerate
- * without signatures (Pease, Shostak and Lamport 1980). At least one does, since the test asked for a Byzantine model.
+ * Picks the nodes that may be faulty. In a Byzantine model, crashed and lying nodes share one budget: `bears`,
+ * the number of faulty nodes that the system tolerates. If the system declares no budget, fewer than a third of
+ * the nodes lie, which is the most that any system can tolerate without signatures (Pease, Shostak and Lamport
+ * 1980). At least one node then lies, since the test asked for a Byzantine model.
  */
 export function faultyNodes(
   nodes: readonly NodeId[],

@@ -2,7 +2,7 @@ import type { Happening } from '../world/happening.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { FailureRate } from './past-failure.ts';
 
-/** The number of branches that start at time `at`, and how many of them showed the violation. */
+/** The number of branches that start at time `at`, and how many of these branches showed the violation. */
 export interface Share extends FailureRate {
   readonly at: Nanos;
 }
@@ -13,7 +13,7 @@ export interface Share extends FailureRate {
  */
 export interface Inevitability {
   /**
-   * - `moment`: nearly all branches after one moment fail, and few before it.
+   * - `moment`: nearly all branches that start after a certain moment fail, and few that start before it.
    * - `always`: branches fail under every seed tried, so the cause is in the code.
    * - `unclear`: no single moment makes the difference.
    */
@@ -48,18 +48,18 @@ export interface Inevitability {
   readonly runs: number;
 }
 
-/** How often a violation shows with a fault and without it. Later faults are removed on both sides, unless `needsLater`. */
+/** The failure rates with and without a fault. Later faults are removed in both cases, unless `needsLater` is set. */
 export interface Removal {
   readonly with: FailureRate;
   readonly without: FailureRate;
   readonly needsLater?: true | undefined;
 }
 
-/** An event of a run after which its violation was inevitable. */
+/** The event after which a run's violation was inevitable. */
 export interface Turn {
   readonly time: Nanos;
   readonly what: Happening['what'];
-  /** The kind of the fault, if it is one. */
+  /** The fault kind, if the event is a fault. */
   readonly kind?: string | undefined;
   /** A description without the time: `the network cut n5, the leader, off`. */
   readonly text: string;

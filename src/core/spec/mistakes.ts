@@ -27,10 +27,10 @@ export class Mistakes {
   }
 
   /** Looks up a name, and records a mistake if it is unknown. */
-  named<T>(what: string, name: string, known: Readonly<Record<string, T>>, path: DataPath): T | undefined {
-    const found = own(known, name);
+  named<T>(what: string, name: string, table: Readonly<Record<string, T>>, path: DataPath): T | undefined {
+    const found = own(table, name);
     if (found !== undefined) return found;
-    const names = Object.keys(known);
+    const names = Object.keys(table);
     const choices = names.length === 0 ? 'there is none' : `choose from ${names.join(', ')}`;
     this.add(path, `unknown ${what} ${inQuotes(name)}${didYouMean(name, names)}; ${choices}`);
     return undefined;

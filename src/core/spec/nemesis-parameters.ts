@@ -13,24 +13,24 @@ import { type PlainParameters, readPlainParameters } from './plain-parameters.ts
  * - `on`: the events that trigger its faults, returned as `aimedAt`.
  */
 export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
-  const { on, ...others } = given;
-  if (on === undefined || own(nemesis.parameters, 'on') !== undefined) return readWithPlaces(nemesis, given);
+  const { on, ...rest } = given;
+  if (on === undefined || own(nemesis.parameters, 'on') !== undefined) return readWithTargets(nemesis, given);
   const events = readPlainParameters({ on: ON }, { on }, `nemesis ${nemesis.name}`).on;
   if (events.length === 0)
     throw new UsageError(`nemesis ${nemesis.name}: on is empty; name at least one event`);
-  return { ...readWithPlaces(nemesis, others), aimedAt: events };
+  return { ...readWithTargets(nemesis, rest), aimedAt: events };
 }
 
-function readWithPlaces(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
+function readWithTargets(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
   const where = `nemesis ${nemesis.name}`;
-  const { hosts, between, ...others } = given;
+  const { hosts, between, ...rest } = given;
   // If the nemesis declares its own `between`, that meaning applies, unless the value names a link such as `a/b`.
-  const isOwn = own(nemesis.parameters, 'between') !== undefined;
+  const declaresBetween = own(nemesis.parameters, 'between') !== undefined;
   const links =
-    between === undefined || (isOwn && !formatPlain(between).includes('/'))
+    between === undefined || (declaresBetween && !formatPlain(between).includes('/'))
       ? undefined
       : formatPlain(between);
-  const declared = links === undefined && between !== undefined ? { ...others, between } : others;
+  const declared = links === undefined && between !== undefined ? { ...rest, between } : rest;
   if (hosts !== undefined && links !== undefined)
     throw new UsageError(
       `${where}: faults hit either hosts or the links between them; set only one of the two`,
@@ -42,7 +42,7 @@ function readWithPlaces(nemesis: Nemesis, given: PlainParameters): AnyParameterV
     throw new UsageError(
       `${where}: between=${links}: its faults hit hosts, not the links between them; use hosts`,
     );
-  return { ...values, ...(isOwn && { between: ['nodes'] }), links };
+  return { ...values, ...(declaresBetween && { between: ['nodes'] }), links };
 }
 
 /** Converts parameters back to their names in a spec: `links` to `between`, and `aimedAt` to `on`. */

@@ -24,13 +24,13 @@ export function parseNemeses(text: string): NemesisSpec[] {
     const nemesis = nemeses.at(-1);
     if (nemesis === undefined)
       throw new UsageError(`nemesis ${inQuotes(text)}: begins with a parameter; write name:${parameter}`);
-    // An assignment would lose a parameter named `__proto__`.
+    // Use `fromEntries`, because a plain assignment would lose a parameter named `__proto__`.
     nemesis.parameters = Object.fromEntries([...Object.entries(nemesis.parameters), [name, value]]);
   }
   return nemeses.filter(({ name }) => name !== 'none');
 }
 
-/** Parses exactly one nemesis. Throws a `UsageError` if there is none or more than one. */
+/** Parses exactly one nemesis. Throws a `UsageError` if the text names no nemesis or several. */
 export function parseNemesis(text: string): NemesisSpec {
   const nemeses = parseNemeses(text);
   if (nemeses.length !== 1)
@@ -51,7 +51,7 @@ export function formatNemesis({ name, parameters }: NemesisSpec): string {
   return given.length === 0 ? name : `${name}:${given.join(',')}`;
 }
 
-/** A parameter's value as the command line takes it: lists are joined by `+`. */
+/** Formats a parameter's value for the command line. Lists are joined by `+`. */
 export function formatPlain(value: PlainParameter): string {
   return Array.isArray(value) ? value.join('+') : String(value);
 }

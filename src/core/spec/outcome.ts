@@ -5,7 +5,7 @@ import type { FileHashes, UsedProgram } from '../world/used-program.ts';
 import type { ScriptedFault } from './script.ts';
 import type { TestSpec } from './test-spec.ts';
 
-/** The kinds of anomaly that were found, each once, in the order of the verdicts. */
+/** Returns the distinct kinds of anomaly that were found, in the order of the verdicts. */
 export function anomalyKinds({ verdicts }: { readonly verdicts: readonly Verdict[] }): string[] {
   return [...new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)))];
 }
@@ -19,7 +19,7 @@ export interface Printed {
 /** The last lines that each host has printed. */
 export type LastOutput = Readonly<Record<string, readonly string[]>>;
 
-/** The program that ran for each server that a test named, by host: `PostgreSQL 15.18`. */
+/** The actual program behind each server that a test named, by host, such as `PostgreSQL 15.18`. */
 export type Servers = Readonly<Record<string, string>>;
 
 /** Result of a run, without its history. Plain data. */

@@ -12,7 +12,7 @@ export interface FailureRate {
 const FAST_RUN_SEEDS = 100;
 const SLOW_RUN_SEEDS = 5;
 
-/** Number of runs under other seeds that confirm a fix. */
+/** Returns how many runs with other seeds are needed to confirm a fix. */
 export function runsToConfirm(spec: TestSpec): number {
   return spec.world === 'sim' && !tracesPrograms(spec) ? FAST_RUN_SEEDS : SLOW_RUN_SEEDS;
 }

@@ -25,7 +25,7 @@ export function readPlainParameters<P extends Parameters>(
   return readParameters(declared, given, where);
 }
 
-/** Parameter values as a user would write them, so that a stored spec reads like one written by hand. */
+/** Formats parameter values as a user would write them, so that a stored spec looks hand-written. */
 export function plainParameters(declared: Parameters, values: AnyParameterValues): PlainParameters {
   return Object.fromEntries(
     Object.entries(values).flatMap(([name, value]) => {

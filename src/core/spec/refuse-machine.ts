@@ -48,16 +48,19 @@ export function refuseLinuxSettings(
   deployed: Deployed | undefined,
   mistakes: Mistakes,
 ): void {
-  const areServers = deployed !== undefined && deployed.kind !== 'programs';
+  const hasServers = deployed !== undefined && deployed.kind !== 'programs';
   // Allow default values, since an already resolved spec includes them.
-  const asked = Object.entries(linux).filter(
+  const unsupported = Object.entries(linux).filter(
     ([name, value]) =>
       value !== undefined &&
-      (!areServers ||
+      (!hasServers ||
         (name !== 'clientNetwork' && value !== LINUX_DEFAULTS[name as keyof typeof LINUX_DEFAULTS])),
   );
-  if (asked.length > 0)
-    mistakes.add(['linux'], `${asked.map(([name]) => name).join(', ')}: supported only in the linux world`);
+  if (unsupported.length > 0)
+    mistakes.add(
+      ['linux'],
+      `${unsupported.map(([name]) => name).join(', ')}: supported only in the linux world`,
+    );
 }
 
 /** Rejects assumptions of actors that a real machine cannot meet, and settings that do not apply to servers. */
@@ -69,16 +72,16 @@ export function refuseMachine(
   mistakes: Mistakes,
 ): void {
   if (deployed === undefined) return;
-  const isPrograms = deployed.kind === 'programs';
-  if (isPrograms && assumes.timing === 'synchronous')
+  const hasActors = deployed.kind === 'programs';
+  if (hasActors && assumes.timing === 'synchronous')
     mistakes.add(
       ['world'],
       `${name} assumes bounded delays (timing synchronous), which no real machine guarantees; test it in the sim world`,
     );
   // Allow the default value, since an already resolved spec includes it.
-  if (!isPrograms && (linux?.transport ?? LINUX_DEFAULTS.transport) !== LINUX_DEFAULTS.transport)
+  if (!hasActors && (linux?.transport ?? LINUX_DEFAULTS.transport) !== LINUX_DEFAULTS.transport)
     mistakes.add(['linux', 'transport'], `${name} runs real servers, which use their own transport`);
-  if (isPrograms && linux?.transport === 'udp' && assumes.network === 'reliable')
+  if (hasActors && linux?.transport === 'udp' && assumes.network === 'reliable')
     mistakes.add(
       ['linux', 'transport'],
       `${name} assumes that no message is lost (network reliable), but UDP can lose messages; use tcp`,

@@ -28,7 +28,7 @@ const FIELDS: Readonly<Record<FieldType, z.ZodType>> = {
   lies: z.array(z.enum(LIES)),
 };
 
-/** Narrower ranges of single fields. Outside them, events would be scheduled in the past. */
+/** Narrower ranges for particular fields. A value outside its range would schedule events in the past. */
 const RANGES: Readonly<Record<string, z.ZodType>> = { fsync: duration, ppm: z.number().gt(-1e6) };
 
 const AIM = {
@@ -43,7 +43,7 @@ const AIM = {
 const SCHEMAS = new Map(FAULT_KINDS.map((kind) => [kind, schemaOf(kind)]));
 
 /** The fault kinds that may target `CLIENTS`, whose connections can only be cut, healed and reset. */
-const FOR_CLIENTS: readonly FaultKind[] = ['network/cut', 'network/heal', 'network/reset'];
+const CLIENT_FAULTS: readonly FaultKind[] = ['network/cut', 'network/heal', 'network/reset'];
 
 function schemaOf(kind: FaultKind): z.ZodType {
   const fields = Object.entries<Field>(KINDS[kind].fields).map(([name, type]) => {
@@ -89,12 +89,14 @@ export function refuseScript(
     }
     if (names !== null && 'afterCalls' in fault)
       mistakes.add([...path, 'afterCalls'], 'afterCalls: applies only to function tests');
-    const named = namedBy(fault).filter((name) => name !== CLIENTS || !FOR_CLIENTS.includes(fault.kind));
+    const named = nodesNamedBy(fault).filter(
+      (name) => name !== CLIENTS || !CLIENT_FAULTS.includes(fault.kind),
+    );
     for (const name of named) refuseNode(name, 'node' in fault ? [...path, 'node'] : path);
   }
 }
 
-function namedBy(fault: ScriptedFault): NodeId[] {
+function nodesNamedBy(fault: ScriptedFault): NodeId[] {
   if ('node' in fault) return [fault.node];
   if ('grudge' in fault) return Object.entries(fault.grudge ?? {}).flatMap(([to, from]) => [to, ...from]);
   return 'links' in fault ? (fault.links ?? []).flat() : [];

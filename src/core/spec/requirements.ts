@@ -4,7 +4,7 @@ import { type AnyParameterValues, readParameters } from '../world/parameters.ts'
 import type { NpmPackage, ProcessDeployment, ServerBinary } from '../world/process-deployment.ts';
 import type { System } from '../world/system.ts';
 
-/** Programs and packages that a system needs, with its defaults and with each choice of each parameter. */
+/** The programs and packages that a system may need, across its default parameters and every value of each choice parameter. */
 export interface Requirements {
   readonly binaries: readonly ServerBinary[];
   readonly npm: readonly NpmPackage[];
@@ -21,8 +21,8 @@ export function requirementsOf(system: System): Requirements {
   const binaries = deployments.flatMap(({ requires = [] }) => requires);
   const npm = deployments.flatMap((deployment) => deployment.npm ?? []);
   return {
-    binaries: [...new Map(binaries.map((one) => [one.binary, one])).values()],
-    npm: [...new Map(npm.map((one) => [one.name, one])).values()],
+    binaries: [...new Map(binaries.map((item) => [item.binary, item])).values()],
+    npm: [...new Map(npm.map((item) => [item.name, item])).values()],
     user: deployments.find(({ user }) => user !== undefined)?.user,
   };
 }
@@ -36,7 +36,7 @@ function deployedWith(
     const { kind, deployment } = deploy(system, { workload, bugs: new Set(), parameters });
     return kind === 'programs' ? [] : [deployment];
   } catch (error) {
-    // This choice is valid only in combination with another parameter.
+    // Skip a choice that is valid only in combination with another parameter.
     if (error instanceof UsageError) return [];
     throw error;
   }

@@ -24,7 +24,7 @@ import type { Script } from './script.ts';
 import { ALL_SETTINGS, SETTINGS } from './settings/settings.ts';
 import { type Choices, choicesOf, type RunSettings, SPEC_DEFAULTS, type TestSpec } from './test-spec.ts';
 
-/** A function test with every default filled in. Its code decides what happens, so it has neither system, workload nor nemeses. */
+/** A function test with every default filled in. Its code decides what happens, so it has no `System`, `Workload` or nemeses. */
 export interface FunctionTest {
   readonly kind: 'function';
   readonly spec: TestSpec;
@@ -44,7 +44,7 @@ const REPLACEMENT_CALLS = new Map(
   ),
 );
 
-/** Resolves a spec whose workload is a function test: the test that it names, or else the first of its file. */
+/** Resolves a spec for a function test. If the spec names no test, it uses the first test in the file. */
 export function resolveFunctionTest(
   input: SpecInput & { readonly system: string; readonly seed: Seed },
   file: FunctionTests,
@@ -54,9 +54,9 @@ export function resolveFunctionTest(
   const byName = Object.fromEntries(tests.map((test) => [test.name, test]));
   const name = input.workload ?? (testsToRun(tests)[0] ?? tests[0])?.name ?? '';
   const test = mistakes.named('test', name, byName, ['workload']);
-  for (const [setting, instead] of REPLACEMENT_CALLS)
-    if (isGiven(setting === 'model' ? otherModel(input.model) : input[setting]))
-      mistakes.add([setting], `${setting}: a function test sets this in its code: ${instead}`);
+  for (const [setting, replacement] of REPLACEMENT_CALLS)
+    if (isGiven(setting === 'model' ? modelOverrides(input.model) : input[setting]))
+      mistakes.add([setting], `${setting}: a function test sets this in its code: ${replacement}`);
   // A stored spec lists the programs that were traced, and replays that way even if the test now declares another world.
   const isPinned = input.world === AUTO && input.traced !== undefined;
   const chosen = isPinned ? 'sim' : (chosenWorld(input.world) ?? test?.world);
@@ -115,7 +115,7 @@ export function resolveFunctionTest(
   return { kind: 'function', spec, declared: test, file };
 }
 
-/** The default of `traced`: `as needed` if no world was chosen explicitly. */
+/** Returns the default of `traced`, which is `as needed` unless a world was chosen explicitly. */
 export function usualTracing(world: WorldKind | undefined): TestSpec['traced'] {
   return world === undefined ? 'as needed' : undefined;
 }
@@ -221,11 +221,11 @@ function choicesInFunctions(given: Partial<Choices>): Choices {
   );
 }
 
-/** Returns the parts of a system model that differ from `MODEL`, which an already resolved spec contains. */
-function otherModel(model: SpecInput['model'] = {}): object {
-  const isOther = ([part, value]: [string, unknown]) =>
+/** Returns the parts of a system model that differ from `MODEL`. `MODEL` itself is allowed, since an already resolved spec contains it. */
+function modelOverrides(model: SpecInput['model'] = {}): object {
+  const differs = ([part, value]: [string, unknown]) =>
     value !== undefined && value !== MODEL[part as keyof SystemModel];
-  return Object.fromEntries(Object.entries(model).filter(isOther));
+  return Object.fromEntries(Object.entries(model).filter(differs));
 }
 
 /** Whether a setting has a non-empty value. An already resolved spec contains every setting, with empty values. */

@@ -36,7 +36,7 @@ interface FaultBounds {
   readonly operations: readonly string[] | undefined;
 }
 
-/** Finds the nemeses that a spec names, and reports those that go beyond its model. */
+/** Looks up the nemeses that a spec names, and reports each nemesis that goes beyond the spec's model. */
 export function resolveNemeses(
   given: readonly NemesisSpec[],
   bounds: FaultBounds,

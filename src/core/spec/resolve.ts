@@ -60,7 +60,7 @@ export interface SystemTest {
   readonly workload: Workload;
   readonly workloadOptions: WorkloadOptions;
   readonly nemeses: readonly ResolvedNemesis[];
-  /** Checkers besides those of the workload. */
+  /** Additional checkers, besides the workload's own. */
   readonly checkers: readonly Checker[];
   /** System model that the system assumes, with these parameters. */
   readonly assumes: SystemModel;
@@ -77,7 +77,7 @@ export function nodeNames(nodes: number, first = 1): NodeId[] {
   return Array.from({ length: nodes }, (_, i) => `n${i + first}`);
 }
 
-/** The nodes of a test; none for a function test, whose hosts are known once it runs. */
+/** Returns the nodes of a test. For a function test the list is empty, since its hosts are known only once it runs. */
 export function nodesOf(resolved: ResolvedSpec): NodeId[] {
   return resolved.kind === 'function' ? [] : nodesIn(resolved.system, resolved.spec.nodes);
 }
@@ -91,7 +91,7 @@ type LocateSetting = (path: DataPath) => string | undefined;
 
 /**
  * Fills in a spec's defaults and resolves its names. Throws a `UsageError` with one line for each mistake;
- * `locate` gives the place of a setting in a file.
+ * `locate` gives the location of a setting in a file.
  */
 export function resolveSpec(input: NamedInput, registry: TestRegistry, locate?: LocateSetting): ResolvedSpec;
 export function resolveSpec(input: NamedInput, registry: Registry, locate?: LocateSetting): SystemTest;
@@ -120,7 +120,7 @@ export function resolveSpec(
   const settings: RunSettings = {
     ...defaults,
     ...(input.hosts && { nodes: input.hosts.length }),
-    ...defined(sizesOf(input)),
+    ...withoutUndefined(sizesOf(input)),
   };
   refuseHosts(input, world, settings.nodes, mistakes);
   if (world === 'running' && deployed && installationOf(system, deployed.parameters) !== undefined)
@@ -133,7 +133,7 @@ export function resolveSpec(
   if (world === 'linux') refuseMachine(input, system, assumes, deployed, mistakes);
   else refuseLinuxSettings(input, deployed, mistakes);
   refuseRealTime(input, world, world === 'virtual', mistakes);
-  const model = { ...assumes, ...defined(input.model ?? {}) };
+  const model = { ...assumes, ...withoutUndefined(input.model ?? {}) };
   const bears = toleratedFaults(deployed, settings.nodes);
   const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
   const workload = resolveWorkload({ system, bugs, promises, inTime, settings }, input, registry, mistakes);
@@ -148,8 +148,8 @@ export function resolveSpec(
     if (!isSimulated(world) && asksForEvents(nemesis.name, parameters))
       mistakes.add(['nemeses', i, 'parameters'], `nemesis ${nemesis.name}: ${NO_EVENTS}`);
   const checkers = (input.checkers ?? []).flatMap((name, i) => {
-    const known = registry.checkers ?? {};
-    const create = mistakes.named('checker', name in known ? name : name.toLowerCase(), known, [
+    const registered = registry.checkers ?? {};
+    const create = mistakes.named('checker', name in registered ? name : name.toLowerCase(), registered, [
       'checkers',
       i,
     ]);
@@ -177,7 +177,7 @@ export function resolveSpec(
     ...(input.script === undefined ? {} : { script: input.script as Script }),
     ...(input.branch === undefined ? {} : { branch: input.branch }),
     ...(input.steering && { steering: input.steering }),
-    // A script has no nemesis that would read them.
+    // Only the `sites` nemesis reads `triedSites`, and a script replaces all nemeses.
     ...(input.triedSites && input.script === undefined && { triedSites: input.triedSites }),
     ...(input.crash && { crash: input.crash }),
     world,
@@ -187,7 +187,7 @@ export function resolveSpec(
     ...(input.hosts && { hosts: input.hosts }),
     ...(input.images === undefined ? {} : { images: input.images }),
     ...(world === 'linux' || input.linux !== undefined
-      ? { linux: { ...LINUX_DEFAULTS, ...defined(input.linux ?? {}) } }
+      ? { linux: { ...LINUX_DEFAULTS, ...withoutUndefined(input.linux ?? {}) } }
       : {}),
   });
   const servers = deployed.kind !== 'programs';
@@ -212,14 +212,14 @@ export function resolveSpec(
  * model, so it may do anything that this model permits.
  */
 export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest): string[] {
-  const mayDo = nemeses.map(({ nemesis, parameters }) => {
+  const permitted = nemeses.map(({ nemesis, parameters }) => {
     const needed = nemesis.permits(parameters);
     return beyond(BENIGN, needed).length === 0 ? spec.model : needed;
   });
   const liars = nemeses.flatMap(({ nemesis, parameters }) =>
     tooManyLiars(nemesis, parameters, bears, spec.nodes),
   );
-  return [...beyond(assumes, mayDo.reduce(wilder, BENIGN)), ...liars];
+  return [...beyond(assumes, permitted.reduce(wilder, BENIGN)), ...liars];
 }
 
 function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): WorldKind {
@@ -270,11 +270,11 @@ function defaultsOf(inTime: readonly Promised[], deployed: Deployed | undefined)
  * Adapts liveness guarantees to a world. Their bounds assume virtual time, whereas real delays also depend on the machine.
  * In real time, the final reads are therefore checked without a deadline, and progress is only measured.
  */
-function boundsIn(world: WorldKind, promised: readonly Promised[]): Promised[] {
-  if (isSimulated(world)) return [...promised];
-  return promised
+function boundsIn(world: WorldKind, guarantees: readonly Promised[]): Promised[] {
+  if (isSimulated(world)) return [...guarantees];
+  return guarantees
     .filter(({ property }) => property !== 'progress' && property !== 'synchronization')
-    .map((promise) => ({ ...promise, within: 0 }));
+    .map((guarantee) => ({ ...guarantee, within: 0 }));
 }
 
 /** Chooses `recovery` and `settle` so that every liveness bound expires: operations outlast the progress bound, and final reads follow all bounds. */
@@ -302,7 +302,7 @@ function refuseNodes(
 }
 
 function resolveWorkload(
-  { system, bugs, promises, inTime, settings }: Tested,
+  { system, bugs, promises, inTime, settings }: WorkloadContext,
   input: SpecInput,
   registry: Registry,
   mistakes: Mistakes,
@@ -337,8 +337,8 @@ function resolveWorkload(
   });
 }
 
-/** Properties of a test that its workload must fit. */
-interface Tested {
+/** The properties of a test that are needed to resolve its workload. */
+interface WorkloadContext {
   readonly system: System;
   readonly bugs: readonly string[];
   readonly promises: readonly Guarantee[] | undefined;
@@ -346,13 +346,13 @@ interface Tested {
   readonly settings: RunSettings;
 }
 
-/** Returns the number of faulty nodes that a system tolerates, if it declares one. */
+/** Returns the number of faulty nodes that a system tolerates, if it declares a limit. */
 function toleratedFaults(deployed: Deployed | undefined, nodes: number): number | undefined {
   return deployed?.kind === 'programs' ? deployed.deployment.bears?.(nodes) : undefined;
 }
 
 /** Returns a copy without the undefined properties. */
-function defined<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+function withoutUndefined<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as {
     [K in keyof T]?: Exclude<T[K], undefined>;
   };

@@ -5,7 +5,7 @@ import { type SchemaOf, SETTINGS, type Settings } from './settings/settings.ts';
 import * as values from './settings/values.ts';
 
 const PARTS: SchemaParts = {
-  // Only these functions, so that commands load no more of zod than they use.
+  // Pass only these functions, so that commands load no more of zod than they use.
   z: {
     array: z.array,
     boolean: z.boolean,

@@ -4,8 +4,8 @@ import type { LinkPolicy } from '../faults/link.ts';
 import type { Nanos } from '../world/nanos.ts';
 
 /**
- * A fixed schedule of operations and faults that replaces the random ones, so that it can be shrunk, edited and stored. The
- * final reads still come from the workload.
+ * A fixed schedule of operations and faults that replaces the random schedule, so that it can be shrunk, edited
+ * and stored. The final reads still come from the workload.
  */
 export interface Script {
   /** In chronological order. If absent, the workload generates the operations. */
@@ -48,7 +48,7 @@ export interface WholeScript extends Script {
   readonly operations: readonly ScriptedOperation[];
 }
 
-/** An operation of a client, which begins at its time or as soon after as its thread is free. */
+/** A client operation. It begins at time `at`, or as soon afterwards as its thread is free. */
 export interface ScriptedOperation {
   readonly at: Nanos;
   readonly thread: number;

@@ -1,4 +1,4 @@
-/** The placeholder that a stored spec has for the value of a secret variable. */
+/** The placeholder that replaces the value of a secret variable in a stored spec. */
 export const NOT_STORED = '<secret, not stored>';
 
 const SECRET_NAME = /pass|pwd|secret|token|key|credential|auth|private|cookie|session|dsn|_ur[li]$/i;

@@ -47,7 +47,7 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
   );
   const { timeLimit = usualTimeLimit(spec.world) } = declared;
   // Only an explicit `--world` turns tracing off. Without it, installed servers would replace their emulators.
-  const usualWorld = spec.traced === undefined ? declared.world : worldOfTest(declared);
+  const defaultWorld = spec.traced === undefined ? declared.world : worldOfTest(declared);
   return [
     '-t',
     spec.workload,
@@ -58,7 +58,7 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
       model: spec.model,
       timeLimit,
       semantics: NEWEST_SEMANTICS,
-      ...(usualWorld && { world: usualWorld }),
+      ...(defaultWorld && { world: defaultWorld }),
     }),
   ];
 }
@@ -92,27 +92,27 @@ const FORMATTED_SEPARATELY: ReadonlySet<SettingName> = new Set([
   'seed',
 ]);
 
-/** Returns flags for the settings that differ from `usual`, or from their global default if `usual` lacks them. */
-function flagsFor(spec: TestSpec, usual: Partial<TestSpec>): string[] {
+/** Returns flags for the settings that differ from `baseline`. A setting that `baseline` lacks is compared with its global default. */
+function flagsFor(spec: TestSpec, baseline: Partial<TestSpec>): string[] {
   return ALL_SETTINGS.flatMap(([path, { flag, default: byDefault = false }]) => {
     const value = valueAt(spec, path);
     if (flag === undefined || value === undefined || FORMATTED_SEPARATELY.has(path)) return [];
-    if (value === (valueAt(usual, path) ?? byDefault)) return [];
+    if (value === (valueAt(baseline, path) ?? byDefault)) return [];
     const name = flagName(flag);
     if (path === 'accept')
       return Object.entries(spec.accept ?? {})
-        .filter(([spot, reason]) => usual.accept?.[spot] !== reason)
+        .filter(([spot, reason]) => baseline.accept?.[spot] !== reason)
         .flatMap((entry) => [name, entry.join('=')]);
     if (value === true) return [name];
-    return [value].flat().flatMap((one) => [name, String(plainValue(path, one))]);
+    return [value].flat().flatMap((item) => [name, String(plainValue(path, item))]);
   });
 }
 
-/** The value at a path in a spec, such as `model.timing`. */
+/** Returns the value at a dotted path in a spec, such as `model.timing`. */
 function valueAt(spec: object, path: string): unknown {
   return path
     .split('.')
-    .reduce<unknown>((within, name) => (within as Record<string, unknown> | undefined)?.[name], spec);
+    .reduce<unknown>((parent, name) => (parent as Record<string, unknown> | undefined)?.[name], spec);
 }
 
 /** Returns the parameters whose values differ from their defaults. */

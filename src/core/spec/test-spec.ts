@@ -92,23 +92,23 @@ export function isUnderSwarm({ nemeses }: TestSpec): boolean {
 }
 
 /** Names of the settings whose declarations have these properties. */
-type Where<Declared> = {
+type NamesWith<Declared> = {
   [Name in keyof Settings]: Settings[Name] extends Declared ? Name : never;
 }[keyof Settings];
 
-type SizeName = Where<{ readonly bySystem: true }>;
-type ChoiceName = Exclude<Where<{ readonly default: unknown }>, SizeName | `${string}.${string}`>;
+type SizeName = NamesWith<{ readonly bySystem: true }>;
+type ChoiceName = Exclude<NamesWith<{ readonly default: unknown }>, SizeName | `${string}.${string}`>;
 
 /** The size and durations of a run. A system may have its own defaults for them. */
 export type RunSettings = { readonly [Name in SizeName]: number };
 
 /** Settings that a spec omits if they have their default value. */
 export type Choices = {
-  readonly [Name in ChoiceName]?: Other<z.output<SchemaOf<Name>>, Settings[Name]['default']>;
+  readonly [Name in ChoiceName]?: NonDefault<z.output<SchemaOf<Name>>, Settings[Name]['default']>;
 };
 
-/** A value other than the default; for numbers, which types can't tell apart, any value. */
-type Other<Value, Default> = Value extends number ? Value : Exclude<Value, Default>;
+/** Excludes the default from a value's type. Numbers are left as they are, since a type cannot exclude a single number. */
+type NonDefault<Value, Default> = Value extends number ? Value : Exclude<Value, Default>;
 
 /** Settings of the machine in the linux world. */
 export type LinuxSettings = {
@@ -119,31 +119,35 @@ export type LinuxSettings = {
 
 const SIZES = ALL_SETTINGS.filter(([, { bySystem }]) => bySystem);
 const CHOICES = ALL_SETTINGS.filter(
-  ([name, { default: usual, bySystem }]) => usual !== undefined && !bySystem && !name.includes('.'),
+  ([name, { default: defaultValue, bySystem }]) =>
+    defaultValue !== undefined && !bySystem && !name.includes('.'),
 );
 
 /** The global defaults of `RunSettings`. The defaults of workload, nemeses and model come from the system and its bugs. */
 export const SPEC_DEFAULTS = Object.fromEntries(
-  SIZES.map(([name, { default: usual }]) => [name, usual]),
+  SIZES.map(([name, { default: defaultValue }]) => [name, defaultValue]),
 ) as RunSettings;
 
 export const LINUX_DEFAULTS = Object.fromEntries(
-  ALL_SETTINGS.filter(([name]) => name.startsWith('linux.')).map(([name, { default: usual }]) => [
+  ALL_SETTINGS.filter(([name]) => name.startsWith('linux.')).map(([name, { default: defaultValue }]) => [
     name.slice('linux.'.length),
-    usual,
+    defaultValue,
   ]),
 ) as LinuxSettings;
 
-/** Picks the `RunSettings` fields. Missing ones are undefined. */
+/** Picks the `RunSettings` fields. Missing fields are undefined. */
 export function sizesOf(given: { readonly [Name in SizeName]?: number | undefined }) {
   return Object.fromEntries(SIZES.map(([name]) => [name, given[name as SizeName]])) as typeof given;
 }
 
-/** The choices that differ from their defaults. */
+/** Returns the choices that differ from their defaults. */
 export function choicesOf(given: { readonly [Name in ChoiceName]?: unknown }): Choices {
   return Object.fromEntries(
-    CHOICES.map(([name, { default: usual }]) => [name, given[name as ChoiceName] ?? usual, usual] as const)
-      .filter(([, value, usual]) => value !== usual)
+    CHOICES.map(
+      ([name, { default: defaultValue }]) =>
+        [name, given[name as ChoiceName] ?? defaultValue, defaultValue] as const,
+    )
+      .filter(([, value, defaultValue]) => value !== defaultValue)
       .map(([name, value]) => [name, value]),
   );
 }

@@ -4,11 +4,11 @@ export function counted(n: number, noun: string): string {
 }
 
 /** Describes the progress of interrupted work: `stopped after 3 of 50 seeds`. */
-export function stoppedAfter(ended: number, asked: number, noun: string): string {
-  if (ended > 0) return `stopped after ${grouped(ended)} of ${counted(asked, noun)}`;
-  return asked === 1
+export function stoppedAfter(ended: number, total: number, noun: string): string {
+  if (ended > 0) return `stopped after ${grouped(ended)} of ${counted(total, noun)}`;
+  return total === 1
     ? 'stopped before its end'
-    : `stopped before the first of ${counted(asked, noun)} had ended`;
+    : `stopped before the first of ${counted(total, noun)} had ended`;
 }
 
 /** Formats a number with thousands separators. */

@@ -1,12 +1,12 @@
 /** Longer input is not a typo, and would be slow to compare. */
 const MAX_LENGTH = 100;
 
-/** Returns ` (did you mean "x"?)` for the known name closest to `typed`, or an empty string if none is close. */
-export function didYouMean(typed: string, known: Iterable<string>): string {
+/** Returns ` (did you mean "x"?)` for the candidate closest to `typed`, or an empty string if none is close. */
+export function didYouMean(typed: string, candidates: Iterable<string>): string {
   if (typed.length > MAX_LENGTH) return '';
   let best = '';
   let bestDistance = Math.max(2, Math.floor(typed.length / 3)) + 1;
-  for (const name of known) {
+  for (const name of candidates) {
     const distance = name.startsWith(typed) || typed.startsWith(name) ? 1 : editDistance(typed, name);
     if (distance < bestDistance) {
       best = name;

@@ -4,22 +4,22 @@
  */
 export class JsonLines {
   /** The incomplete last line, as Latin-1 bytes, since a chunk may end inside a UTF-8 character. */
-  private rest = '';
+  private partialLine = '';
 
   /** Adds a chunk, and returns the lines that it completes. */
   add(chunk: Uint8Array): string[] {
-    const lines = `${this.rest}${Buffer.from(chunk).toString('latin1')}`.split('\n');
-    const last = objectsIn(textOf(lines.at(-1)!));
-    this.rest = last === null ? lines.pop()! : '';
+    const lines = `${this.partialLine}${Buffer.from(chunk).toString('latin1')}`.split('\n');
+    const last = objectsIn(decodeLatin1AsUtf8(lines.at(-1)!));
+    this.partialLine = last === null ? lines.pop()! : '';
     return lines
-      .flatMap((line) => objectsIn(textOf(line)) ?? textOf(line))
+      .flatMap((line) => objectsIn(decodeLatin1AsUtf8(line)) ?? decodeLatin1AsUtf8(line))
       .filter((line) => line.trim() !== '');
   }
 
   /** Ends the stream. Returns the unterminated last line, unless it is a partial object. */
   end(): string[] {
-    const line = textOf(this.rest).trim();
-    this.rest = '';
+    const line = decodeLatin1AsUtf8(this.partialLine).trim();
+    this.partialLine = '';
     return line === '' || line.startsWith('{') ? [] : [line];
   }
 }
@@ -37,7 +37,7 @@ export function objectsIn(line: string): string[] | null {
   return depth === 0 && from === line.trimEnd().length && parts.every(isJson) ? parts : null;
 }
 
-function textOf(bytes: string): string {
+function decodeLatin1AsUtf8(bytes: string): string {
   return Buffer.from(bytes, 'latin1').toString();
 }
 

@@ -10,7 +10,7 @@ const LOCATION = /^(\/|file:|node:).*:\d+$/;
 const CARET = /^\s*\^+$/;
 const FRAME = /^\s+at /;
 const MESSAGE = /^\[?(Uncaught )?[\w.$]*(Error|Exception|Rejection)\b/;
-const CONTINUES = /^(\s|[}\])]|Caused by: |Emitted 'error' event|$)/;
+const CONTINUATION = /^(\s|[}\])]|Caused by: |Emitted 'error' event|$)/;
 
 /**
  * Returns the indices of the last `count` informative lines of some output. If those lines are the tail of an error, such as
@@ -28,7 +28,10 @@ export function lastToShow(lines: readonly string[], count: number): number[] {
   return [...error.slice(0, MAX_ERROR_LINES), ...last.filter((i) => i > end)];
 }
 
-/** Whether a line is part of the source excerpt (location, line, caret) that Node prints above an error. Only a syntax error needs it. */
+/**
+ * Whether a line is part of the source excerpt (location, line, caret) that Node prints above an error. Returns
+ * false for a syntax error, whose excerpt is worth showing.
+ */
 function isSourceLine(lines: readonly string[], i: number): boolean {
   const caret = [i, i + 1, i + 2].find((at) => CARET.test(lines[at] ?? ''));
   if (caret === undefined || !LOCATION.test(lines[caret - 2] ?? '')) return false;
@@ -47,7 +50,7 @@ function messageAbove(lines: readonly string[], from: number): number | null {
       // These frames belong to an earlier error.
       if (nearest !== null) return nearest;
       hasFrames = true;
-    } else if (!CONTINUES.test(line)) {
+    } else if (!CONTINUATION.test(line)) {
       if (!hasFrames) return null;
       nearest ??= i;
     }
@@ -57,6 +60,6 @@ function messageAbove(lines: readonly string[], from: number): number | null {
 
 function endOfError(lines: readonly string[], message: number): number {
   const firstFrame = lines.findIndex((line, i) => i > message && FRAME.test(line));
-  const next = lines.findIndex((line, i) => i > Math.max(message, firstFrame) && !CONTINUES.test(line));
+  const next = lines.findIndex((line, i) => i > Math.max(message, firstFrame) && !CONTINUATION.test(line));
   return next < 0 ? lines.length - 1 : next - 1;
 }

@@ -5,7 +5,7 @@ export function placeText(file: string, line: number, column: number): string {
   return `${shownFile(file)}:${line}:${column}`;
 }
 
-/** Rewrites the location at the start of a text to be relative to `folder`. */
+/** Rewrites the location at the start of a message to be relative to `folder`. */
 export function fromFolder(text: string, folder: string): string {
   const [, file, rest] = /^(.+?)(:\d+(?::\d+)?: .*)$/s.exec(text) ?? [];
   return file === undefined ? text : `${relative(folder, resolve(file))}${rest}`;

@@ -21,8 +21,8 @@ export function usedByThread(thread: number): number {
 
 /** Whether the thread or any descendant of this process is running or waiting for a disk. Without /proc, assumes so. */
 export function isAnyAtWork(thread: number): boolean {
-  const own = processStat(`self/task/${thread}`);
-  if (own === null || isAtWork(own)) return true;
+  const self = processStat(`self/task/${thread}`);
+  if (self === null || isAtWork(self)) return true;
   const tasks = new Map<number, ProcessStat>();
   for (const name of readdirSync('/proc')) {
     const task = /^\d+$/.test(name) ? processStat(name) : null;

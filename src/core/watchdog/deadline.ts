@@ -25,18 +25,18 @@ const MAX_STEP = 10_000;
 
 /** A real-time deadline that adapts to load: while n processes share each CPU, it elapses n times more slowly. */
 export class Deadline {
-  private left: number;
-  private last = performance.now();
+  private remaining: number;
+  private lastPoll = performance.now();
 
   constructor(time: number) {
-    this.left = time;
+    this.remaining = time;
   }
 
   /** Whether the deadline has passed. Poll it regularly while waiting. */
   get isOver(): boolean {
     const now = performance.now();
-    this.left -= Math.min(now - this.last, MAX_STEP) / loadFactor();
-    this.last = now;
-    return this.left < 0;
+    this.remaining -= Math.min(now - this.lastPoll, MAX_STEP) / loadFactor();
+    this.lastPoll = now;
+    return this.remaining < 0;
   }
 }

@@ -26,7 +26,7 @@ export function describeHang(how: Standstill, where: Whereabouts | null, tester?
   };
 }
 
-/** The notice for a run that has computed for `BUSY_AFTER` without progress. */
+/** Formats the notice for a run that has used `BUSY_AFTER` ms of CPU time without progress. */
 export function describeBusy(where: Whereabouts | null, tester?: string): string {
   const { stack = '', host = null } = where ?? {};
   const [call] = thrownBy({ stack, message: '' }).stack;

@@ -34,35 +34,35 @@ export interface WatchedThread {
 /** Polls a thread of this process, and calls `onStandstill` if it hangs. Returns a function that stops the polling. */
 export function watchThread(
   { number, progress, isChecking, onBusy, patience = MAX_CPU_TIME }: WatchedThread,
-  onStandstill: (how: Standstill) => void,
+  onStandstill: (kind: Standstill) => void,
 ): () => void {
   let lastProgress: number | null = null;
-  let usedAtProgress = 0;
-  let idle = 0;
+  let cpuTimeAtProgress = 0;
+  let idlePolls = 0;
   let wasBusy = false;
   const poll = (): Standstill | null => {
     const now = progress();
-    const used = usedByThread(number());
+    const cpuTime = usedByThread(number());
     if (now === null || now !== lastProgress) {
       lastProgress = now;
-      usedAtProgress = used;
-      idle = 0;
+      cpuTimeAtProgress = cpuTime;
+      idlePolls = 0;
       return null;
     }
-    if (used - usedAtProgress >= (isChecking?.() ? CHECKS_FOR : patience)) return 'computes';
-    if (!wasBusy && used - usedAtProgress >= BUSY_AFTER && !isChecking?.()) {
+    if (cpuTime - cpuTimeAtProgress >= (isChecking?.() ? CHECKS_FOR : patience)) return 'computes';
+    if (!wasBusy && cpuTime - cpuTimeAtProgress >= BUSY_AFTER && !isChecking?.()) {
       wasBusy = true;
       onBusy?.();
     }
-    idle = isAnyAtWork(number()) ? 0 : idle + 1;
-    return idle >= MAX_IDLE_POLLS ? 'waits' : null;
+    idlePolls = isAnyAtWork(number()) ? 0 : idlePolls + 1;
+    return idlePolls >= MAX_IDLE_POLLS ? 'waits' : null;
   };
   const timer = setInterval(
     () => {
-      const how = poll();
-      if (how === null) return;
+      const kind = poll();
+      if (kind === null) return;
       clearInterval(timer);
-      onStandstill(how);
+      onStandstill(kind);
     },
     Math.min(POLL_INTERVAL, patience),
   );

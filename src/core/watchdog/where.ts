@@ -1,7 +1,7 @@
 import type { Session } from 'node:inspector';
 import { isMainThread } from 'node:worker_threads';
 
-/** The location of an unresponsive thread. */
+/** Where an unresponsive thread is currently executing. */
 export interface Whereabouts {
   /** Its call stack, in the format of an error's `stack`. */
   readonly stack: string;
@@ -9,7 +9,7 @@ export interface Whereabouts {
   readonly host: string | null;
 }
 
-/** How long to wait (ms) for a thread to pause. A thread in native code never does. */
+/** How long to wait (ms) for a thread to pause. A thread in native code never pauses. */
 const PAUSE_TIMEOUT = 10_000;
 
 /** Evaluated in the paused thread, to get the host whose code is running. */
@@ -26,7 +26,7 @@ interface Debugger {
 // biome-ignore lint/suspicious/noExplicitAny: each message has different fields
 type Message = { readonly method?: string; readonly params?: any; readonly result?: any };
 
-/** Locates the main thread, from another thread. Returns null if it cannot be paused. */
+/** Finds where the main thread is executing. Call it from another thread. Returns null if the main thread cannot be paused. */
 export async function whereIsMain(): Promise<Whereabouts | null> {
   const session = await newSession();
   if (session === null) return null;
@@ -41,7 +41,7 @@ export async function whereIsMain(): Promise<Whereabouts | null> {
   });
 }
 
-/** Locates a worker thread by its `threadId`. Works only from the main thread. */
+/** Finds where a worker thread is executing. Works only from the main thread. */
 export async function whereIsWorker(threadId: number): Promise<Whereabouts | null> {
   const session = isMainThread ? await newSession() : null;
   if (session === null) return null;
@@ -81,14 +81,14 @@ function whereIs(thread: Debugger): Promise<Whereabouts | null> {
   const urls = new Map<string, string>();
   let stack: string | undefined;
   return new Promise((resolve) => {
-    const answer = (host: string | null) => {
+    const finish = (host: string | null) => {
       clearTimeout(timeout);
       // Resume the thread, since a paused thread cannot be terminated.
       thread.send('Debugger.disable');
       thread.close();
       resolve(stack === undefined ? null : { stack, host });
     };
-    const timeout = setTimeout(() => answer(null), PAUSE_TIMEOUT);
+    const timeout = setTimeout(() => finish(null), PAUSE_TIMEOUT);
     thread.onMessage(({ method, params, result }) => {
       if (method === 'Debugger.scriptParsed') urls.set(params.scriptId, params.url);
       if (method === 'Debugger.paused') {
@@ -96,7 +96,7 @@ function whereIs(thread: Debugger): Promise<Whereabouts | null> {
         stack = stackOf(callFrames, urls);
         const callFrameId = callFrames.at(-1).callFrameId;
         thread.send('Debugger.evaluateOnCallFrame', { callFrameId, expression: HOST_EXPRESSION });
-      } else if (result?.result !== undefined) answer(result.result.value ?? null);
+      } else if (result?.result !== undefined) finish(result.result.value ?? null);
     });
     thread.send('Debugger.enable');
     thread.send('Debugger.pause');
@@ -115,8 +115,8 @@ interface CallFrame {
 function stackOf(callFrames: readonly CallFrame[], urls: ReadonlyMap<string, string>): string {
   return callFrames
     .map(({ functionName, location: { scriptId, lineNumber, columnNumber } }) => {
-      const place = `${urls.get(scriptId)}:${lineNumber + 1}:${columnNumber + 1}`;
-      return functionName === '' ? `    at ${place}` : `    at ${functionName} (${place})`;
+      const location = `${urls.get(scriptId)}:${lineNumber + 1}:${columnNumber + 1}`;
+      return functionName === '' ? `    at ${location}` : `    at ${functionName} (${location})`;
     })
     .join('\n');
 }

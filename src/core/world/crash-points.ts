@@ -1,18 +1,18 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { Nanos } from './nanos.ts';
 
-/** The role of one run in a crash-point search. A crash during `faults(...)` or in a spec test is a scripted fault instead. */
+/** The role of one run in a crash-point search. Crashes during `faults(...)` or in a spec test are expressed as scripted faults instead. */
 export interface Crash {
   /** Whether the run lists its crash points. */
   readonly survey?: boolean | undefined;
-  /** The number of the `losePower()` call that leaves `state`, counting from 1. */
+  /** Which call of `losePower()` leaves the disk in `state`, counting from 1. */
   readonly powerLoss?: number | undefined;
   /** The host that crashes early, after its step number `step` (counting from 1). It stays down until the test calls `losePower()`. */
   readonly host?: NodeId | undefined;
   readonly step?: number | undefined;
   /** Whether `run` and `start` on that host return nothing while it is down. Otherwise they throw. */
   readonly skips?: boolean | undefined;
-  /** The number of the disk state that the crash leaves. */
+  /** The index of the disk state that the crash leaves. */
   readonly state?: number | undefined;
 }
 
@@ -50,15 +50,20 @@ export interface CrashSites {
 export interface CrashPoint extends DiskStates, Pick<Step, 'host' | 'time' | 'usesDisk'> {
   /** A description, such as `after the sync of log`. */
   readonly when: string;
-  /** Identifies the point for another run: fields of `Crash`, or of a scripted fault. */
+  /** Identifies the point so that another run can crash there: either fields of `Crash`, or fields of a scripted fault. */
   readonly address:
     | Pick<Crash, 'powerLoss' | 'host' | 'step'>
     | { readonly at: Nanos; readonly nth?: number | undefined };
   /** The number of the `losePower()` call that the point precedes, counting from 1. It is 0 for a scripted fault. */
   readonly round: number;
-  /** `first`: the host has done nothing yet. `complete`: the test's checks must hold there, since the crash prevents no work that they may expect. */
+  /**
+   * How far the host's work has progressed:
+   * - `first`: the host has done nothing yet.
+   * - `partial`: the crash interrupts its work.
+   * - `complete`: the crash prevents no work that the test's checks may expect, so the checks must hold.
+   */
   readonly stage: 'first' | 'partial' | 'complete';
-  /** Grows with every acknowledgement. Two crash states are equal only if this is equal, too. */
+  /** A counter that grows with every acknowledgement. Two crash states count as equal only if their counters are equal too. */
   readonly progress: number;
   /** The number of calls of `run` and `start` so far. */
   readonly calls: number;
@@ -68,7 +73,7 @@ export interface CrashPoint extends DiskStates, Pick<Step, 'host' | 'time' | 'us
 export interface CrashReport {
   /** The crash points, if the run was a survey. */
   readonly points: readonly CrashPoint[];
-  /** Whether a host had too many to list. */
+  /** Whether a host had too many crash points to list. */
   readonly isCut: boolean;
   /** Whether `faults(...)` names a nemesis that cuts the power. */
   readonly hasNemesis?: boolean;

@@ -4,9 +4,9 @@ import type { Nanos } from './nanos.ts';
 /** A value to look for in the messages and files of a run. Plain data. */
 export interface FollowedValue {
   readonly value: string;
-  /** When the operation that wrote it began and ended, if that is known. */
+  /** When the operation that wrote the value began and ended, if known. */
   readonly operation?: { readonly start: Nanos; readonly end: Nanos } | undefined;
-  /** When it was found to be missing. */
+  /** When the value was found to be missing. */
   readonly missed: Nanos;
 }
 
@@ -24,15 +24,15 @@ export interface CarryingMessage {
 export interface FileCopy {
   readonly kind: 'copy';
   readonly id: number;
-  /** The file that it was written to, and the name that this file got last. */
+  /** The file that the value was written to, and the file's latest rename. */
   readonly file: string;
   readonly renamed?: { readonly time: Nanos; readonly to: string } | undefined;
-  /** False if the value is not visible in these bytes: they were only written while its operation was in flight. */
+  /** False if the value was not found in these bytes, which were merely written while its operation was in flight. */
   readonly isMatch: boolean;
   readonly written: Nanos;
   readonly synced?: Nanos | undefined;
   readonly syncFailed?: Nanos | undefined;
-  /** `lost`: a fault destroyed it. Otherwise the program did. */
+  /** How the copy was destroyed. `lost` means by a fault; all other causes are actions of the program. */
   readonly gone?:
     | { readonly time: Nanos; readonly how: 'lost' | 'removed' | 'truncated' | 'overwritten' | 'replaced' }
     | undefined;
@@ -44,7 +44,7 @@ export interface DataTrail {
   readonly steps: readonly TrailStep[];
   /** Sentences that say where the value was lost. */
   readonly conclusion: readonly string[];
-  /** The fault that destroyed it or kept it from other nodes. */
+  /** The fault that destroyed the value or kept it from reaching other nodes. */
   readonly culprit?: { readonly kind: string; readonly time: Nanos } | undefined;
 }
 

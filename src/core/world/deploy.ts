@@ -21,7 +21,7 @@ export type Deployed<K extends DeploymentKind = DeploymentKind> = {
   readonly [Kind in K]: { readonly kind: Kind; readonly deployment: Deployments[Kind] };
 }[K];
 
-/** Deploys a system, and infers the kind of the deployment from its functions, so that authors need not declare it. */
+/** Deploys a system, and infers the kind of the deployment from the methods that it has, so that authors need not declare it. */
 export function deploy(system: System, options: DeployOptions): Deployed {
   const deployment = system.deploy(options);
   if ('program' in deployment) return { kind: 'programs', deployment };

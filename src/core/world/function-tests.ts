@@ -49,7 +49,7 @@ export interface FunctionTests {
   readonly tests: readonly DeclaredTest[];
 }
 
-/** The world of a test's runs unless the user names another. */
+/** Returns the world in which a test runs unless the user overrides it. */
 export function worldOfTest(test: DeclaredTest | undefined): TestWorld {
   return test?.world ?? TEST_WORLDS[0];
 }
@@ -59,7 +59,7 @@ export function usualTimeLimit(world: WorldKind): Nanos {
   return isSimulated(world) ? HOUR : 10 * MINUTE;
 }
 
-/** The tests that run unless the user names one. */
+/** Returns the tests that run if the user does not select a test by name. */
 export function testsToRun(tests: readonly DeclaredTest[]): readonly DeclaredTest[] {
   const only = tests.filter(({ mark }) => mark === 'only');
   return only.length > 0 ? only : tests.filter(({ mark }) => mark === undefined);

@@ -6,8 +6,9 @@ import type { Nanos } from './nanos.ts';
 export type Endpoint = NodeId | number;
 
 /**
- * An event in a simulated world, as plain data. Listeners receive it as it happens, and get far more detail than the history has.
- * `time` is true time since the run began. Messages are numbered from 1, and a message's `sent` and `received` share its number.
+ * An event in a simulated world, as plain data. Listeners receive these events as they happen, in far more
+ * detail than the history has. `time` is true time since the run began. Messages are numbered from 1; the `sent`
+ * and `received` events of a message have the same number.
  */
 export type Happening = { readonly time: Nanos } & (
   | Sending

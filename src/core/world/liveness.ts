@@ -63,7 +63,7 @@ export interface Promised extends LivenessGuarantee {
   readonly within: Nanos;
 }
 
-/** Returns the guarantees that can be checked, with their bounds. Omits those given only as free text. */
+/** Returns the guarantees that can be checked, with their bounds. Omits guarantees given only as free text. */
 export function promisesInTime(liveness: readonly (LivenessGuarantee | string)[]): Promised[] {
   return liveness.flatMap((guarantee) =>
     typeof guarantee === 'string' ? [] : [{ within: LIVENESS[guarantee.property].within, ...guarantee }],

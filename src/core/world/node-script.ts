@@ -26,10 +26,18 @@ export function firstCommands({ processes }: Pick<ProcessDeployment, 'processes'
 const RUNNERS = ['node', 'nodejs', 'tsx'];
 
 /** Options whose value is a separate argument. */
-const WITH_VALUE = ['-r', '--require', '--import', '--loader', '--experimental-loader', '-C', '--conditions'];
+const OPTIONS_WITH_VALUE = [
+  '-r',
+  '--require',
+  '--import',
+  '--loader',
+  '--experimental-loader',
+  '-C',
+  '--conditions',
+];
 
 /** Options, other than `-e`, with which Node runs something other than a script file. */
-const NO_FILE = /^(-|-p|-pe|--print|--test|--run)(=|$)/;
+const NON_SCRIPT_OPTION = /^(-|-p|-pe|--print|--test|--run)(=|$)/;
 
 /** Node's file name for inline code. */
 const EVAL_FILE = '[eval]';
@@ -41,10 +49,10 @@ export function nodeScript([program, ...words]: readonly string[]): NodeScript |
     return hasNodeShebang(program) ? { file: program, args: words } : null;
   let at = 0;
   while (words[at]?.startsWith('-')) {
-    if (NO_FILE.test(words[at]!)) return null;
+    if (NON_SCRIPT_OPTION.test(words[at]!)) return null;
     if (words[at] === '-e' || words[at] === '--eval')
       return { file: EVAL_FILE, text: words[at + 1] ?? '', args: words.slice(at + 2) };
-    at += WITH_VALUE.includes(words[at]!) ? 2 : 1;
+    at += OPTIONS_WITH_VALUE.includes(words[at]!) ? 2 : 1;
   }
   const file = words[at];
   return file === undefined ? null : { file, args: words.slice(at + 1) };

@@ -76,8 +76,10 @@ export function readParameters<P extends Parameters>(
   for (const name of Object.keys(given)) {
     if (!Object.hasOwn(declared, name)) {
       const names = Object.keys(declared);
-      const has = names.length === 0 ? 'it has no parameters' : `choose from ${names.join(', ')}`;
-      throw new UsageError(`${where}: unknown parameter ${inQuotes(name)}${didYouMean(name, names)}; ${has}`);
+      const choices = names.length === 0 ? 'it has no parameters' : `choose from ${names.join(', ')}`;
+      throw new UsageError(
+        `${where}: unknown parameter ${inQuotes(name)}${didYouMean(name, names)}; ${choices}`,
+      );
     }
   }
   const values: Record<string, unknown> = {};
@@ -122,13 +124,13 @@ function readNumber(
   raw: unknown,
   where: string,
   what: string,
-  fits: (n: number) => boolean,
+  isValid: (n: number) => boolean,
   min?: number,
   max?: number,
 ): number {
   const n =
     typeof raw === 'number' ? raw : typeof raw === 'string' && raw.trim() !== '' ? Number(raw) : Number.NaN;
-  if (!fits(n)) throw new UsageError(`${where}: ${inQuotes(raw)} is not ${what}`);
+  if (!isValid(n)) throw new UsageError(`${where}: ${inQuotes(raw)} is not ${what}`);
   if (min !== undefined && n < min) throw new UsageError(`${where}: ${n} is below the minimum of ${min}`);
   if (max !== undefined && n > max) throw new UsageError(`${where}: ${n} is above the maximum of ${max}`);
   return n;

@@ -148,8 +148,9 @@ export interface MemberOperator {
 }
 
 /**
- * The steps of a membership change. Each resolves to `true` when it is done, or to the reason why the cluster rejected it without
- * any effect. If it rejects, the outcome is unknown and it is retried through another member, so it must be idempotent.
+ * The steps of a membership change. Each step resolves to `true` when it is done, or to a reason if the cluster
+ * refused it without any effect. If its promise rejects, the outcome is unknown and the step is retried through
+ * another member, so steps must be idempotent.
  */
 export interface MemberChanges {
   /** Removes a node from the cluster. Its processes are stopped afterwards. */
@@ -203,7 +204,10 @@ export interface ServerBinary {
   readonly neededBy?: string;
   /** The directory of the installation to take it from. Momus sets it from the parameter `version`. */
   readonly installedIn?: string;
-  /** The oldest version that supports the system's parameters. The general campaign leaves out variants that need a newer one than is installed. */
+  /**
+   * The oldest version that supports the system's parameters. The general campaign leaves out variants that need a
+   * newer version than is installed.
+   */
   readonly since?: string;
   /** The package that provides it: Debian's, unless `source` is set. */
   readonly package: string;

@@ -23,12 +23,12 @@ export const LINE_VARIABLES = { [LINES_TO]: LINES_FILE, [ANTITHESIS_LINES_TO]: L
 /** The only field of a line that `momus/test` writes. */
 export const MESSAGE_FIELD = 'momus_message';
 
-/** The line that carries a message of `momus/test`. */
+/** Formats a message of `momus/test` as a line. */
 export function messageLine(message: object): string {
   return JSON.stringify({ [MESSAGE_FIELD]: message });
 }
 
-/** The properties of an error by which a test classifies it, as plain data. */
+/** Copies the properties by which a test classifies an error into plain data. */
 export function portableError(error: unknown, causes = 3): unknown {
   if (Object(error) !== error) return String(error);
   const texts = ['name', 'message', 'stack', 'code'].map((name) => [name, propertyOf(error, name)]);
@@ -43,7 +43,7 @@ export function portableError(error: unknown, causes = 3): unknown {
 export const PROGRAM_LINE = 'program/line';
 export const PROGRAM_OUTPUT = 'program/output';
 
-/** The observation for a line that a program on a node has written for its test. */
+/** Returns the observation for a line that a program on a node wrote for its test. */
 export function lineFrom(node: NodeId, line: string): Observation {
   return { f: PROGRAM_LINE, node, value: line };
 }

@@ -16,7 +16,10 @@ export interface Branch {
 export class BranchPoints {
   /** The branch points, in chronological order. */
   moments!: readonly Branch[];
-  /** The time at which this run branches from another run, if it does. It must not inject that run's next faults. */
+  /**
+   * The time at which this run branches from a parent run, if it does. The run must not inject the faults that the
+   * parent was about to inject.
+   */
   future: Nanos | undefined;
   protected reached = 0;
   /** Seeds of the branches that were reached. */
@@ -27,7 +30,7 @@ export class BranchPoints {
     this.exchange(future, others);
   }
 
-  /** Replaces the branch points. Those that the run has reached must stay the same. */
+  /** Replaces the branch points. The points that the run has already reached must stay the same. */
   exchange(future: Branch | undefined, others: readonly Branch[]): void {
     this.future = future?.at;
     this.moments = [...others, ...(future === undefined ? [] : [future])].sort((a, b) => a.at - b.at);
@@ -67,12 +70,12 @@ export class RandomStream implements Dice {
   constructor(path: string, branch: BranchPoints | null = null) {
     this.path = path;
     this.branch = branch;
-    this.begin();
+    this.reseed();
     // Reseed in a callback instead of checking at each draw, so that branches do not slow streams down.
-    branch?.onReached(() => this.begin());
+    branch?.onReached(() => this.reseed());
   }
 
-  private begin(): void {
+  private reseed(): void {
     const seeder = seedrandom(this.branch === null ? this.path : this.branch.pathOf(this.path));
     this.a = seeder.int32();
     this.b = seeder.int32();

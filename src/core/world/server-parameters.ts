@@ -19,7 +19,7 @@ export const SERVER_PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The parameter `settings` as pairs, in order. Throws a `UsageError` for an entry that is not `name=value`. */
+/** Parses the `settings` parameter into pairs, in order. Throws a `UsageError` for an entry that is not `name=value`. */
 export function ownSettings({ settings = '' }: AnyParameterValues): [name: string, value: string][] {
   const entries = String(settings)
     .split(';')
@@ -34,9 +34,9 @@ export function ownSettings({ settings = '' }: AnyParameterValues): [name: strin
     });
 }
 
-/** The directory that the parameter `version` selects; undefined for the machine's own installation. */
+/** Returns the directory that the `version` parameter selects, or undefined for the machine's own installation. */
 export function installationOf(system: System, { version }: AnyParameterValues): string | undefined {
-  // A user's system may have a parameter of this name with another meaning.
+  // Compare the descriptions, since a user's system may have an unrelated parameter named `version`.
   if (system.parameters.version?.about !== SERVER_PARAMETERS.version.about || !version) return undefined;
   if (!String(version).startsWith('/'))
     throw new UsageError(

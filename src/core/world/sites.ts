@@ -51,12 +51,12 @@ export function newSite(description: string, hash: number, kind: Pick<Site, 'isF
   return { name: `${description} [${id}]`, id, ...kind };
 }
 
-/** The value of `NemesisOptions.sites`. */
+/** Builds the value of `NemesisOptions.sites`. */
 export function sitesOf({ sites }: { readonly sites?: Sites }, tried: TriedSites = {}) {
   return sites && { watch: (watcher: SiteWatcher) => sites.watch(watcher), tried };
 }
 
-/** A site's name without its ID. */
+/** Returns a site's name without its ID. */
 export function describeSite(name: string): string {
   return name.replace(/ \[\w+\]$/, '');
 }
@@ -65,7 +65,10 @@ export function siteIdOf(name: string): string {
   return name.slice(name.lastIndexOf('[') + 1, -1);
 }
 
-/** The last two components of a path, with `#` for each number, hash and random suffix. */
+/**
+ * Returns the last two components of a path, with `#` for each number, hash and random suffix:
+ * `/data/wal/000012.wal` gives `wal/#.wal`.
+ */
 export function filePattern(path: string): string {
   const isRandom = (word: string) => /^[a-zA-Z]{6}$/.test(word) && /.[A-Z]/.test(word) && /[a-z]/.test(word);
   return path

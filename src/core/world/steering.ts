@@ -7,7 +7,7 @@ import type { Branch } from './random.ts';
 export interface Steering {
   /** Divides the nemeses' waits while no fault is active. */
   readonly haste: number;
-  /** Multiplies their waits while a fault is active. */
+  /** Multiplies the nemeses' waits while a fault is active. */
   readonly stretch: number;
   /** Whether the strengths of faults are biased towards their maximum. */
   readonly strong: boolean;

@@ -2,7 +2,10 @@ import { formatDuration, type Nanos } from './nanos.ts';
 
 /** The assumptions that a system makes about the network, node failures and timing. */
 export interface SystemModel {
-  /** `reliable`: what is sent arrives; `fair-loss`: may be lost, repeated, reordered; `arbitrary`: may be forged. */
+  /**
+   * `reliable`: every message arrives. `fair-loss`: messages may be lost, duplicated or reordered. `arbitrary`:
+   * they may also be forged.
+   */
   readonly network: 'reliable' | 'fair-loss' | 'arbitrary';
   /** `crash-stop`: a node that dies stays dead; `crash-recovery`: it may come back with its disk; `byzantine`: it may lie. */
   readonly nodes: 'crash-stop' | 'crash-recovery' | 'byzantine';
@@ -54,7 +57,7 @@ export function beyond(model: SystemModel, needed: SystemModel): string[] {
   return out;
 }
 
-/** The maximum offset of a wall clock from true time. */
+/** Returns the maximum offset of a wall clock from true time that a model allows. */
 function clockErrorOf({ timing, clockError }: SystemModel): Nanos {
   return clockError ?? (timing === 'asynchronous' ? Number.POSITIVE_INFINITY : 0);
 }

@@ -44,11 +44,11 @@ export interface Weakness {
   readonly about: string;
   /** Where it is documented. */
   readonly source: string;
-  /** Kinds of anomalies, or `lost data`, `stale data` or `isolation` for all kinds that show these. */
+  /** The anomaly kinds that it causes. `lost data`, `stale data` and `isolation` each stand for a whole category of kinds. */
   readonly anomalies: readonly string[];
   /** The failure must follow one of these faults, named as in findings: `power loss`, `kill`, `partition`. Default: it needs no fault. */
   readonly after?: readonly string[];
-  /** The anomaly's message or log lines must match. */
+  /** If set, the anomaly's message or log lines must match this pattern. */
   readonly message?: RegExp;
 }
 
@@ -75,18 +75,21 @@ export interface System {
   readonly serves: Readonly<Record<string, readonly string[]>>;
   readonly parameters: Parameters;
   /**
-   * The server's own settings, each with values that the general campaign may draw into the parameter `settings`. They
-   * must not weaken a guarantee, and every supported version must accept them. A name such as `param.padding` draws the
-   * system's parameter `padding` instead.
+   * Server settings that the general campaign may randomize through the `settings` parameter, each with its
+   * candidate values. No value may weaken a guarantee, and every supported version must accept it. A name such as
+   * `param.padding` sets the system's parameter `padding` instead.
    */
   readonly tunables?: Readonly<Record<string, readonly (string | number)[]>>;
-  /** Sets of parameters that the general campaign cycles through, such as topologies. All keep the checked guarantees. The first gets most runs. */
+  /**
+   * Parameter sets that the general campaign cycles through, such as topologies. Every set must keep the checked
+   * guarantees. The first set gets the most runs.
+   */
   readonly variants?: readonly Readonly<Record<string, string>>[];
   /** The failures that its documentation allows with these parameters. A campaign lists them apart from its findings. */
   weaknesses?(parameters: AnyParameterValues): readonly Weakness[];
   /**
-   * A glob for the data files whose corruption on a minority of the nodes the server claims to tolerate. The general campaign then flips
-   * bits in them and truncates them.
+   * A glob for the data files whose corruption the server claims to tolerate on a minority of nodes. The general
+   * campaign flips bits in these files and truncates them.
    */
   readonly checksummedFiles?: string;
   /** Further experiments: flags of `momus test`, with what they show. */
@@ -118,7 +121,7 @@ export interface System {
 /** A deployment as its author writes it. `deploy` in `deploy.ts` adds its kind, which determines the world's implementation. */
 export type Deployment = SimDeployment | ProcessDeployment | MessageDeployment;
 
-/** The worlds in which a system can be deployed; the first is the default. */
+/** Returns the worlds in which a system can be deployed. The first is the default. */
 export function worldsOf({ worlds = ['sim', 'linux'] }: System): readonly [WorldKind, ...WorldKind[]] {
   return worlds;
 }
@@ -133,7 +136,7 @@ export interface DeployOptions {
   readonly changesMembers?: boolean | undefined;
   /** Set for built-in servers when a stored run replays with the clients and recipes of an earlier release. */
   readonly legacyClients?: boolean | undefined;
-  /** Set when a stored run replays in which PostgreSQL had its default limit of open files. */
+  /** Set when replaying a stored run in which PostgreSQL had its default limit of open files. */
   readonly defaultFileLimit?: boolean | undefined;
   /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;

@@ -33,11 +33,11 @@ export interface TestSuite {
   readonly commands: readonly TestCommand[];
   /** Whether a fault has killed the host's service, and has not restarted it yet. */
   isDown(host: NodeId): boolean;
-  /** Sends SIGKILL to the processes of every running test command for which `select` returns true. It gets the command's path. */
+  /** Sends SIGKILL to the processes of every running test command whose path `select` accepts. */
   kill(select: (path: string) => boolean): void;
 }
 
-/** The kind of the command with this file name; undefined for any other file, such as `helper_db.py`. */
+/** Returns the kind of the command with this file name, or undefined for any other file, such as `helper_db.py`. */
 export function kindOfCommand(name: string): CommandKind | undefined {
   return KINDS.find((kind) => name.startsWith(`${kind}_`));
 }
@@ -46,7 +46,7 @@ export function pathOfCommand({ template, name }: TestCommand): string {
   return `${TEMPLATES}/${template}/${name}`;
 }
 
-/** The sorted names of the templates that can run. A template needs a driver or an `anytime_` command. */
+/** Returns the sorted names of the templates that can run. A template needs a driver or an `anytime_` command. */
 export function runnableTemplates(commands: readonly TestCommand[]): string[] {
   const drivers = commands.filter(({ kind }) => kind.endsWith('_driver') || kind === 'anytime');
   return [...new Set(drivers.map(({ template }) => template))].sort();

@@ -9,5 +9,5 @@ export interface UsedProgram {
   readonly hash: string;
 }
 
-/** Hashes of the files of this machine that a run has read, by the paths that runs see (`PathView`). */
+/** Hashes of the real files that a run has read, keyed by the paths that runs see (`PathView`). */
 export type FileHashes = Readonly<Record<string, string>>;

@@ -76,7 +76,7 @@ export interface World {
   readonly nodes: readonly NodeId[];
   /** The simulated disks, for mutation tests; absent in real time. */
   readonly disks?: Disks;
-  /** Absent in real time. */
+  /** The places in programs at which a fault can strike. Absent in real time. */
   readonly sites?: Sites;
   /** Returns true if this world supports the kind of fault, or a message that says why not. */
   can(fault: FaultKind): true | string;
@@ -94,7 +94,7 @@ export interface World {
   primaries(): readonly NodeId[];
   /** Injects a fault. The result becomes the value of its completion in the history. `onStrike` is called when a fault that waits for an event strikes. */
   inject(fault: Fault, onStrike?: () => void): Promise<unknown>;
-  /** Collects `findings` about responses that precede the sync of their data; absent in real time. */
+  /** Starts watching for responses that are sent before their data is synced, and reports them in `findings`. Absent in real time. */
   watchResponses?(): void;
   findings?(): WorldFindings;
   /** Calls `onStep` at each crash point from now on; absent in real time. */

@@ -140,9 +140,9 @@ export class DiskSpace<File> {
 
   /** Whether `needed` freed blocks are available. If so, consumes `kept` blocks. */
   private takeFreed(needed: number, kept = needed): boolean {
-    const { shortage } = this;
-    if (shortage.freed < needed || this.dice.float() >= shortage.reuse) return false;
-    shortage.freed -= kept;
+    const { fullPeriod } = this;
+    if (fullPeriod.freed < needed || this.dice.float() >= fullPeriod.reuse) return false;
+    fullPeriod.freed -= kept;
     return true;
   }
 

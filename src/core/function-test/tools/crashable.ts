@@ -1,8 +1,8 @@
 import type { Crashes } from './backend.ts';
 
 /**
- * Calls a test function on a host during a crash-point search. If the host crashes early, the call throws or returns undefined (the
- * search tries both), so that it cannot be mistaken for an acknowledgement. `source` is the function's source code.
+ * Calls a test function on a host during a crash-point search. If the host crashes early, the call throws or returns undefined, as
+ * the search decides, so that it cannot be mistaken for an acknowledgement. `source` is the function's source code.
  */
 export function crashable<R>(host: string, crashes: Crashes, act: () => R, source: string): R {
   const interrupted = (): R => {

@@ -37,9 +37,9 @@ export async function readCampaignFile(
 ): Promise<Campaign> {
   const yaml = readYaml(campaignSchema, readText(file, 'campaign file'), file);
   const { systems, include, nemeses = [] } = yaml.data;
-  const drawn = { nemeses: nemeses.flat() };
+  const nemesisNames = { nemeses: nemeses.flat() };
   const tests = systems.flatMap(({ system }): NamedTest[] => [
-    { system, ...drawn },
+    { system, ...nemesisNames },
     ...workloadsOf(yaml.data).map(({ workload }) => ({ system, workload })),
   ]);
   return expand(yaml, file, await registryWith([...tests, ...include]));
@@ -96,7 +96,10 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
   };
 }
 
-/** Whether a test is explored. By default only swarm tests with endless seeds are, so listed seeds and named nemeses run unchanged. */
+/**
+ * Whether a guided search explores a test. By default it explores only swarm tests with endless seeds, so that
+ * listed seeds and named nemeses run unchanged.
+ */
 function isExplored(spec: TestSpec, { explore, seeds }: CampaignInput): boolean {
   return (
     canBeExplored(spec) && (explore ?? (seedCount(seeds) === Number.POSITIVE_INFINITY && isUnderSwarm(spec)))
@@ -116,13 +119,13 @@ function earlier(a: Nanos | undefined, b: Nanos | undefined): Nanos | undefined 
 
 /** Expands systems × workloads × nemesis sets × models, skipping the workloads that a system does not serve. */
 function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Combination[] {
-  const out: Combination[] = [];
+  const result: Combination[] = [];
   const mistakes = new Mistakes(locate);
   for (const [i, entry] of data.systems.entries()) {
     const file = own(registry.functionTests, entry.system);
     if (file !== undefined) {
-      out.push(...functionTestsIn(file, data, i));
-      refuseTooMany(out.length, locate(['systems', i]));
+      result.push(...functionTestsIn(file, data, i));
+      refuseTooMany(result.length, locate(['systems', i]));
       continue;
     }
     const system = mistakes.named('system', entry.system, registry.systems, ['systems', i]);
@@ -131,16 +134,16 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
       mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug are mutually exclusive; use two entries');
     for (const bugs of entry.eachBug ? Object.keys(system.bugs).map((bug) => [bug]) : [entry.bugs])
       for (const combination of combinations(data, system, i, bugs)) {
-        out.push(combination);
-        refuseTooMany(out.length, locate(['systems', i]));
+        result.push(combination);
+        refuseTooMany(result.length, locate(['systems', i]));
       }
   }
   for (const [j, { workload }] of workloadsOf(data).entries())
     refuseUnserved(workload, ['workloads', j], data, registry, mistakes);
-  return mistakes.none ? out : mistakes.give();
+  return mistakes.none ? result : mistakes.give();
 }
 
-/** Called during the expansion, so that an oversized matrix is rejected before it fills the memory. */
+/** Rejects an oversized matrix. It is called during the expansion, before the matrix can fill the memory. */
 function refuseTooMany(tests: number, where: string): void {
   if (tests > MAX_TESTS)
     throw new UsageError(
@@ -172,11 +175,14 @@ function* combinations(
             nemeses,
             model,
           },
-          place: (path) => placeOf(path, { i, j, k, l }),
+          place: (path) => pathInFile(path, { i, j, k, l }),
         };
 }
 
-/** Returns the file's function tests that the campaign lists as workloads, or all if it lists none. The other dimensions do not apply. */
+/**
+ * Returns the file's function tests that the campaign lists as workloads, or all of its tests if none is listed.
+ * Nemeses and models do not apply.
+ */
 function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: number): Combination[] {
   const named = new Set(workloadsOf(data).map(({ workload }) => workload));
   const all = testsToRun(tests).map(({ name }) => name);
@@ -184,12 +190,12 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: numbe
   const { system, parameters } = data.systems[i]!;
   return (chosen.length === 0 ? all : chosen).map((workload) => ({
     input: { system, systemParameters: parameters, workload, strict: data.strict, ...accepting(data.accept) },
-    place: (path) => placeOf(path, { i, j: 0, k: 0, l: 0 }),
+    place: (path) => pathInFile(path, { i, j: 0, k: 0, l: 0 }),
   }));
 }
 
 /** Maps a setting's path to its path in the file. `i`, `j`, `k` and `l` index the systems, workloads, nemeses and models. */
-function placeOf(path: DataPath, at: { i: number; j: number; k: number; l: number }): DataPath {
+function pathInFile(path: DataPath, at: { i: number; j: number; k: number; l: number }): DataPath {
   const [setting, ...rest] = path;
   if (setting === 'system' || setting === 'bugs') return ['systems', at.i, ...path];
   if (setting === 'systemParameters') return ['systems', at.i, 'parameters', ...rest];

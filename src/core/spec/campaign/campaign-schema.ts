@@ -13,17 +13,17 @@ const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
 /** Extends a schema with a string form, which `read` parses. A `UsageError` from `read` becomes a schema issue. */
 function textOr<S extends z.ZodType>(read: (text: string) => unknown, schema: S) {
-  return z.preprocess((given, context) => {
-    if (typeof given !== 'string') return given;
+  return z.preprocess((input, context) => {
+    if (typeof input !== 'string') return input;
     try {
-      return read(given);
+      return read(input);
     } catch (error) {
       return noted(error, context);
     }
   }, schema);
 }
 
-/** `raft`, or a system with bugs and parameters. */
+/** Schema of a system: a name such as `raft`, or an object with bugs and parameters. */
 const system = textOr(
   (name) => ({ system: name }),
   settings({
@@ -35,24 +35,24 @@ const system = textOr(
   }),
 );
 
-/** `register:keys=5`, or an object with the workload and its parameters. */
+/** Schema of a workload: `register:keys=5`, or an object with the workload and its parameters. */
 const workload = textOr(
   (text) => {
-    const { name, parameters: given } = parseNemesis(text);
-    return { workload: name, parameters: given };
+    const { name, parameters: input } = parseNemesis(text);
+    return { workload: name, parameters: input };
   },
   settings({ workload: z.string(), parameters: parameters.optional() }),
 );
 
-/** `1..100`, `nightly`, a list of these, `forever`, or `{ from: 1, until: 10m }`. */
+/** Schema of the seeds: `1..100`, `nightly`, a list of both kinds, `forever`, or `{ from: 1, until: 10m }`. */
 const seeds = z
   .preprocess(
-    (given, context) => {
-      if (given === undefined) return noted(new UsageError('specify the seeds, as in 1..100'), context);
-      if (given === 'forever') return { from: 1, until: 'forever' };
-      if (typeof given !== 'string' && typeof given !== 'number' && !Array.isArray(given)) return given;
+    (input, context) => {
+      if (input === undefined) return noted(new UsageError('specify the seeds, as in 1..100'), context);
+      if (input === 'forever') return { from: 1, until: 'forever' };
+      if (typeof input !== 'string' && typeof input !== 'number' && !Array.isArray(input)) return input;
       try {
-        return { plan: readSeeds(given) };
+        return { plan: readSeeds(input) };
       } catch (error) {
         return noted(error, context);
       }
@@ -81,7 +81,7 @@ const seeds = z
 
 /** Conditions that end a campaign early. */
 const stop = z.preprocess(
-  (given) => (given === 'first-failure' ? { failures: 1 } : given),
+  (input) => (input === 'first-failure' ? { failures: 1 } : input),
   settings({
     failures: count('failing runs', UNLIMITED).optional(),
     distinct: count('findings', UNLIMITED).optional(),
@@ -100,19 +100,19 @@ const pattern = settings({
   workload: z.string().optional(),
   nemesis: z.string().optional(),
   model: model.optional(),
-}).refine((given) => Object.keys(given).length > 0, 'is empty, so it would exclude everything');
+}).refine((input) => Object.keys(input).length > 0, 'is empty, so it would exclude everything');
 
 const {
   seed: _seed,
   anomalies: _anomalies,
-  ...oneCell
+  ...cellFields
 } = { ...specSchema.shape, system: z.string('names no system') };
 
 type CampaignWide = {
   [Name in keyof Settings]: Settings[Name] extends { readonly inCampaigns: true } ? Name : never;
 }[keyof Settings];
 
-const forAllTests = Object.fromEntries(
+const campaignWideFields = Object.fromEntries(
   ALL_SETTINGS.filter(([, { inCampaigns }]) => inCampaigns).map(([name]) => [
     name,
     specSchema.shape[name as CampaignWide],
@@ -120,8 +120,10 @@ const forAllTests = Object.fromEntries(
 ) as Pick<typeof specSchema.shape, CampaignWide>;
 
 /** Returns the settings that apply to all tests of a campaign file. */
-export function sharedSettings(given: CampaignInput): Pick<SpecInput, CampaignWide> {
-  return Object.fromEntries(Object.keys(forAllTests).map((name) => [name, given[name as CampaignWide]]));
+export function sharedSettings(input: CampaignInput): Pick<SpecInput, CampaignWide> {
+  return Object.fromEntries(
+    Object.keys(campaignWideFields).map((name) => [name, input[name as CampaignWide]]),
+  );
 }
 
 /** Schema of a campaign file. */
@@ -137,10 +139,10 @@ export const campaignSchema = settings({
   nemeses: z.array(nemeses).readonly().optional(),
   models: z.array(model).readonly().optional(),
   seeds,
-  ...forAllTests,
+  ...campaignWideFields,
   /** Whether a guided search steers the runs in virtual time. Default: only for swarm tests with endless seeds. */
   explore: z.boolean().optional(),
-  include: z.array(settings(oneCell)).readonly().default([]),
+  include: z.array(settings(cellFields)).readonly().default([]),
   exclude: z.array(pattern).readonly().default([]),
   stop: stop.default({}),
   expect: z.enum(['valid', 'bugs-found'], 'expected valid or bugs-found').default('valid'),

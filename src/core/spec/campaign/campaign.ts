@@ -3,12 +3,12 @@ import type { Seed } from '../../world/random.ts';
 import type { ResolvedSpec } from '../resolve.ts';
 import type { SeedPlan } from './seed-plan.ts';
 
-/** Many tests with their seeds, the rule that ends them early, and the expected result. */
+/** A set of tests with their seeds, a rule for stopping early, and the expected result. */
 export interface Campaign {
   readonly name: string;
   readonly cells: readonly Cell[];
   readonly stop: StopRule;
-  /** `valid`: no run may fail. `bugs-found`: each cell with a bug must have a failing run, and no other cell may have one. */
+  /** `valid`: no run may fail. `bugs-found`: each cell with a bug must have a failing run, and all other cells must pass. */
   readonly expect: 'valid' | 'bugs-found';
 }
 
@@ -17,7 +17,7 @@ export interface Cell {
   /** The test. Its seed is replaced by each of `seeds` in turn. */
   readonly resolved: ResolvedSpec;
   readonly seeds: SeedPlan;
-  /** Draws the test for one seed, in a general campaign; `resolved` then only names the cell. */
+  /** In a general campaign, generates a random test for each seed. `resolved` then only names the cell. */
   readonly draw?: ((seed: Seed) => ResolvedSpec) | undefined;
   /** The cell's relative share of the runs while the cells are interleaved. Default: 1. */
   readonly weight?: number | undefined;
@@ -27,7 +27,7 @@ export interface Cell {
   readonly cellFailures?: number | undefined;
 }
 
-/** Limits that end a campaign early. The first one reached applies. */
+/** Limits that end a campaign early. It stops at the first limit that is reached. */
 export interface StopRule {
   /** Number of violations and crashes. */
   readonly failures?: number | undefined;

@@ -5,7 +5,7 @@ import type { Cell } from './campaign.ts';
 
 type Test = Pick<Cell, 'resolved' | 'explored'>;
 
-/** A test without its seed. */
+/** Returns a test's spec as plain data, without the seed. */
 export function plainCell({ resolved, explored }: Test): Readonly<Record<string, unknown>> {
   const { seed: _, ...spec } = plainSpec(resolved.spec);
   return explored ? { explored, ...spec } : spec;
@@ -14,7 +14,8 @@ export function plainCell({ resolved, explored }: Test): Readonly<Record<string,
 /** Returns a short ID for a test, ignoring its seed. Equal tests get equal IDs in every process and on every machine. */
 export function cellId(test: Test): string {
   const cell = plainCell(test);
-  // The cells of a campaign file keep their ids from release to release. Runs of another build are never resumed.
+  // Leave out the newest semantics version, so that the cells of a campaign file keep their IDs across releases.
+  // This is safe because runs from a different build are never resumed.
   const hashed = cell.semantics === NEWEST_SEMANTICS ? { ...cell, semantics: undefined } : cell;
   return createHash('sha256').update(JSON.stringify(hashed)).digest('hex').slice(0, 10);
 }

@@ -17,14 +17,14 @@ export function fits(
   assumes: System['assumes'] | undefined,
 ): boolean {
   const { system, bug, workload, nemesis, model } = pattern;
-  const of = { ...assumes, ...test.model };
+  const testModel = { ...assumes, ...test.model };
   return (
     (system === undefined || test.system === system) &&
     (bug === undefined || test.bugs?.includes(bug) === true) &&
     (workload === undefined || test.workload === workload) &&
     (nemesis === undefined || test.nemeses?.some(({ name }) => name === nemesis) === true) &&
     (['network', 'nodes', 'timing'] as const).every(
-      (part) => model?.[part] === undefined || model[part] === of[part],
+      (part) => model?.[part] === undefined || model[part] === testModel[part],
     )
   );
 }

@@ -32,11 +32,11 @@ export function seedCount({ ranges }: SeedPlan): number {
 
 /** Returns the seed at a zero-based position, or undefined past the end. */
 export function seedAt({ ranges }: SeedPlan, position: number): Seed | undefined {
-  let left = position;
+  let remaining = position;
   for (const range of ranges) {
     const length = lengthOf(range);
-    if (left < length) return 'text' in range ? range.text : range.from + left;
-    left -= length;
+    if (remaining < length) return 'text' in range ? range.text : range.from + remaining;
+    remaining -= length;
   }
   return undefined;
 }
@@ -59,8 +59,8 @@ export function positionOf({ ranges }: SeedPlan, seed: Seed): number | undefined
  * Parses `7`, `1..100`, `nightly`, or a list of these. Throws a `UsageError` for an invalid range, and for duplicate seeds,
  * whose runs would count only once.
  */
-export function readSeeds(given: unknown): SeedPlan {
-  const list: readonly unknown[] = Array.isArray(given) ? given : [given];
+export function readSeeds(input: unknown): SeedPlan {
+  const list: readonly unknown[] = Array.isArray(input) ? input : [input];
   if (list.length > MAX_RANGES)
     refuse(`expected at most ${MAX_RANGES} entries; join them into ranges like 1..100`);
   const ranges = list.map(readSeedRange);
@@ -79,15 +79,15 @@ export function formatSeeds({ ranges, until }: SeedPlan): string {
   return until === undefined ? texts.join(', ') : `${texts.join(', ')} for a time`;
 }
 
-function readSeedRange(given: unknown): SeedRange {
-  if (typeof given === 'number') return singleNumber(given);
-  if (typeof given !== 'string' || given.trim() === '')
+function readSeedRange(input: unknown): SeedRange {
+  if (typeof input === 'number') return singleNumber(input);
+  if (typeof input !== 'string' || input.trim() === '')
     refuse('expected numbers, ranges like 1..100, or strings');
-  const match = /^(\d+)\.\.(\d+)$/.exec(given.trim());
-  if (match === null) return { text: given };
+  const match = /^(\d+)\.\.(\d+)$/.exec(input.trim());
+  if (match === null) return { text: input };
   const [from, to] = [Number(match[1]), Number(match[2])];
-  if (from > to) refuse(`the range ${given} is empty; write ${to}..${from}`);
-  if (!Number.isSafeInteger(to)) refuse(`the range ${given} is too long`);
+  if (from > to) refuse(`the range ${input} is empty; write ${to}..${from}`);
+  if (!Number.isSafeInteger(to)) refuse(`the range ${input} is too long`);
   return { from, to };
 }
 

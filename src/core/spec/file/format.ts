@@ -14,13 +14,13 @@ import { withPortablePaths } from './project-paths.ts';
 /** Converts a spec to the form that a user would write, with units on durations. */
 export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
   const { script, branch, steering, crash } = spec;
-  const moves = {
+  const scheduling = {
     ...(script === undefined ? {} : { script: plainScript(script) }),
-    ...(branch === undefined ? {} : { branch: timed(branch) }),
-    ...(steering && { steering: { ...steering, branches: steering.branches.map(timed) } }),
+    ...(branch === undefined ? {} : { branch: withFormattedTime(branch) }),
+    ...(steering && { steering: { ...steering, branches: steering.branches.map(withFormattedTime) } }),
     ...(crash && { crash }),
   };
-  if (!isFunctionTest(spec)) return { ...plainSettings(spec), ...moves };
+  if (!isFunctionTest(spec)) return { ...plainSettings(spec), ...scheduling };
   const {
     system,
     systemParameters,
@@ -41,15 +41,15 @@ export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
     ...(failFast && { failFast }),
     ...(images && { images }),
     ...(variables && { variables }),
-    ...moves,
+    ...scheduling,
   };
 }
 
 /** Formats the durations in settings. `group` is the prefix of nested settings, such as `model.`. */
 function plainSettings(settings: object, group = ''): Record<string, unknown> {
-  const given = Object.entries(settings).filter(([, value]) => value !== undefined);
+  const entries = Object.entries(settings).filter(([, value]) => value !== undefined);
   return Object.fromEntries(
-    given.map(([name, value]) => {
+    entries.map(([name, value]) => {
       const isGroup = name === 'model' || name === 'linux';
       return [name, isGroup ? plainSettings(value, `${name}.`) : plainValue(`${group}${name}`, value)];
     }),
@@ -59,18 +59,18 @@ function plainSettings(settings: object, group = ''): Record<string, unknown> {
 function plainScript({ operations, faults, until, steady }: Script): unknown {
   return {
     ...(steady && { steady }),
-    ...(operations && { operations: operations.map(timed) }),
+    ...(operations && { operations: operations.map(withFormattedTime) }),
     ...(until !== undefined && { until: formatNanos(until) }),
-    faults: faults.map(timedFault),
+    faults: faults.map(formatFaultTimes),
   };
 }
 
-function timed<T extends { readonly at: Nanos }>(move: T) {
+function withFormattedTime<T extends { readonly at: Nanos }>(move: T) {
   return { ...move, at: formatNanos(move.at) };
 }
 
-function timedFault({ after, ...fault }: ScriptedFault) {
-  const plain = timed(withTimes(fault.kind, fault, (time) => formatNanos(time as Nanos)));
+function formatFaultTimes({ after, ...fault }: ScriptedFault) {
+  const plain = withFormattedTime(withTimes(fault.kind, fault, (time) => formatNanos(time as Nanos)));
   return after === undefined ? plain : { ...plain, after: { ...after, by: formatNanos(after.by) } };
 }
 
@@ -82,18 +82,18 @@ function formatNanos(at: Nanos): string {
 /** Formats a spec as YAML that parses to the same spec, with the recorded details of its failed run. */
 export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }): string {
   const { anomalies, rate, faults } = past;
-  const noted = anomalies.length === 0 ? {} : { anomalies };
-  // JSON output keeps `world: sim` for these runs, since programs read it.
+  const anomalyField = anomalies.length === 0 ? {} : { anomalies };
+  // Only the YAML form says `world: auto`. JSON output keeps `world: sim`, because other programs parse it.
   const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
   const plain = stringify(
-    { ...plainSpec(withPortablePaths(spec)), ...auto, ...noted },
+    { ...plainSpec(withPortablePaths(spec)), ...auto, ...anomalyField },
     { lineWidth: 0, aliasDuplicateObjects: false },
   );
   const text = `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}`;
   return rate === undefined && faults === undefined ? text : text + recordedBlock({ rate, faults });
 }
 
-/** The start of the block of recorded details, which is last in its file. */
+/** The first line of the block of recorded details, which comes last in a spec file. */
 const RECORDED = 'recorded:\n';
 
 /** Prefix of the format version line. It is a comment, so that releases without format versions can still read the file. */
@@ -106,8 +106,8 @@ export function specVersion(text: string): number | undefined {
 }
 
 /** Whether two spec files describe the same spec, ignoring recorded details and differences between releases. */
-export function isSameSpec(one: string, other: string): boolean {
-  return normalize(one) === normalize(other);
+export function isSameSpec(first: string, second: string): boolean {
+  return normalize(first) === normalize(second);
 }
 
 function normalize(text: string): string {
@@ -121,9 +121,9 @@ function normalize(text: string): string {
   return spec.includes('\nsemantics: ') ? spec : spec.replace(`\nworld: ${AUTO}\n`, '\nworld: sim\n');
 }
 
-/** The block of recorded facts, with one line for each fault, since there may be hundreds. */
+/** Formats the block of recorded details. Each fault takes one line, since there may be hundreds. */
 function recordedBlock({ rate, faults = [] }: Pick<PastFailure, 'rate' | 'faults'>): string {
-  const document = new Document({ recorded: { ...rate, faults: faults.map(timedFault) } });
+  const document = new Document({ recorded: { ...rate, faults: faults.map(formatFaultTimes) } });
   const list = document.getIn(['recorded', 'faults']);
   if (isSeq(list)) for (const fault of list.items) if (isCollection(fault)) fault.flow = true;
   return document.toString({ lineWidth: 0 });

@@ -28,7 +28,7 @@ export function jsonSchema(file: keyof typeof SCHEMAS, registry: Registry): Reco
   return { ...schema, ...required, title: `Momus ${file} file` };
 }
 
-/** Adds the text form of a value that a preprocessor reads, unless the schema declares all of its forms itself. */
+/** Allows a string for a preprocessed value, unless the schema already declares all of the value's forms. */
 function alsoAsText(out: z.core.JSONSchema.BaseSchema): void {
   const { description, anyOf, ...shape } = out;
   for (const key of Object.keys(out)) delete out[key];

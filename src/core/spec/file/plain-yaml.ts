@@ -21,7 +21,7 @@ export interface Oddity {
 /** Maximum nesting depth. The parser is recursive, and a stack overflow would end the process. */
 const MAX_DEPTH = 500;
 /** Maximum number of values that aliases may expand to, as a guard against "billion laughs" documents. */
-const MAX_REPEATED = 100_000;
+const MAX_ALIAS_VALUES = 100_000;
 /** The explicit tags that are allowed: the types that a setting can have. */
 const PLAIN_TAGS = new Set(
   ['str', 'int', 'float', 'bool', 'null', 'seq', 'map'].map((name) => `tag:yaml.org,2002:${name}`),
@@ -39,7 +39,7 @@ export function syntaxOddities(errors: readonly YAMLError[]): Oddity[] {
   return errors.map(({ code, message, pos }) => ({ offset: pos[0], message: MESSAGES[code] ?? message }));
 }
 
-/** Finds the place where the text is nested too deeply for the parser, if any. */
+/** Returns the position at which the text is nested too deeply for the parser, if any. */
 export function tooDeep(text: string): Oddity | undefined {
   const indented = new RegExp(`^(?:[ \\t]|[-?][ \\t]){${MAX_DEPTH}}`, 'm').exec(text);
   const offset = indented?.index ?? (manyBrackets(text) ? deepBracket(text) : undefined);
@@ -59,19 +59,19 @@ function manyBrackets(text: string): boolean {
 function deepBracket(text: string): number | undefined {
   let depth = 0;
   let offset = 0;
-  let isText = false;
+  let isInScalar = false;
   for (const token of new Lexer().lex(text)) {
-    if (!isText && (token === '[' || token === '{') && ++depth > MAX_DEPTH) return offset;
-    if (!isText && (token === ']' || token === '}')) depth--;
-    isText = token === SCALAR;
-    if (!MARKS.has(token)) offset += token.length;
+    if (!isInScalar && (token === '[' || token === '{') && ++depth > MAX_DEPTH) return offset;
+    if (!isInScalar && (token === ']' || token === '}')) depth--;
+    isInScalar = token === SCALAR;
+    if (!CONTROL_TOKENS.has(token)) offset += token.length;
   }
   return undefined;
 }
 
 /** The lexer's control tokens, which take no space in the text: start of a scalar, start of a document, end of a flow collection. */
 const SCALAR = '\u001f';
-const MARKS = new Set([SCALAR, '\u0002', '\u0018']);
+const CONTROL_TOKENS = new Set([SCALAR, '\u0002', '\u0018']);
 
 /** Finds misleading or dangerous constructs: custom tags, recursive or huge aliases, duplicate or merge keys, and rounded integers. */
 export function oddities(document: Document): Oddity[] {
@@ -101,8 +101,11 @@ export function oddities(document: Document): Oddity[] {
     if (size === undefined) add(alias, `undefined anchor &${alias.source}`);
     else if (size === 'open') add(alias, `*${alias.source} refers to itself`);
     else {
-      if (repeated <= MAX_REPEATED && repeated + size > MAX_REPEATED)
-        add(alias, `aliases expand to more than ${MAX_REPEATED} values here; write the values out instead`);
+      if (repeated <= MAX_ALIAS_VALUES && repeated + size > MAX_ALIAS_VALUES)
+        add(
+          alias,
+          `aliases expand to more than ${MAX_ALIAS_VALUES} values here; write the values out instead`,
+        );
       repeated += size;
       return size;
     }

@@ -12,12 +12,15 @@ interface WithPaths {
   readonly variables?: Readonly<Record<string, string | null>> | undefined;
 }
 
-/** Replaces the project's directory in the values of parameters and variables. */
+/** Stands for the project's directory in the stored values of parameters and variables. */
 const PLACEHOLDER = '<project>';
 
 const MODULE = /\.[cm]?[jt]s$/;
 
-/** A spec as it is stored: modules of the project are relative to the working directory, and other values have a placeholder for the project. */
+/**
+ * Prepares a spec for storage: makes the project's modules relative to the working directory, and replaces the
+ * project's path in other values with a placeholder.
+ */
 export function withPortablePaths<Spec extends WithPaths>(spec: Spec): Spec {
   const root = projectRootOf('.');
   if (isGeneralDirectory(root)) return spec;
@@ -25,18 +28,21 @@ export function withPortablePaths<Spec extends WithPaths>(spec: Spec): Spec {
   const pattern = new RegExp(`(?<=^|[\\s=:;,])${escaped}(?=$|[/\\s:;,])`, 'g');
   return mapPaths(
     spec,
-    (path) => (isAbsolute(path) && path.startsWith(root + sep) ? fromHere(path) : path),
+    (path) => (isAbsolute(path) && path.startsWith(root + sep) ? relativeToCwd(path) : path),
     (text) => text.replace(pattern, PLACEHOLDER),
   );
 }
 
-/** A spec that was read from `file`, with paths for this checkout. A module that the working directory lacks is searched above the file. */
+/**
+ * Adapts the paths in a spec that was read from `file` to this checkout. If a module is not in the working
+ * directory, the ancestor directories of `file` are searched.
+ */
 export function withLocalPaths<Spec extends WithPaths>(spec: Spec, file: string): Spec {
   const locate = (path: string) => {
     if (isAbsolute(path) || existsSync(path)) return path;
     const candidates = ancestorsOf(dirname(resolve(file))).map((directory) => resolve(directory, path));
     const found = candidates.find((candidate) => existsSync(candidate));
-    return found === undefined ? path : fromHere(found);
+    return found === undefined ? path : relativeToCwd(found);
   };
   const system = MODULE.test(spec.system ?? '') ? locate(spec.system!) : undefined;
   const isElsewhere = system !== undefined && system !== spec.system;
@@ -44,7 +50,7 @@ export function withLocalPaths<Spec extends WithPaths>(spec: Spec, file: string)
   return mapPaths(spec, locate, (text) => text.replaceAll(PLACEHOLDER, root));
 }
 
-function fromHere(path: string): string {
+function relativeToCwd(path: string): string {
   const rest = relative('', path).replaceAll(sep, '/');
   return rest.startsWith('../') ? rest : `./${rest}`;
 }
@@ -66,7 +72,7 @@ function mapPaths<Spec extends WithPaths>(
   return {
     ...spec,
     ...(system && { system: module(system) }),
-    // The workload of a function test is its name, which may end like a file.
+    // Treat the workload as a module only if it is a path: a function test's workload is its name, which may end in `.js`.
     ...(workload && /^\.{0,2}\//.test(workload) && { workload: module(workload) }),
     ...(nemeses && { nemeses: nemeses.map((nemesis) => ({ ...nemesis, name: module(nemesis.name) })) }),
     ...(checkers && { checkers: checkers.map(module) }),

@@ -21,8 +21,8 @@ export function readSpecFile(file: string): YamlFile<SpecInput> {
 }
 
 /**
- * Validates settings from command-line flags, given as typed but arranged in the schema's shape. Throws a `UsageError` with one
- * line per mistake, prefixed with the flag's name from `nameOf`.
+ * Validates settings from command-line flags. `given` holds the raw values, arranged in the schema's shape.
+ * Throws a `UsageError` with one line per mistake, prefixed with the flag's name from `nameOf`.
  */
 export function readSpecFlags(
   given: Readonly<Record<string, unknown>>,

@@ -24,7 +24,7 @@ export const faults = z
       .transform((fault, context) =>
         withTimes(fault.kind, fault, (time, path) => {
           if (typeof time !== 'string') return time;
-          // A clock may be set back.
+          // A negative `by` sets the clock back.
           const isBack = path[0] === 'by' && time.startsWith('-');
           try {
             return isBack ? -parseDuration(time.slice(1), '') : parseDuration(time, '');

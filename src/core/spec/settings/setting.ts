@@ -2,7 +2,7 @@ import type * as zod from 'zod';
 import type * as scripts from './script-values.ts';
 import type * as values from './values.ts';
 
-/** Functions of zod that settings use. */
+/** The zod functions that settings use. */
 type Zod = Pick<typeof zod, 'array' | 'boolean' | 'enum' | 'int' | 'number' | 'record' | 'string' | 'union'>;
 
 /** Building blocks of schemas. They are passed as an argument so that `momus --help`, which imports `settings.ts`, need not load zod. */
@@ -14,13 +14,13 @@ export interface Setting {
   readonly type: (parts: SchemaParts) => zod.ZodType;
   /** The value if the setting is omitted. */
   readonly default?: string | number | boolean;
-  /** Whether a system may have a default of its own. */
+  /** Whether a system may override the default. */
   readonly bySystem?: true;
   /** Whether a campaign file may set it for all of its tests. */
   readonly inCampaigns?: true;
   /** True if the setting applies to function tests. Otherwise, the call that such a test must use instead. */
   readonly inFunctions: true | string;
-  /** Flag of `momus test`, as commander writes it: `--nodes <n>`. */
+  /** The flag of `momus test`, in commander's syntax: `--nodes <n>`. */
   readonly flag?: string;
   /** The text for `--help`. A setting without it shares the flag of another setting. */
   readonly help?: string;

@@ -23,7 +23,7 @@ export const SETTINGS = {
     flag: '--bug <name>',
     help: 'enable this seeded bug; may be repeated',
     repeated: true,
-    read: (typed: readonly string[]) => typed.flatMap((names) => names.split(',')),
+    read: (text: readonly string[]) => text.flatMap((names) => names.split(',')),
   },
   systemParameters: {
     type: ({ parameters }) => parameters,
@@ -39,13 +39,13 @@ export const SETTINGS = {
     inFunctions: true,
     flag: '--workload <name>',
     help: "a workload's name or file, with optional parameters: name:keys=5,reads=2",
-    read: (typed: string) => parseNemesis(typed).name,
+    read: (text: string) => parseNemesis(text).name,
   },
   workloadParameters: {
     type: ({ parameters }) => parameters,
     inFunctions: '--param name=value, for parameters that it declares',
     flag: '--workload <name>',
-    read: (typed: string) => parseNemesis(typed).parameters,
+    read: (text: string) => parseNemesis(text).parameters,
   },
   nemeses: {
     type: ({ nemeses }) => nemeses,
@@ -53,7 +53,7 @@ export const SETTINGS = {
     flag: '--nemesis <names>',
     help: 'nemeses to run, by name or file: a,b:interval=5s,kinds=x+y, or none',
     repeated: true,
-    read: (typed: readonly string[]) => typed.flatMap(parseNemeses),
+    read: (text: readonly string[]) => text.flatMap(parseNemeses),
   },
   nodes: {
     type: ({ count }) => count('nodes', 1_000),
@@ -219,13 +219,13 @@ export const SETTINGS = {
     repeated: true,
     listedAfter: 'nemeses',
   },
-  /** Timed operations and faults that replace the random ones. */
+  /** A fixed schedule of operations and faults, used instead of generating them. */
   script: { type: ({ script }) => script, inFunctions: true },
   /** The moment from which the run uses different random numbers, and their seed. */
   branch: { type: ({ branch }) => branch, inFunctions: true },
   /** How a guided search timed the run's faults, and the moments at which it reseeded the run. */
   steering: { type: ({ steering }) => steering, inFunctions: true },
-  /** The trials of a campaign's earlier runs, for the `sites` nemesis. */
+  /** The faults that a campaign's earlier runs tried at each site, for the `sites` nemesis. */
   triedSites: { type: ({ z }) => z.record(z.string(), z.string().regex(/^\d+r?$/)), inFunctions: true },
   /** The crash state of a run from a crash-point search. */
   crash: { type: ({ crash }) => crash, inFunctions: true },
@@ -372,7 +372,7 @@ export function plainValue(name: string, value: unknown): unknown {
   return own<Setting>(SETTINGS, name)?.type === duration ? formatDuration(value as number) : value;
 }
 
-/** `--nodes` for `--nodes <n>`. */
+/** Strips the argument from a flag: `--nodes <n>` becomes `--nodes`. */
 export function flagName(flag: string): string {
   return flag.split(' ')[0]!;
 }

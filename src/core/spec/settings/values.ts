@@ -13,16 +13,18 @@ export function settings<S extends z.core.$ZodShape>(shape: S) {
   return z.strictObject(shape, {
     error: (issue) => {
       if (issue.code !== 'unrecognized_keys') return undefined;
-      const known = Object.keys(shape);
-      return issue.keys.map((key) => `unknown setting ${inQuotes(key)}${didYouMean(key, known)}`).join('\n');
+      const validKeys = Object.keys(shape);
+      return issue.keys
+        .map((key) => `unknown setting ${inQuotes(key)}${didYouMean(key, validKeys)}`)
+        .join('\n');
     },
   });
 }
 
-/** Schema of an integer from 1 to `most`. `what` names the counted things in the error message. */
-export function count(what: string, most: number) {
-  const message = `expected a whole number of ${what} from 1 to ${most}`;
-  return z.int(message).min(1, message).max(most, message);
+/** Schema of an integer from 1 to `max`. `what` names the counted things in the error message. */
+export function count(what: string, max: number) {
+  const message = `expected a whole number of ${what} from 1 to ${max}`;
+  return z.int(message).min(1, message).max(max, message);
 }
 
 /** Schema of one of these names. An unknown name gets a "did you mean" suggestion. */
@@ -89,7 +91,7 @@ export const nemesis = z.preprocess(
 
 /** Schema of the nemeses of a test: a list, or `partition,kill:interval=5s`. `none` is ignored in any position. */
 export const nemeses = z.preprocess((given, context) => {
-  if (Array.isArray(given)) return given.filter((one) => one !== 'none' && one?.name !== 'none');
+  if (Array.isArray(given)) return given.filter((entry) => entry !== 'none' && entry?.name !== 'none');
   if (typeof given !== 'string') return given;
   try {
     return parseNemeses(given);
