@@ -16,10 +16,10 @@ export class HistoryBuilder {
   private readonly values: unknown[] = [];
   private readonly errors = new Map<number, string>();
   private marks: Map<number, Marks> | undefined;
-  private readonly fs = new Names<string>(0x1_0000);
-  private readonly keys = new Names<Key>(0x7fff_ffff);
-  private readonly nodes = new Names<string>(0x8000);
-  private readonly processes = new Names<number>(0x7fff_ffff);
+  private readonly fs = new NameTable<string>(0x1_0000);
+  private readonly keys = new NameTable<Key>(0x7fff_ffff);
+  private readonly nodes = new NameTable<string>(0x8000);
+  private readonly processes = new NameTable<number>(0x7fff_ffff);
   /** The open invocation of each process, indexed by its ID in `processes`, or -1. */
   private readonly open: number[] = [];
 
@@ -112,7 +112,7 @@ function extended<A extends { set(from: A): void }>(from: A, to: A): A {
 }
 
 /** Interns names, numbering them in order of first appearance. */
-class Names<T> {
+class NameTable<T> {
   readonly names: T[] = [];
   private readonly ids = new Map<T, number>();
   private readonly capacity: number;

@@ -16,9 +16,8 @@ export interface EarlierCall {
 }
 
 /**
- * Validates the processes of a history file: each has at most one open call, and completes only the call that it invoked.
- * Otherwise calls or completions would be left unpaired, and would not be checked. There are four exceptions:
- *
+ * Validates the processes of a history file. Each process must have at most one open call, and may complete only the
+ * call that it invoked; otherwise events would be left unpaired and unchecked. There are four exceptions:
  * - Events of the nemesis are not validated.
  * - A client may log a note, which is an `info` event of a function that is never invoked.
  * - A file may consist only of completions. The start times of its operations are then unknown.
@@ -28,7 +27,7 @@ export class Calls {
   private readonly path: string;
   /** The open call of each process seen so far, or null if it has none. */
   private readonly open = new Map<number, Call | null>();
-  private readonly called = new Set<string>();
+  private readonly invokedFunctions = new Set<string>();
   /** The error for the first completion without a call. It is thrown only if the file turns out to have invocations. */
   private firstUnpaired: HistoryFileError | undefined;
   /** The error for each function's first `info` without a call. It is thrown only if the function turns out to be invoked. */
@@ -54,13 +53,13 @@ export class Calls {
             'each call a process of its own',
         );
       if (this.firstUnpaired !== undefined) throw this.firstUnpaired;
-      this.called.add(f);
+      this.invokedFunctions.add(f);
       this.open.set(process, { f, line });
     } else if (call?.f === f) this.open.set(process, null);
     else if (call === undefined) {
       this.open.set(process, null);
       this.earlier.push({ f, type, end: position });
-    } else this.withoutCall({ process, type, f }, call, line);
+    } else this.onUnpairedCompletion({ process, type, f }, call, line);
   }
 
   /**
@@ -68,19 +67,19 @@ export class Calls {
    * `info` that is not a note.
    */
   end(): readonly EarlierCall[] {
-    for (const [f, error] of this.notes) if (this.called.has(f)) throw error;
-    if (this.called.size === 0) return [];
-    return this.earlier.filter(({ f, type }) => type !== 'info' || this.called.has(f));
+    for (const [f, error] of this.notes) if (this.invokedFunctions.has(f)) throw error;
+    if (this.invokedFunctions.size === 0) return [];
+    return this.earlier.filter(({ f, type }) => type !== 'info' || this.invokedFunctions.has(f));
   }
 
-  private withoutCall({ process, type, f }: EventLine, call: Call | null, line: number): void {
+  private onUnpairedCompletion({ process, type, f }: EventLine, call: Call | null, line: number): void {
     const open = call === null ? 'no call is open' : `what is open is its ${call.f} of line ${call.line}`;
     const error = new HistoryFileError(
       this.path,
       line,
       `process ${process} completes ${f}, but ${open}; add the invocation that is missing, or delete the line`,
     );
-    if (call !== null || (type !== 'info' && this.called.size > 0)) throw error;
+    if (call !== null || (type !== 'info' && this.invokedFunctions.size > 0)) throw error;
     if (type !== 'info') this.firstUnpaired ??= error;
     else if (!this.notes.has(f)) this.notes.set(f, error);
   }

@@ -10,9 +10,8 @@ import { jsonOf, plainValue } from './plain-value.ts';
 
 /**
  * Builds a history from the events of a file.
- *
  * - Indices with gaps are kept as the events' numbers, with a warning: the file is an excerpt, or lines are missing.
- * - Indices that do not increase are an error, unless they count something other than events. They are then ignored.
+ * - Indices that do not increase are an error, unless they follow a scheme that `OtherNumbering` knows. They are then ignored.
  * - An event without a time gets its index as its time.
  */
 export class Collector {
@@ -83,15 +82,15 @@ export class Collector {
     return index;
   }
 
-  /** Called when an index fails to increase. Switches to another numbering scheme if one fits all events so far, or else throws. */
+  /** Called when an index fails to increase. Switches to another numbering scheme if that scheme fits all events so far, or else throws. */
   private switchNumbering(event: EventLine, index: number, line: number): void {
     const numbering = new OtherNumbering();
-    const before = this.builder.build();
-    const isOther =
-      Array.from(before.process, (process, i) =>
-        numbering.take({ process, type: before.type[i]!, index: before.number(i) }),
+    const soFar = this.builder.build();
+    const fitsOtherScheme =
+      Array.from(soFar.process, (process, i) =>
+        numbering.take({ process, type: soFar.type[i]!, index: soFar.number(i) }),
       ).at(-1) && numbering.take(numbered(event, index));
-    if (!isOther) throw this.outOfOrder(index, line);
+    if (!fitsOtherScheme) throw this.outOfOrder(index, line);
     this.numbering = numbering;
     this.builder.forgetNumbers();
     this.warn('the indices count calls or the events of each process; the places in the file stand for them');

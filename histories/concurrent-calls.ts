@@ -12,7 +12,7 @@ import { jsonOf } from './plain-value.ts';
  */
 export function withCallsApart(history: History, path: string): History {
   const { process, type, f } = history;
-  const called = new Set(f.filter((_, i) => type[i] === INVOKE && process[i] !== NEMESIS));
+  const invokedFunctions = new Set(f.filter((_, i) => type[i] === INVOKE && process[i] !== NEMESIS));
   /** The open calls of each client, oldest first. */
   const open = new Map<number, number[]>();
   const start = Int32Array.from(type, (_, i) => i);
@@ -22,7 +22,7 @@ export function withCallsApart(history: History, path: string): History {
     const client = process[i]!;
     if (client === NEMESIS) continue;
     const openCalls = open.get(client) ?? [];
-    if (type[i] === INFO && !called.has(f[i]!)) {
+    if (type[i] === INFO && !invokedFunctions.has(f[i]!)) {
       // A note, which completes no call.
       newProcess[i] = calls++;
       continue;
@@ -32,9 +32,9 @@ export function withCallsApart(history: History, path: string): History {
       open.set(client, [...openCalls, i]);
       continue;
     }
-    const [call, ...others] = callsEndedBy(history, openCalls, i, path);
+    const [call, ...otherCandidates] = callsEndedBy(history, openCalls, i, path);
     newProcess[i] = newProcess[call!]!;
-    for (const other of others) start[other] = Math.min(start[other]!, start[call!]!);
+    for (const other of otherCandidates) start[other] = Math.min(start[other]!, start[call!]!);
     open.set(
       client,
       openCalls.filter((at) => at !== call),
@@ -52,16 +52,19 @@ export function withCallsApart(history: History, path: string): History {
 /** Returns the open calls that completion `i` may belong to. They differ only in their start times. */
 function callsEndedBy(history: History, open: readonly number[], i: number, path: string): number[] {
   const [key, value] = [history.key(i), history.value(i)];
-  const alike = open.filter(
+  const sameFunction = open.filter(
     (call) => history.f[call] === history.f[i] && (key === undefined || history.key(call) === key),
   );
   const text = jsonOf(value);
-  const same = alike.filter((call) => jsonOf(history.value(call)) === text);
-  const answered = alike.filter((call) => answers(value, history.value(call)));
-  const ended = [same, answered, alike].find((calls) => calls.length > 0) ?? [];
-  const asked = new Set(ended.map((call) => `${history.key(call)} ${jsonOf(history.value(call))}`));
-  if (asked.size === 1) return ended;
-  const why = asked.size === 0 ? 'no open call of that function' : 'several open calls that it may end';
+  const sameValue = sameFunction.filter((call) => jsonOf(history.value(call)) === text);
+  const compatible = sameFunction.filter((call) => isResultFor(value, history.value(call)));
+  const candidates = [sameValue, compatible, sameFunction].find((calls) => calls.length > 0) ?? [];
+  const distinctCalls = new Set(
+    candidates.map((call) => `${history.key(call)} ${jsonOf(history.value(call))}`),
+  );
+  if (distinctCalls.size === 1) return candidates;
+  const why =
+    distinctCalls.size === 0 ? 'no open call of that function' : 'several open calls that it may end';
   throw new HistoryFileError(
     path,
     undefined,
@@ -69,13 +72,13 @@ function callsEndedBy(history: History, open: readonly number[], i: number, path
   );
 }
 
-/** Whether a value can be the result for an argument. A null in the argument is a placeholder that matches anything. */
-function answers(value: unknown, argument: unknown): boolean {
+/** Whether `value` can be the result of a call with this argument. A null in the argument is a placeholder that matches anything. */
+function isResultFor(value: unknown, argument: unknown): boolean {
   if (argument === null || argument === undefined || value === null) return true;
   if (!Array.isArray(argument)) return jsonOf(value) === jsonOf(argument);
   return (
     Array.isArray(value) &&
     value.length === argument.length &&
-    argument.every((part: unknown, at) => answers(value[at], part))
+    argument.every((part: unknown, at) => isResultFor(value[at], part))
   );
 }

@@ -15,40 +15,40 @@ export class CopiedText {
   readonly warnings: ReadWarning[] = [];
   private begun = false;
   private isFenced = false;
-  private hasOldLineEnds = false;
+  private hasCrLineEnds = false;
 
   /** Cleans the next chunk of the file. `mayHaveTitle` is false if the file is known to begin with the history. */
   take(chunk: string, mayHaveTitle: boolean): string {
     if (!this.begun && chunk.trim() !== '') {
       this.begun = true;
-      this.hasOldLineEnds = chunk.includes('\r') && !chunk.includes('\n');
+      this.hasCrLineEnds = chunk.includes('\r') && !chunk.includes('\n');
       if (mayHaveTitle) return this.withoutTitle(this.cleaned(chunk));
     }
     return this.cleaned(chunk);
   }
 
   private cleaned(chunk: string): string {
-    const text = this.hasOldLineEnds ? chunk.replaceAll('\r', '\n') : chunk;
+    const text = this.hasCrLineEnds ? chunk.replaceAll('\r', '\n') : chunk;
     return this.isFenced ? text.replace(FENCE, '') : text;
   }
 
   private withoutTitle(text: string): string {
     const lines = text.split('\n', MAX_TITLE_LINES + 1);
     let at = 0;
-    for (const [before, line] of lines.entries()) {
+    for (const [linesAbove, line] of lines.entries()) {
       const rest = text.slice(at);
       at += line.length + 1;
       if (line.trim() === '') continue;
       if (formatByContent(rest) === undefined) {
-        // This looks like a malformed event, which the decoder should report.
+        // Stop here: this line looks like a malformed event, which the decoder should report.
         if (/[{}[\]()]|:(invoke|ok)\b/.test(line)) return text;
         continue;
       }
       if (text.slice(0, text.length - rest.length).trim() === '') return text;
-      this.isFenced = lines.slice(0, before).some((above) => above.trim().startsWith('```'));
-      const what = before === 1 ? 'the first line is' : `the first ${before} lines are`;
+      this.isFenced = lines.slice(0, linesAbove).some((above) => above.trim().startsWith('```'));
+      const what = linesAbove === 1 ? 'the first line is' : `the first ${linesAbove} lines are`;
       this.warnings.push({ message: `${what} not part of a history, and left out` });
-      return '\n'.repeat(before) + this.cleaned(rest);
+      return '\n'.repeat(linesAbove) + this.cleaned(rest);
     }
     return text;
   }

@@ -19,8 +19,8 @@ export function withEarlierCalls(history: History, earlier: readonly EarlierCall
   return builder.build();
 }
 
-/** Whether a completion's function takes an argument, judging by its first invocation. If there is none, assumes that it does. */
+/** Whether a completion's function takes an argument, judging by its first invocation. Returns true if the function is never invoked. */
 function hasArgument(history: History, end: number): boolean {
-  const other = history.f.findIndex((f, i) => f === history.f[end] && history.type[i] === INVOKE);
-  return other < 0 || history.value(other) !== null;
+  const firstInvocation = history.f.findIndex((f, i) => f === history.f[end] && history.type[i] === INVOKE);
+  return firstInvocation < 0 || history.value(firstInvocation) !== null;
 }

@@ -7,13 +7,24 @@ import { STORED_VERSIONS } from './stored-version.ts';
  * have a fixed order, so equal events have equal bytes. A missing value is written as null.
  */
 export function encodeOp(op: Op): string {
-  return line(op.index, op.time, op.process, op.type, op.f, op.key, op.value, op.node, op.error, op.marks);
+  return encodeLine(
+    op.index,
+    op.time,
+    op.process,
+    op.type,
+    op.f,
+    op.key,
+    op.value,
+    op.node,
+    op.error,
+    op.marks,
+  );
 }
 
 /** Encodes event `i` as one line of JSON. Equivalent to `encodeOp(history.op(i))`, but faster. */
 export function encodeEvent(history: History, i: number): string {
   const process = history.process[i]!;
-  return line(
+  return encodeLine(
     history.number(i),
     history.time[i]!,
     process === NEMESIS ? 'nemesis' : process,
@@ -27,7 +38,7 @@ export function encodeEvent(history: History, i: number): string {
   );
 }
 
-/** A whole history as JSON Lines. */
+/** Encodes a whole history as JSON Lines. */
 export function encodeHistory(history: History): string {
   const lines: string[] = [];
   for (let i = 0; i < history.length; i++) {
@@ -42,7 +53,7 @@ export function withVersion(event: string, field = ',"formatVersion":'): string 
   return `${event.slice(0, -1)}${field}${STORED_VERSIONS.history}}`;
 }
 
-function line(
+function encodeLine(
   index: number,
   time: number,
   process: Process,
@@ -59,8 +70,8 @@ function line(
   text += `,"value":${encodeValue(value)}`;
   if (node !== undefined) text += `,"node":${quoted(node)}`;
   if (error !== undefined) text += `,"error":${quoted(error)}`;
-  const more = marks === undefined ? '' : JSON.stringify(marks).slice(1, -1);
-  if (more !== '') text += `,${more}`;
+  const markFields = marks === undefined ? '' : JSON.stringify(marks).slice(1, -1);
+  if (markFields !== '') text += `,${markFields}`;
   return `${text}}`;
 }
 
@@ -71,9 +82,9 @@ function encodeValue(value: unknown): string {
   return JSON.stringify(value) ?? 'null';
 }
 
-/** Strings that need no escaping. Most are short and match, which saves a call of `JSON.stringify`. */
-const PLAIN = /^[\w /.:;+*=<>()[\]{}#@!?-]*$/;
+/** Matches strings that need no escaping. Most strings are short and match, which saves a call to `JSON.stringify`. */
+const NEEDS_NO_ESCAPING = /^[\w /.:;+*=<>()[\]{}#@!?-]*$/;
 
 function quoted(text: string): string {
-  return text.length < 32 && PLAIN.test(text) ? `"${text}"` : JSON.stringify(text);
+  return text.length < 32 && NEEDS_NO_ESCAPING.test(text) ? `"${text}"` : JSON.stringify(text);
 }

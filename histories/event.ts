@@ -25,7 +25,7 @@ export interface EventLine {
 
 const MAX_INT32 = 0x7fff_ffff;
 
-/** Whether a value is a valid event. Written by hand, since a schema validator would cost twice as much as `JSON.parse`. */
+/** Whether a value is a valid event. It does not use a schema validator, which would cost twice as much as `JSON.parse`. */
 export function isEvent(value: unknown): value is EventLine {
   if (typeof value !== 'object' || value === null) return false;
   const { index, time, process, type, f, key, node, formatVersion } = value as Record<string, unknown>;

@@ -3,17 +3,17 @@ import { encodeEvent, encodeOp } from './encode.ts';
 import type { History } from './history.ts';
 import { type MessageCode, NEMESIS, type Op } from './op.ts';
 
-const BATCH = 1 << 16;
+const BATCH_LENGTH = 1 << 16;
 
 /**
- * Overrides that strip incidental details from some nemesis events before runs are compared. Program output and source
- * locations are left out, since they change with every line that is added for debugging.
+ * Before runs are compared, these functions strip incidental details from some nemesis events. Program output
+ * and source locations are left out, since they change whenever a line is added for debugging.
  */
-const COMPARED: Readonly<Record<string, (event: Op) => Partial<Op>>> = {
+const NORMALIZERS: Readonly<Record<string, (event: Op) => Partial<Op>>> = {
   'process/crash': () => ({ value: null }),
   'client/crash': () => ({ value: null }),
   'test/failed': () => ({ value: null }),
-  // The error is the process's last output.
+  // Drop the error, which is the process's last output.
   'process/exit': ({ value }) => ({ value: fieldsOf(value).code ?? null, error: undefined }),
   promise({ value }) {
     const { at, heldBefore, ...promise } = fieldsOf(value);
@@ -35,9 +35,9 @@ export function fingerprint(history: History): string {
 
 /** Whether a stored fingerprint matches this history. The first releases hashed all fields of every event except crashes. */
 export function hasFingerprint(history: History, stored: string): boolean {
-  const asFirstReleases = (all: History, i: number) =>
+  const encodeAsFirstReleases = (all: History, i: number) =>
     all.fName(i).endsWith('/crash') ? comparableEvent(all, i) : encodeEvent(all, i);
-  return fingerprint(history) === stored || hashOf(history, asFirstReleases) === stored;
+  return fingerprint(history) === stored || hashOf(history, encodeAsFirstReleases) === stored;
 }
 
 function hashOf(history: History, encode: (history: History, i: number) => string): string {
@@ -45,7 +45,7 @@ function hashOf(history: History, encode: (history: History, i: number) => strin
   let batch = '';
   for (let i = 0; i < history.length; i++) {
     batch += `${encode(history, i)}\n`;
-    if (batch.length >= BATCH) {
+    if (batch.length >= BATCH_LENGTH) {
       hash.update(batch);
       batch = '';
     }
@@ -65,7 +65,10 @@ export function isSameEvent(a: History, b: History, i: number): boolean {
   return encodeComparable(a, i, codeIn(a, b)) === encodeComparable(b, i, codeIn(b, a));
 }
 
-/** Releases up to 0.3.0 recorded no message codes. Returns `code` if the event has a text of the form that they wrote for it. */
+/**
+ * Infers the message code of an event from release 0.3.0 or earlier, which recorded no codes. Returns `code` if
+ * the event's text has the form that those releases wrote for that code.
+ */
 function impliedCode(history: History, i: number, code: MessageCode | undefined): MessageCode | undefined {
   if (code === undefined) return undefined;
   const text = textOf(history.op(i)) ?? '';
@@ -75,7 +78,7 @@ function impliedCode(history: History, i: number, code: MessageCode | undefined)
   return fits ? code : undefined;
 }
 
-/** The free text of an event: its error, its value, or the details of an invariant. */
+/** Returns the free text of an event: its error, its value, or the details of an invariant. */
 export function textOf({ f, value, error }: Pick<Op, 'f' | 'value' | 'error'>): string | undefined {
   const text = error ?? (f === 'promise' ? fieldsOf(value).details : value);
   return typeof text === 'string' ? text : undefined;
@@ -88,9 +91,9 @@ function withoutText(event: Op): Op {
 
 function encodeComparable(history: History, i: number, messageCode: MessageCode | undefined): string {
   const f = history.fName(i);
-  const hasDetails = history.process[i] === NEMESIS && Object.hasOwn(COMPARED, f);
+  const hasDetails = history.process[i] === NEMESIS && Object.hasOwn(NORMALIZERS, f);
   if (!hasDetails && messageCode === undefined) return encodeEvent(history, i);
   let event = history.op(i);
   if (messageCode !== undefined) event = { ...withoutText(event), marks: { ...event.marks, messageCode } };
-  return encodeOp(hasDetails ? { ...event, ...COMPARED[f]!(event) } : event);
+  return encodeOp(hasDetails ? { ...event, ...NORMALIZERS[f]!(event) } : event);
 }

@@ -36,7 +36,7 @@ export function formatByName(path: string): HistoryFormat | undefined {
 }
 
 /** Patterns for the start of a file in each format, after leading whitespace. The first match wins. */
-const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
+const START_PATTERNS: readonly (readonly [RegExp, HistoryFormat])[] = [
   [/^\{\s*"(params|info|data)"\s*:/, 'dbcop'],
   [/^\[?\s*\{\s*"(client_?id|input|call|output|return|kind)"\s*:/i, 'porcupine'],
   [/^\[?\s*&?\{\s*(ClientId|Input|Call|Kind):/, 'porcupine'],
@@ -55,7 +55,7 @@ const BEGINNINGS: readonly (readonly [RegExp, HistoryFormat])[] = [
 /** Guesses the format from the start of a file. Returns undefined if no pattern matches. */
 export function formatByContent(beginning: string): HistoryFormat | undefined {
   const text = withoutColours(beginning).trimStart();
-  return BEGINNINGS.find(([pattern]) => pattern.test(text))?.[1];
+  return START_PATTERNS.find(([pattern]) => pattern.test(text))?.[1];
 }
 
 /** Matches JSON, where a colon directly follows a field name. In EDN, that colon would begin a keyword. */
@@ -69,7 +69,7 @@ export function formatOf(path: string, beginning: string): HistoryFormat | undef
   const byName = formatByName(path);
   const byContent = formatByContent(beginning);
   const looksLikeJson = byContent === 'jsonl' || byContent === 'json';
-  // EDN may have strings as keys, and records of any name.
+  // Trust an `.edn` name here: EDN with string keys looks like JSON, and EDN records may have any tag.
   if (
     byName === 'edn' &&
     ((looksLikeJson && !JSON_FIELD.test(beginning)) || /^\s*(#|\[\s*\[\s*\])/.test(beginning))

@@ -28,7 +28,7 @@ export function byKey(history: History): Groups<Key | undefined> {
   return grouped(
     history.length,
     (i) => {
-      if (process[i] === NEMESIS) return OUTSIDE;
+      if (process[i] === NEMESIS) return NO_GROUP;
       const other = pair[i]!;
       return key[other >= 0 && other < i ? other : i]!;
     },
@@ -57,7 +57,7 @@ export function byF(history: History): Groups<string> {
 }
 
 /** Marks an event that belongs to no group. */
-const OUTSIDE = -2;
+const NO_GROUP = -2;
 
 function grouped<Name>(
   length: number,
@@ -70,7 +70,7 @@ function grouped<Name>(
   const sizes: number[] = [];
   for (let i = 0; i < length; i++) {
     const id = idOf(i);
-    if (id === OUTSIDE) {
+    if (id === NO_GROUP) {
       group[i] = -1;
       continue;
     }

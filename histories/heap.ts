@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 
-/** The fraction of the heap that a history may use. Checking it needs at least as much again. */
+/** The fraction of the heap that a history may use. Checking the history needs at least as much memory again. */
 const MAX_HEAP_FRACTION = 0.4;
 
 /** Whether the heap has reached the limit for reading a history. */

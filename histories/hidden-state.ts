@@ -23,7 +23,7 @@ export function hiddenStateOf(value: unknown): HiddenState | undefined {
   let found: HiddenState | undefined;
   for (const object of seen) {
     if (types.isProxy(object)) continue;
-    const { parts, hides } = inspected(object);
+    const { parts, hides } = inspectObject(object);
     if (hides === 'all') return { className: classOf(object), extent: object === value ? 'all' : 'part' };
     if (hides === 'fields') found ??= { className: classOf(object), extent: 'fields' };
     for (const part of parts) {
@@ -34,7 +34,10 @@ export function hiddenStateOf(value: unknown): HiddenState | undefined {
   return found;
 }
 
-function inspected(object: object): { readonly parts: Iterable<unknown>; readonly hides?: 'all' | 'fields' } {
+function inspectObject(object: object): {
+  readonly parts: Iterable<unknown>;
+  readonly hides?: 'all' | 'fields';
+} {
   if (Array.isArray(object)) return { parts: object.slice(0, MAX_OBJECTS) };
   if (types.isMap(object)) return { parts: [...Map.prototype.entries.call(object)].flat() };
   if (types.isSet(object)) return { parts: Set.prototype.values.call(object) };
@@ -50,30 +53,37 @@ function inspected(object: object): { readonly parts: Iterable<unknown>; readonl
   const prototypes = prototypesOf(object);
   if (prototypes.length === 0) return { parts };
   if (parts.length > 0) return prototypes.some(hasPrivateFields) ? { parts, hides: 'fields' } : { parts };
-  // An object without fields is recorded by its `toString`. A class without members is only a tag, which its name describes fully.
+  // An object without fields loses nothing if it has a `toString`, which is recorded instead, or if its class has
+  // no members (a marker class), since the class name then describes it fully.
   const hasText = prototypes.some((prototype) => Object.hasOwn(prototype, 'toString'));
-  const isTag = prototypes.every(
+  const isMarkerClass = prototypes.every(
     (prototype) => Reflect.ownKeys(prototype).length === 1 && !hasPrivateFields(prototype),
   );
-  return hasText || (isTag && Reflect.ownKeys(object).length === 0) ? { parts } : { parts, hides: 'all' };
+  return hasText || (isMarkerClass && Reflect.ownKeys(object).length === 0)
+    ? { parts }
+    : { parts, hides: 'all' };
 }
 
 /** Returns an object's prototype chain, without the final `Object.prototype`. */
 function prototypesOf(object: object): object[] {
   const chain: object[] = [];
-  for (let one = Object.getPrototypeOf(object); one !== null; one = Object.getPrototypeOf(one))
-    chain.push(one);
+  for (
+    let prototype = Object.getPrototypeOf(object);
+    prototype !== null;
+    prototype = Object.getPrototypeOf(prototype)
+  )
+    chain.push(prototype);
   return chain.slice(0, -1);
 }
 
-const privateFields = new WeakMap<object, boolean>();
+const privateFieldCache = new WeakMap<object, boolean>();
 
 function hasPrivateFields(prototype: object): boolean {
-  let has = privateFields.get(prototype);
+  let has = privateFieldCache.get(prototype);
   if (has === undefined) {
     const type = prototype.constructor;
     has = typeof type === 'function' && PRIVATE_FIELD.test(Function.prototype.toString.call(type));
-    privateFields.set(prototype, has);
+    privateFieldCache.set(prototype, has);
   }
   return has;
 }

@@ -16,9 +16,9 @@ export interface Columns {
   /** Index into `nodeNames`, or -1. */
   readonly node: Int16Array;
   readonly values: readonly unknown[];
-  /** By event index; most events have none. */
+  /** Errors by event index. Most events have no error. */
   readonly errors: ReadonlyMap<number, string>;
-  /** By event index; absent where no event has any. */
+  /** Marks by event index. Absent if no event has marks. */
   readonly marks?: ReadonlyMap<number, Marks> | undefined;
   readonly fNames: readonly string[];
   readonly keyNames: readonly Key[];

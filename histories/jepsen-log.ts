@@ -43,13 +43,13 @@ export class JepsenLogDecoder implements Decoder {
   /** The value of each process's latest invocation. */
   private readonly invoked = new Map<Process, unknown>();
   private readonly ends = new LineEnds();
-  private found = 0;
+  private operationCount = 0;
 
   /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.collector = new Collector(path, calls);
     this.lines = new Lines((line) => {
-      if (this.line(line, this.lines.count)) this.ends.add(line.trimEnd());
+      if (this.parseLine(line, this.lines.count)) this.ends.add(line.trimEnd());
     });
   }
 
@@ -58,8 +58,8 @@ export class JepsenLogDecoder implements Decoder {
   }
 
   end(isCut = false): Decoded {
-    this.tail(this.lines.tail(), this.lines.count + 1, isCut);
-    if (this.found === 0)
+    this.parseLastLine(this.lines.tail(), this.lines.count + 1, isCut);
+    if (this.operationCount === 0)
       throw new HistoryFileError(
         this.collector.path,
         undefined,
@@ -69,17 +69,17 @@ export class JepsenLogDecoder implements Decoder {
   }
 
   /** Handles an unterminated last line, which may be truncated if the writer was killed or the text was copied only in part. */
-  private tail(text: string, line: number, isCut: boolean): void {
+  private parseLastLine(text: string, line: number, isCut: boolean): void {
     const match = operationIn(text);
     if (match === null) return;
-    const why = isCut || match[4] === '' || !this.isWhole(match[4]!) ? TORN : this.ends.whyCut(text);
-    if (why === undefined) this.line(text, line);
+    const why = isCut || match[4] === '' || !this.isComplete(match[4]!) ? TORN : this.ends.whyCut(text);
+    if (why === undefined) this.parseLine(text, line);
     else this.collector.warn(why, line);
   }
 
-  private isWhole(forms: string): boolean {
+  private isComplete(forms: string): boolean {
     try {
-      this.forms(forms, 0);
+      this.parseValueAndError(forms, 0);
       return true;
     } catch {
       return false;
@@ -87,14 +87,14 @@ export class JepsenLogDecoder implements Decoder {
   }
 
   /** Parses a line, and returns whether it holds an operation. */
-  private line(text: string, line: number): boolean {
+  private parseLine(text: string, line: number): boolean {
     const match = operationIn(text);
     if (match === null) return false;
-    this.found++;
+    this.operationCount++;
     const process = match[1] === ':nemesis' ? 'nemesis' : Number(match[1]);
     const f = match[3]!;
     let type = match[2] as OpType;
-    let [value, error] = this.forms(match[4]!, line);
+    let [value, error] = this.parseValueAndError(match[4]!, line);
     if (process === 'nemesis') {
       if (type === 'info') type = this.nemesis.typeOfInfo(f);
     } else if (type === 'invoke') {
@@ -108,7 +108,7 @@ export class JepsenLogDecoder implements Decoder {
   }
 
   /** Parses the value and the error at the end of a line. Either may be missing. */
-  private forms(text: string, line: number): [value: unknown, error: unknown] {
+  private parseValueAndError(text: string, line: number): [value: unknown, error: unknown] {
     const reader = new EdnReader(`${text}\n`, this.names);
     try {
       return [reader.next() < 0 ? null : reader.value(), reader.next() < 0 ? undefined : reader.value()];

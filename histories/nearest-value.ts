@@ -6,7 +6,7 @@ import { isPlain } from './plain-value.ts';
 /** Maximum number of elements in a value. Many more would exceed the maximum length of a JavaScript string. */
 const MAX_PARTS = 10_000_000;
 
-/** Maximum number of elements kept of a cyclic value, such as a client with its connections. Further objects become placeholders. */
+/** Maximum number of elements kept from a cyclic value, such as a client with its connections. Further objects become placeholders. */
 const MAX_WITH_CYCLE = 10_000;
 
 /**
@@ -17,9 +17,9 @@ const MAX_WITH_CYCLE = 10_000;
 export function nearestValue(value: unknown): unknown {
   if (value === undefined) return value;
   try {
-    if (isPlain(value, Number.POSITIVE_INFINITY, isClassless)) return structuredClone(value);
+    if (isPlain(value, Number.POSITIVE_INFINITY, isPlainObject)) return structuredClone(value);
   } catch {
-    // A getter throws, or it is a proxy.
+    // A getter threw, or the value is a proxy. Fall back to the slow path.
   }
   try {
     return JSON.parse(new NearestText(Number.POSITIVE_INFINITY).of(value));
@@ -75,11 +75,11 @@ function contentOf(object: object): unknown {
   if (types.isDataView(object)) return new Uint8Array(object.buffer, object.byteOffset, object.byteLength);
   if (types.isBoxedPrimitive(object)) return object.valueOf();
   const data = hasToJson(object) ? object.toJSON() : object;
-  if (types.isMap(data)) return ofMap([...data]);
+  if (types.isMap(data)) return mapToData([...data]);
   return types.isSet(data) ? [...data] : data;
 }
 
-function ofMap(pairs: readonly (readonly [unknown, unknown])[]): unknown {
+function mapToData(pairs: readonly (readonly [unknown, unknown])[]): unknown {
   const names = new Set(pairs.map(([key]) => (typeof key === 'number' ? String(key) : key)));
   const isNamed = names.size === pairs.length && [...names].every((name) => typeof name === 'string');
   return isNamed ? Object.fromEntries(pairs) : pairs;
@@ -87,16 +87,19 @@ function ofMap(pairs: readonly (readonly [unknown, unknown])[]): unknown {
 
 /** Whether an object is an array, bytes or a plain object. */
 function isData(object: object): boolean {
-  return Array.isArray(object) || ArrayBuffer.isView(object) || isClassless(object);
+  return Array.isArray(object) || ArrayBuffer.isView(object) || isPlainObject(object);
 }
 
 /** Whether an object is a plain object, from any realm. */
-function isClassless(object: object): boolean {
+function isPlainObject(object: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(object);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Whether an object has no useful properties: it has none, or it is an event emitter with listeners, such as a socket or a client. */
+/**
+ * Whether an object has no useful properties: either it has no properties at all, or it is an event emitter with
+ * listeners, such as a socket.
+ */
 function hasNoData(object: object): boolean {
   return Number(Reflect.get(object, '_eventsCount')) > 0 || Object.keys(object).length === 0;
 }

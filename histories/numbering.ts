@@ -12,24 +12,24 @@ export interface Numbered {
  * one number. With either scheme, only the position in the file orders the events.
  */
 export class OtherNumbering {
-  private byProcess = true;
-  private byCall = true;
+  private fitsPerProcess = true;
+  private fitsPerCall = true;
   /** The last number of each process. */
   private readonly last = new Map<number, number>();
   /** The number of the open call of each process. */
   private readonly open = new Map<number, number>();
-  private calls = -1;
+  private lastCallNumber = -1;
 
   /** Adds the next event. Returns whether all events so far fit one of the schemes. */
   take({ process, type, index }: Numbered): boolean {
     const last = this.last.get(process);
-    if (last === undefined ? index > 1 : index !== last + 1) this.byProcess = false;
+    if (last === undefined ? index > 1 : index !== last + 1) this.fitsPerProcess = false;
     this.last.set(process, index);
     if (type === INVOKE) {
-      if (this.calls >= 0 ? index !== this.calls + 1 : index > 1) this.byCall = false;
-      this.calls = index;
+      if (this.lastCallNumber >= 0 ? index !== this.lastCallNumber + 1 : index > 1) this.fitsPerCall = false;
+      this.lastCallNumber = index;
       this.open.set(process, index);
-    } else if (this.open.get(process) !== index) this.byCall = false;
-    return this.byProcess || this.byCall;
+    } else if (this.open.get(process) !== index) this.fitsPerCall = false;
+    return this.fitsPerProcess || this.fitsPerCall;
   }
 }

@@ -39,11 +39,14 @@ export interface Marks {
   /** The operation's position in its session. `link` is the previous operation's position, or `init` (Jepsen's `causal`). */
   readonly position?: unknown;
   readonly link?: unknown;
-  /** Set if the event's text is a message of Momus, such as a counterexample. Fingerprints use this code in place of the text. */
+  /** Set if the event's text is one of Momus's own messages, such as a counterexample. Fingerprints use this code in place of the text. */
   readonly messageCode?: MessageCode | undefined;
 }
 
-/** Identifies a message of Momus whatever its wording: the failure of `check(...)` with a checker, or a reason why Momus failed a test. */
+/**
+ * Identifies one of Momus's own messages regardless of its wording: a checker's failure in `check(...)`, or a
+ * reason why Momus failed a test.
+ */
 export type MessageCode = `check:${string}` | 'test-timeout' | 'test-stuck' | 'test-exit-code';
 
 /** An event before the history gives it its index. */

@@ -22,9 +22,9 @@ interface Level {
   readonly names: readonly string[] | undefined;
   readonly size: number;
   next: number;
-  /** Whether an element has been written, so that the next needs a comma. */
+  /** Whether an element has been written, so that the next element needs a comma. */
   begun: boolean;
-  /** The output before this value, if the value is too deep and is therefore stored as a string. */
+  /** The output so far, saved if this value is nested too deeply and is therefore stored as a string. */
   readonly before: string | undefined;
 }
 
@@ -33,14 +33,14 @@ interface Level {
  * subclasses may substitute a placeholder instead.
  */
 export class PlainText {
-  private readonly longest: number;
+  private readonly maxStringLength: number;
   private readonly levels: Level[] = [];
   /** The objects currently being written, for detecting cycles. */
   private readonly open = new Set<object>();
   private text = '';
 
   constructor(longest: number) {
-    this.longest = longest;
+    this.maxStringLength = longest;
   }
 
   of(value: unknown): string {
@@ -90,10 +90,10 @@ export class PlainText {
   private leaf(value: unknown): string {
     switch (typeof value) {
       case 'string':
-        if (value.length > this.longest)
+        if (value.length > this.maxStringLength)
           return this.leaf(
             this.refuse(
-              `is a text of ${megabytes(value.length)} MB, and ${megabytes(this.longest)} are the most`,
+              `is a text of ${megabytes(value.length)} MB, and ${megabytes(this.maxStringLength)} are the most`,
             ),
           );
         return JSON.stringify(value);

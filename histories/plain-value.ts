@@ -26,11 +26,11 @@ export function plainValue(value: unknown, longest = Number.POSITIVE_INFINITY): 
 export function jsonOf(value: unknown): string {
   try {
     return JSON.stringify(plainValue(value)) ?? 'nothing';
-  } catch (refused) {
+  } catch (error) {
     try {
       return JSON.stringify(value) ?? 'nothing';
     } catch {
-      return `"${(refused as Error).message}"`;
+      return `"${(error as Error).message}"`;
     }
   }
 }

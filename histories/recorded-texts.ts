@@ -1,13 +1,14 @@
 /**
- * The texts of Momus that its own logic must recognize. They reach a history through the tested program, as part of its output or of an error that
- * it throws, so no field can accompany them. They are therefore part of the stored format: rewording one changes how stored runs are judged.
- * Writers and readers share the definitions in this file. All other wording is free to change.
+ * Momus's own messages that its logic must recognize. They reach a history through the tested program, inside
+ * its output or an error that it throws, so they cannot carry a code in a separate field. That makes them part
+ * of the stored format: rewording any of them changes how stored runs are judged. Writers and readers share the
+ * definitions in this file. All other messages may be reworded freely.
  */
 
 /** Where a feature is not supported. */
 export type Simulation = 'virtual time' | 'the simulator';
 
-/** A program's death from a feature that Momus does not support. */
+/** Says that a program died because it used a feature that Momus does not support. */
 export interface Diagnosis {
   readonly feature: string;
   readonly where: Simulation;
@@ -16,7 +17,7 @@ export interface Diagnosis {
 /** Matches the result of `diagnosisText`. */
 export const DIAGNOSIS = /it ended because (.+) is not supported in (virtual time|the simulator)/;
 
-/** The last line of output of a program that died of an unsupported feature, and the error of its `process/exit` event. */
+/** Formats a diagnosis. It becomes the program's last line of output, and the error of its `process/exit` event. */
 export function diagnosisText({ feature, where }: Diagnosis): string {
   return `it ended because ${feature} is not supported in ${where}`;
 }
@@ -35,27 +36,30 @@ export function quotesUnsupportedApi(error: string): boolean {
   return error.includes(`${UNSUPPORTED_API}; programs on hosts have it `);
 }
 
-/** Starts the line that follows the output of a failed program that had survived unsupported system calls. */
+/**
+ * The prefix of a line that is appended to a failed program's output. The line lists unsupported system calls
+ * that the program survived.
+ */
 export const TOLERATED_CALLS = 'it had asked for ';
 
 const LAST_PRINTED = 'it last printed: ';
 const PRINTED_NOTHING = 'it printed nothing';
 
-/** The error of a program that exited without an error message, from its last line of output. */
+/** Formats the error of a program that exited without an error message, using its last line of output. */
 export function lastLineText(line: string | undefined): string {
   return line === undefined ? PRINTED_NOTHING : LAST_PRINTED + line;
 }
 
-/** The program's own words in the error of an exit: the inverse of `lastLineText`. */
+/** Extracts the program's own output from the error of an exit. The inverse of `lastLineText`. */
 export function programWordsIn(error: string): string {
   if (error === PRINTED_NOTHING) return '';
   return error.startsWith(LAST_PRINTED) ? error.slice(LAST_PRINTED.length) : error;
 }
 
-/** In the error of a program that is running but does not accept requests. */
+/** Appears in the error of a program that is running but does not accept requests. */
 export const NOT_READY = 'not ready';
 
-/** In the error of a program that exited during its start. */
+/** Appears in the error of a program that exited during startup. */
 export const BEFORE_READY = ' before it was ready';
 
 /** Whether an error reports that a program did not start. */
@@ -69,7 +73,7 @@ export const KILLED_WITH = 'was killed with';
 /** Ends the error for a program that is not installed. */
 export const NOT_INSTALLED = '" on this machine';
 
-/** The value of a `process/refused` event: a program's attempt to use an unsupported feature. */
+/** Formats the value of a `process/refused` event, which records a program's attempt to use an unsupported feature. */
 export function unsupportedUseText(feature: string, program: string): string {
   return `${feature}, for which ${program} asked`;
 }

@@ -21,7 +21,7 @@ export const STORED_VERSIONS = {
 
 export type StoredFormat = keyof typeof STORED_VERSIONS;
 
-/** The version of a format, as a field of its data. */
+/** Returns the current version of a format, as a field to spread into its data. */
 export function versionOf(format: StoredFormat): { readonly formatVersion: number } {
   return { formatVersion: STORED_VERSIONS[format] };
 }
@@ -29,7 +29,7 @@ export function versionOf(format: StoredFormat): { readonly formatVersion: numbe
 /** Returns an error message if the data has a newer format version than this release supports. Checks nothing else. */
 export function whyTooNew(format: StoredFormat, data: unknown): string | undefined {
   const version = (data as { readonly formatVersion?: unknown } | null | undefined)?.formatVersion;
-  const known = STORED_VERSIONS[format];
-  if (typeof version !== 'number' || version <= known) return undefined;
-  return `a newer Momus wrote this, in version ${version} of its format; this one reads up to version ${known}. It was left as it is: open it with the newer one`;
+  const supported = STORED_VERSIONS[format];
+  if (typeof version !== 'number' || version <= supported) return undefined;
+  return `a newer Momus wrote this, in version ${version} of its format; this one reads up to version ${supported}. It was left as it is: open it with the newer one`;
 }

@@ -33,7 +33,7 @@ export interface BatchResult {
 
 /** Reads all keys, in ascending order. */
 export interface ScanRequest {
-  /** A revision, or null for the current one. */
+  /** A revision, or null for the current revision. */
   readonly at: number | null;
   /** The maximum number of entries to return. */
   readonly limit?: number;
@@ -94,7 +94,7 @@ export type WatchEvent = readonly [
   previous?: readonly [modified: number, value: unknown],
 ];
 
-/** `watch` is an index into the stream's watches. A progress notification without it holds for all of them. */
+/** `watch` is an index into the stream's watches. A progress notification without `watch` applies to all watches. */
 export type WatchMessage =
   | { readonly watch: number; readonly events: readonly WatchEvent[] }
   | { readonly watch?: number; readonly progress: number }

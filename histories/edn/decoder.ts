@@ -16,10 +16,10 @@ export class EdnDecoder implements Decoder {
   private readonly nemesis = new NemesisPairs();
   private readonly leftOut = new LeftOut();
   private readonly names = new Map<string, string>();
-  /** The bracket that is open around the operations, if any. */
-  private open: '[' | '(' | '' = '';
+  /** The opening bracket of the list around the operations, if any. */
+  private openBracket: '[' | '(' | '' = '';
   /** Buffered chunks. An incomplete operation is retried only once the buffer has doubled (`needed`), to avoid quadratic time. */
-  private readonly pieces: string[] = [];
+  private readonly chunks: string[] = [];
   private unread = 0;
   private needed = 0;
   /** The line number of the first unread character. */
@@ -31,17 +31,17 @@ export class EdnDecoder implements Decoder {
   }
 
   push(text: string): void {
-    this.pieces.push(text);
+    this.chunks.push(text);
     this.unread += text.length;
     if (this.unread >= this.needed) this.read();
   }
 
   end(): Decoded {
     this.read();
-    const rest = this.pieces.join('');
-    if (!COMMENTS.test(rest)) this.warnOfTorn(rest);
-    else if (this.open !== '')
-      this.collector.warn(`the "${this.open}" around the operations is never closed`, this.line);
+    const rest = this.chunks.join('');
+    if (!COMMENTS.test(rest)) this.reportTruncation(rest);
+    else if (this.openBracket !== '')
+      this.collector.warn(`the "${this.openBracket}" around the operations is never closed`, this.line);
     const warning = this.leftOut.warning();
     if (warning !== undefined) this.collector.warn(warning);
     return this.collector.finish();
@@ -49,7 +49,7 @@ export class EdnDecoder implements Decoder {
 
   /** Parses all complete operations, and buffers the remaining text. */
   private read(): void {
-    const text = this.pieces.length === 1 ? this.pieces[0]! : this.pieces.join('');
+    const text = this.chunks.length === 1 ? this.chunks[0]! : this.chunks.join('');
     const reader = new EdnReader(text, this.names);
     let consumed = 0;
     try {
@@ -59,27 +59,27 @@ export class EdnDecoder implements Decoder {
           this.line += lineBreaks(text, consumed, reader.position);
           consumed = reader.position;
           more = code >= 0;
-          if (more) this.element(String.fromCharCode(code), reader);
+          if (more) this.readElement(String.fromCharCode(code), reader);
         }
         this.line += lineBreaks(text, consumed, reader.position);
       }
     } catch (error) {
-      if (error !== INCOMPLETE) throw this.located(error, text, consumed);
+      if (error !== INCOMPLETE) throw this.withLocation(error, text, consumed);
     }
     const rest = text.slice(consumed);
-    this.pieces.length = 0;
-    if (rest !== '') this.pieces.push(rest);
+    this.chunks.length = 0;
+    if (rest !== '') this.chunks.push(rest);
     this.unread = rest.length;
     this.needed = rest.length * 2;
   }
 
-  /** Reads an operation, or a bracket around all of them. */
-  private element(first: string, reader: EdnReader): void {
-    if (this.open === '' && (first === '[' || first === '(')) {
-      this.open = first;
+  /** Reads an operation, or a bracket of the list around the operations. */
+  private readElement(first: string, reader: EdnReader): void {
+    if (this.openBracket === '' && (first === '[' || first === '(')) {
+      this.openBracket = first;
       reader.position++;
-    } else if (this.open !== '' && first === (this.open === '[' ? ']' : ')')) {
-      this.open = '';
+    } else if (this.openBracket !== '' && first === (this.openBracket === '[' ? ']' : ')')) {
+      this.openBracket = '';
       reader.position++;
     } else {
       const from = reader.position;
@@ -94,7 +94,7 @@ export class EdnDecoder implements Decoder {
   }
 
   /** Adds the file and line to a syntax error. `this.line` is the line of offset `consumed` in `text`. */
-  private located(error: unknown, text: string, consumed: number): unknown {
+  private withLocation(error: unknown, text: string, consumed: number): unknown {
     if (!(error instanceof EdnSyntaxError)) return error;
     const line = this.line + lineBreaks(text, consumed, error.position);
     return new HistoryFileError(
@@ -104,7 +104,7 @@ export class EdnDecoder implements Decoder {
     );
   }
 
-  private warnOfTorn(rest: string): void {
+  private reportTruncation(rest: string): void {
     if (/\n[ [(]?(\{|#jepsen)[^\n]*:(process|type)\b/.test(rest))
       throw new HistoryFileError(
         this.collector.path,

@@ -23,13 +23,13 @@ export function encodeEdn(history: History, i: number): string {
   fields.push(`:value ${f === 'txn' ? encodeTransaction(value) : encodeValue(value)}`);
   if (node !== undefined) fields.push(`:node ${JSON.stringify(node)}`);
   if (error !== undefined) fields.push(`:error ${encodeName(error)}`);
-  const { final, ...places } = history.marks(i) ?? {};
+  const { final, ...otherMarks } = history.marks(i) ?? {};
   if (final) fields.push(':final? true');
-  for (const [name, place] of Object.entries(places)) fields.push(`:${name} ${encodeValue(place)}`);
+  for (const [name, mark] of Object.entries(otherMarks)) fields.push(`:${name} ${encodeValue(mark)}`);
   return `{${fields.join(', ')}}`;
 }
 
-/** Whether this event and its partner would be paired again if both were written as `:info`, by Jepsen and by our decoder. */
+/** Whether Jepsen and our decoder would still pair this nemesis event with its partner if both were written as `:info`. */
 function isNemesisPair(history: History, i: number): boolean {
   const other = history.pair[i]!;
   return history.process[i] === NEMESIS && other >= 0 && history.f[i] === history.f[other];

@@ -129,8 +129,8 @@ export class EdnReader {
   }
 
   private interned(name: string): string {
-    const known = this.names.get(name);
-    if (known !== undefined) return known;
+    const existing = this.names.get(name);
+    if (existing !== undefined) return existing;
     this.names.set(name, name);
     return name;
   }
@@ -141,7 +141,7 @@ export class EdnReader {
     for (;;) {
       const form = this.form();
       if (form === CLOSE) {
-        this.closedBy(close, from);
+        this.expectCloser(close, from);
         return out;
       }
       if (form !== NOTHING) out.push(form);
@@ -156,21 +156,21 @@ export class EdnReader {
       const form = this.form();
       if (form === NOTHING) continue;
       if (form === CLOSE) {
-        this.closedBy(CLOSE_MAP, from);
+        this.expectCloser(CLOSE_MAP, from);
         if (name !== undefined) throw new EdnSyntaxError(from, `the map's last key, ${name}, has no value`);
         return out;
       }
       if (name === undefined) {
         name = typeof form === 'string' ? namespace + form : JSON.stringify(form);
       } else {
-        if (name === '__proto__') Object.defineProperty(out, name, { value: form, ...PLAIN });
+        if (name === '__proto__') Object.defineProperty(out, name, { value: form, ...DATA_PROPERTY });
         else out[name] = form;
         name = undefined;
       }
     }
   }
 
-  private closedBy(close: number, from: number): void {
+  private expectCloser(close: number, from: number): void {
     const at = this.position - 1;
     if (this.text.charCodeAt(at) !== close)
       throw new EdnSyntaxError(
@@ -299,9 +299,9 @@ export class EdnReader {
 }
 
 /** The descriptor of an ordinary, assigned property. */
-const PLAIN = { writable: true, enumerable: true, configurable: true } as const;
+const DATA_PROPERTY = { writable: true, enumerable: true, configurable: true } as const;
 
-/** Far deeper than any real history, but shallow enough not to overflow the stack. */
+/** Maximum nesting depth: far deeper than any real history, but shallow enough not to overflow the stack. */
 const MAX_DEPTH = 500;
 
 const SPACE = 32;

@@ -1,9 +1,9 @@
 /** Parses JSON without losing precision: integers beyond 2^53, which `JSON.parse` would round, are kept as strings. */
 export class ExactJson {
-  /** How many integers were kept as text. */
-  private large = 0;
+  /** How many integers were kept as strings. */
+  private largeIntegers = 0;
 
-  /** Returns undefined for invalid JSON. Set `mayBeLarge` to false if the text certainly has no such integer. */
+  /** Returns undefined for invalid JSON. Set `mayBeLarge` to false if the text certainly has no integer beyond 2^53. */
   parse(text: string, mayBeLarge = true): unknown {
     const exact = mayBeLarge && hasLongNumber(text) ? this.quoteLargeIntegers(text) : text;
     try {
@@ -13,21 +13,21 @@ export class ExactJson {
     }
   }
 
-  /** A warning about numbers that were kept as text, if any were. */
+  /** Returns a warning if any integers were kept as strings. */
   warning(): string | undefined {
-    if (this.large === 0) return undefined;
-    const which = this.large === 1 ? 'an integer' : `${this.large} integers`;
+    if (this.largeIntegers === 0) return undefined;
+    const which = this.largeIntegers === 1 ? 'an integer' : `${this.largeIntegers} integers`;
     return `${which} beyond 2^53, which a number can't hold exactly, are kept as text`;
   }
 
   /** Quotes the integers that would be rounded, so that distinct values stay distinct. Times may be rounded. */
   private quoteLargeIntegers(text: string): string {
-    let before = '';
+    let previousToken = '';
     return text.replace(STRING_OR_INTEGER, (token) => {
-      const isTime = before === '"time"';
-      before = token;
+      const isTime = previousToken === '"time"';
+      previousToken = token;
       if (token.startsWith('"') || isTime || String(Number(token)) === token) return token;
-      this.large++;
+      this.largeIntegers++;
       return `"${token}"`;
     });
   }
@@ -61,7 +61,7 @@ function isDigit(code: number): boolean {
  */
 const STRING_OR_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\w.+-])-?\d+(?![\w.+-])/g;
 
-/** The syntax error that `JSON.parse` reports. */
+/** Returns the syntax error that `JSON.parse` reports for the text. */
 export function whyNotJson(text: string): string {
   try {
     JSON.parse(text);

@@ -20,7 +20,7 @@ export class JsonArrayDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly json = new ExactJson();
   private readonly leftOut = new LeftOut();
-  private readonly pieces: string[] = [];
+  private readonly chunks: string[] = [];
 
   /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
@@ -28,11 +28,11 @@ export class JsonArrayDecoder implements Decoder {
   }
 
   push(text: string): void {
-    this.pieces.push(text);
+    this.chunks.push(text);
   }
 
   end(): Decoded {
-    const text = this.pieces.join('');
+    const text = this.chunks.join('');
     const [wrapper = ''] = WRAPPER.exec(text) ?? [];
     // Keep the wrapper's line breaks, so that line numbers stay correct.
     const list = wrapper.replace(/[^\n]/g, '') + text.slice(wrapper.length);

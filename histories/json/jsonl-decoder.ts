@@ -17,13 +17,13 @@ export class JsonlDecoder implements Decoder {
   private readonly json = new ExactJson();
   /** Whether a line that ends in the current chunk may have an integer beyond 2^53. Checking each line would be slower. */
   private mayBeLarge = false;
-  /** The end of the previous chunk, where such an integer may have begun. */
-  private before = '';
+  /** The end of the previous chunk, where a large integer may have begun. */
+  private previousTail = '';
 
   /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.collector = new Collector(path, calls);
-    this.lines = new Lines((line) => this.line(line));
+    this.lines = new Lines((line) => this.parseLine(line));
   }
 
   push(text: string): void {
@@ -31,8 +31,8 @@ export class JsonlDecoder implements Decoder {
     this.mayBeLarge =
       (isLineOpen && this.mayBeLarge) ||
       hasLongNumber(text) ||
-      hasLongNumber(this.before + text.slice(0, LONG));
-    this.before = (this.before + text).slice(-LONG);
+      hasLongNumber(this.previousTail + text.slice(0, LONG));
+    this.previousTail = (this.previousTail + text).slice(-LONG);
     this.lines.push(text);
   }
 
@@ -47,7 +47,7 @@ export class JsonlDecoder implements Decoder {
     return this.collector.finish();
   }
 
-  private line(text: string): void {
+  private parseLine(text: string): void {
     const event = this.json.parse(text, this.mayBeLarge);
     if (event !== undefined) this.add(event, this.lines.count);
     else if (text.trim() !== '')

@@ -1,5 +1,5 @@
 /** An operation whose `process` or `f` may be missing. */
-interface Partial {
+interface PartialOp {
   readonly process?: unknown;
   readonly type?: unknown;
   readonly f?: unknown;
@@ -19,13 +19,13 @@ export class LeftOut {
 
   fill(event: unknown): unknown {
     if (typeof event !== 'object' || event === null || Array.isArray(event)) return event;
-    const { process, f, value, type }: Partial = event;
+    const { process, f, value, type }: PartialOp = event;
     const fName = f ?? (isTransaction(value) ? 'txn' : undefined);
     if (process !== undefined && process !== null) {
       this.hasSeenProcess = true;
       return f === fName ? event : { ...event, f: fName };
     }
-    return this.hasSeenProcess ? event : { ...event, f: fName, process: this.next(type) };
+    return this.hasSeenProcess ? event : { ...event, f: fName, process: this.nextProcess(type) };
   }
 
   /** Returns a warning if processes had to be filled in. */
@@ -35,14 +35,14 @@ export class LeftOut {
       : undefined;
   }
 
-  private next(type: unknown): number | undefined {
+  private nextProcess(type: unknown): number | undefined {
     this.hasMissingProcess = true;
     if (type !== 'invoke') {
       if (!this.isOpen) return ++this.processes;
       this.isOpen = false;
       return 0;
     }
-    // With two open calls it would be ambiguous which one completes.
+    // Give up if a call is already open: it would be ambiguous which call a completion belongs to.
     if (this.isOpen) return undefined;
     this.isOpen = true;
     return 0;

@@ -17,7 +17,7 @@ export interface Call {
 /** Operation names by their numeric codes in Porcupine's examples: for a key-value store, and for etcd's registers (with `arg1` and `arg2`). */
 const STORE_OPERATIONS = ['get', 'put', 'append'];
 const REGISTER_OPERATIONS = ['read', 'write', 'cas'];
-const KNOWN = [...STORE_OPERATIONS, ...REGISTER_OPERATIONS, 'add'];
+const KNOWN_OPERATIONS = [...STORE_OPERATIONS, ...REGISTER_OPERATIONS, 'add'];
 
 /** Translates each recorded operation. Throws an `Error` for an input of an unknown kind. */
 export function withNames(moments: readonly Moment[]): ReadonlyMap<Recorded, Call> {
@@ -28,7 +28,7 @@ export function withNames(moments: readonly Moment[]): ReadonlyMap<Recorded, Cal
   );
   const isRegister = !isSet && !calls.some(([, { f }]) => f === 'append');
   // Go has no null, so 0 or "" means an unset register, unless the outputs have an `exists` field.
-  const hasExistsField = moments.some(({ call: { output } }) => 'exists' in answerOf(output));
+  const hasExistsField = moments.some(({ call: { output } }) => 'exists' in outputFieldsOf(output));
   const zeroToNull = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(zeroToNull);
     return !hasExistsField && (value === 0 || value === '') ? null : value;
@@ -63,13 +63,14 @@ function processesOf(moments: readonly Moment[]): Map<Recorded, number> {
 }
 
 function callOf({ input, output, from, to }: Recorded, process: number, isSet: boolean): Call {
-  const asked = lowered(input);
-  const answer = answerOf(output);
-  const f = functionOf(asked, isSet);
-  const { key, arg1, arg2, value = arg1 } = asked;
-  const argument = f === 'cas' ? casOf(asked, [arg1, arg2]) : f === 'get' || f === 'read' ? null : value;
-  const isRefused = f === 'cas' && answer.ok === false;
-  const isOpen = output === undefined || answer.unknown === true;
+  const inputFields = lowered(input);
+  const outputFields = outputFieldsOf(output);
+  const f = functionOf(inputFields, isSet);
+  const { key, arg1, arg2, value = arg1 } = inputFields;
+  const argument =
+    f === 'cas' ? casOf(inputFields, [arg1, arg2]) : f === 'get' || f === 'read' ? null : value;
+  const isCasMismatch = f === 'cas' && outputFields.ok === false;
+  const isOpen = output === undefined || outputFields.unknown === true;
   return {
     process,
     f,
@@ -77,14 +78,14 @@ function callOf({ input, output, from, to }: Recorded, process: number, isSet: b
     from,
     to,
     key: typeof key === 'string' || typeof key === 'number' ? key : undefined,
-    result: argument === null ? (answer.exists === false ? null : answer.value) : argument,
-    outcome: isOpen ? 'info' : isRefused ? 'fail' : 'ok',
-    error: isRefused ? 'mismatch' : undefined,
+    result: argument === null ? (outputFields.exists === false ? null : outputFields.value) : argument,
+    outcome: isOpen ? 'info' : isCasMismatch ? 'fail' : 'ok',
+    error: isCasMismatch ? 'mismatch' : undefined,
   };
 }
 
 /** Returns the fields of an output. A primitive output becomes the field `value`. */
-function answerOf(output: unknown): Readonly<Record<string, unknown>> {
+function outputFieldsOf(output: unknown): Readonly<Record<string, unknown>> {
   if (!isObject(output)) return { value: output ?? null };
   const { values = null, ...rest } = lowered(output);
   return { value: values, ...rest };
@@ -94,9 +95,9 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function functionOf(asked: Readonly<Record<string, unknown>>, isSet: boolean): string {
-  const { op = asked.type ?? asked.f } = asked;
-  const names = 'arg1' in asked ? REGISTER_OPERATIONS : STORE_OPERATIONS;
+function functionOf(inputFields: Readonly<Record<string, unknown>>, isSet: boolean): string {
+  const { op = inputFields.type ?? inputFields.f } = inputFields;
+  const names = 'arg1' in inputFields ? REGISTER_OPERATIONS : STORE_OPERATIONS;
   // `true` means a read for a register, and an add for a set.
   const booleanOperations = isSet ? ['read', 'add'] : ['write', 'read'];
   const f =
@@ -105,13 +106,14 @@ function functionOf(asked: Readonly<Record<string, unknown>>, isSet: boolean): s
       : typeof op === 'boolean'
         ? booleanOperations[Number(op)]
         : String(op).toLowerCase();
-  if (f !== undefined && KNOWN.includes(f)) return f;
+  if (f !== undefined && KNOWN_OPERATIONS.includes(f)) return f;
   throw new Error(
-    `an input like ${JSON.stringify(asked)} is of no known kind; its "op" is ${KNOWN.join(', ')}, or a number: 0 get, 1 put, 2 append`,
+    `an input like ${JSON.stringify(inputFields)} is of no known kind; its "op" is ${KNOWN_OPERATIONS.join(', ')}, or a number: 0 get, 1 put, 2 append`,
   );
 }
 
-function casOf(asked: Readonly<Record<string, unknown>>, args: readonly unknown[]): readonly unknown[] {
-  const { from = asked.old ?? asked.expected, to = asked.new ?? asked.value } = asked;
+function casOf(inputFields: Readonly<Record<string, unknown>>, args: readonly unknown[]): readonly unknown[] {
+  const { from = inputFields.old ?? inputFields.expected, to = inputFields.new ?? inputFields.value } =
+    inputFields;
   return args[1] === undefined ? [from, to] : args;
 }

@@ -7,7 +7,7 @@ import { momentsOf } from './moments.ts';
 import { readPrinted } from './printed.ts';
 
 /** Matches Go's `%+v` output, whose field names have no quotes. */
-const PRINTED = /^[[\s]*&?\{\s*\w+:/;
+const GO_PRINTED = /^[[\s]*&?\{\s*\w+:/;
 
 /**
  * Parses Porcupine's operations (`ClientId`, `Input`, `Call`, `Output`, `Return`) or events (`ClientId`, `Kind`, `Value`, `Id`),
@@ -16,7 +16,7 @@ const PRINTED = /^[[\s]*&?\{\s*\w+:/;
  */
 export class PorcupineDecoder implements Decoder {
   private readonly path: string;
-  private readonly pieces: string[] = [];
+  private readonly chunks: string[] = [];
 
   /** `path` is used in error messages. */
   constructor(path: string) {
@@ -24,16 +24,16 @@ export class PorcupineDecoder implements Decoder {
   }
 
   push(text: string): void {
-    this.pieces.push(text);
+    this.chunks.push(text);
   }
 
   end(): Decoded {
-    const text = this.pieces.join('');
-    const records = PRINTED.test(text)
+    const text = this.chunks.join('');
+    const records = GO_PRINTED.test(text)
       ? this.withFileErrors(() => readPrinted(text))
       : text.trimStart().startsWith('[')
-        ? this.parsed(text, 1)
-        : this.lines(text);
+        ? this.parseJson(text, 1)
+        : this.parseLines(text);
     if (!Array.isArray(records)) throw this.error(1, 'the operations must be a list');
     const moments = this.withFileErrors(() => momentsOf(records));
     const calls = this.withFileErrors(() => withNames(moments));
@@ -42,11 +42,11 @@ export class PorcupineDecoder implements Decoder {
     return collector.finish();
   }
 
-  private lines(text: string): unknown[] {
-    return text.split('\n').flatMap((row, i) => (row.trim() === '' ? [] : [this.parsed(row, i + 1)]));
+  private parseLines(text: string): unknown[] {
+    return text.split('\n').flatMap((row, i) => (row.trim() === '' ? [] : [this.parseJson(row, i + 1)]));
   }
 
-  private parsed(text: string, line: number): unknown {
+  private parseJson(text: string, line: number): unknown {
     const value = new ExactJson().parse(text);
     if (value === undefined) throw this.error(line, `this is not JSON: ${whyNotJson(text)}`);
     return value;

@@ -19,7 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Returns the invocations and returns in chronological order. Throws an `Error` for a record that is neither an operation nor an event. */
 export function momentsOf(records: readonly unknown[]): Moment[] {
   const all = records.map(lowered);
-  return all.some((record) => 'kind' in record) ? ofEvents(all) : ofOperations(all);
+  return all.some((record) => 'kind' in record) ? momentsOfEvents(all) : momentsOfOperations(all);
 }
 
 /** Normalizes field names to lowercase without underscores, so that `ClientId`, `clientId` and `client_id` are equal. */
@@ -31,13 +31,16 @@ export function lowered(record: unknown): Fields {
   );
 }
 
-/** Operations that share an instant are concurrent, so invocations sort before returns with the same time. */
-function ofOperations(records: readonly Fields[]): Moment[] {
+/**
+ * Converts operations to moments. Operations that share an instant are concurrent, so invocations sort before
+ * returns with the same time.
+ */
+function momentsOfOperations(records: readonly Fields[]): Moment[] {
   const moments = records.flatMap((record, i) => {
-    const [from, to] = [instant(record.call), instant(record.return)];
+    const [from, to] = [parseTime(record.call), parseTime(record.return)];
     if (from === undefined) throw new Error(`operation ${i} has no "Call", the time of its invocation`);
-    const isOver = to !== undefined && to >= from;
-    const output = isOver ? record.output : undefined;
+    const hasReturned = to !== undefined && to >= from;
+    const output = hasReturned ? record.output : undefined;
     const call = {
       client: clientOf(record),
       input: record.input,
@@ -46,12 +49,12 @@ function ofOperations(records: readonly Fields[]): Moment[] {
       to: Number(to ?? from),
     };
     const begin = { call, isCall: true, at: from };
-    return isOver ? [begin, { call, isCall: false, at: to }] : [begin];
+    return hasReturned ? [begin, { call, isCall: false, at: to }] : [begin];
   });
   return moments.sort((a, b) => compare(a.at, b.at) || Number(b.isCall) - Number(a.isCall));
 }
 
-function ofEvents(records: readonly Fields[]): Moment[] {
+function momentsOfEvents(records: readonly Fields[]): Moment[] {
   const open = new Map<unknown, { output: unknown } & Recorded>();
   return records.map((record, i) => {
     const isCall = record.kind === false || record.kind === 0 || /^call/i.test(String(record.kind));
@@ -74,7 +77,7 @@ function clientOf({ clientid }: Fields): number {
 }
 
 /** Parses a time. Unix nanoseconds become a bigint, since rounding them could change the order. */
-function instant(time: unknown): bigint | number | undefined {
+function parseTime(time: unknown): bigint | number | undefined {
   if (typeof time === 'number') return time;
   return typeof time === 'string' && /^-?\d+$/.test(time) ? BigInt(time) : undefined;
 }

@@ -29,6 +29,6 @@ function microOf(event: string, line: number): Micro {
   const match = EVENT.exec(event);
   if (match === null || (match[2] === ':=' && match[3] === '?'))
     throw new SessionsError(line, `"${event}" is neither a write like x:=1 nor a read like x==1 or x==?`);
-  const [, key, does, version] = match;
-  return [does === ':=' ? 'w' : 'r', key!, version === '?' ? null : Number(version)];
+  const [, key, operator, version] = match;
+  return [operator === ':=' ? 'w' : 'r', key!, version === '?' ? null : Number(version)];
 }

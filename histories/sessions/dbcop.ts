@@ -23,27 +23,32 @@ export function parseDbcop(text: string): RecordedTransaction[] {
 }
 
 /** Parses a read or a write. Returns undefined for a failed read. */
-function microOf(event: unknown, of: string): Micro | undefined {
-  const wrong = () =>
+function microOf(event: unknown, transactionName: string): Micro | undefined {
+  const invalidEvent = () =>
     new SessionsError(
       undefined,
-      `an event of ${of} is no {"Read":{"variable":0,"version":1}} or {"Write":{...}}: ${JSON.stringify(event)}`,
+      `an event of ${transactionName} is no {"Read":{"variable":0,"version":1}} or {"Write":{...}}: ${JSON.stringify(event)}`,
     );
-  if (Array.isArray(event)) return micro(event[0], event[1], event[2], wrong);
+  if (Array.isArray(event)) return micro(event[0], event[1], event[2], invalidEvent);
   const kind = ['Read', 'Write'].find((each) => fieldOf(event, each) !== undefined);
   if (kind !== undefined) {
     const fields = fieldOf(event, kind);
-    return micro(kind === 'Read' ? 'r' : 'w', fieldOf(fields, 'variable'), fieldOf(fields, 'version'), wrong);
+    return micro(
+      kind === 'Read' ? 'r' : 'w',
+      fieldOf(fields, 'variable'),
+      fieldOf(fields, 'version'),
+      invalidEvent,
+    );
   }
   const write = fieldOf(event, 'write');
   if (write === false && fieldOf(event, 'success') === false) return undefined;
   const f = write === undefined ? undefined : write === true ? 'w' : 'r';
-  return micro(f, fieldOf(event, 'variable'), fieldOf(event, 'value'), wrong);
+  return micro(f, fieldOf(event, 'variable'), fieldOf(event, 'value'), invalidEvent);
 }
 
-function micro(f: unknown, key: unknown, value: unknown, wrong: () => Error): Micro {
+function micro(f: unknown, key: unknown, value: unknown, invalidEvent: () => Error): Micro {
   const isKey = typeof key === 'string' || typeof key === 'number';
-  if ((f !== 'r' && f !== 'w') || !isKey || (f === 'w' && value == null)) throw wrong();
+  if ((f !== 'r' && f !== 'w') || !isKey || (f === 'w' && value == null)) throw invalidEvent();
   return [f, key, value ?? null];
 }
 

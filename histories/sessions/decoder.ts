@@ -32,7 +32,7 @@ export class SessionsError extends Error {
 export class SessionsDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly parse: (text: string) => readonly RecordedTransaction[];
-  private readonly pieces: string[] = [];
+  private readonly chunks: string[] = [];
 
   /** `path` is used in error messages. `parse` throws a `SessionsError` for invalid input. */
   constructor(path: string, parse: (text: string) => readonly RecordedTransaction[]) {
@@ -41,7 +41,7 @@ export class SessionsDecoder implements Decoder {
   }
 
   push(text: string): void {
-    this.pieces.push(text);
+    this.chunks.push(text);
   }
 
   end(): Decoded {
@@ -51,8 +51,8 @@ export class SessionsDecoder implements Decoder {
       for (const [f, key, value] of micros) if (f === 'w') written.add(`${key}:${value}`);
     }
     for (const { session, committed, micros, line } of transactions) {
-      const value = micros.map(([f, key, held]) =>
-        f === 'r' && held === 0 && !written.has(`${key}:0`) ? [f, key, null] : [f, key, held],
+      const value = micros.map(([f, key, microValue]) =>
+        f === 'r' && microValue === 0 && !written.has(`${key}:0`) ? [f, key, null] : [f, key, microValue],
       );
       this.collector.add({ process: session, type: committed ? 'ok' : 'fail', f: 'txn', value }, line);
     }
@@ -61,12 +61,13 @@ export class SessionsDecoder implements Decoder {
 
   /** Parses the text. A truncated last line is dropped with a warning, as in the other formats. */
   private transactions(): readonly RecordedTransaction[] {
-    const text = this.pieces.join('');
-    const whole = text.slice(0, text.lastIndexOf('\n') + 1);
-    const last = text.slice(whole.length);
-    const rows = last === '' ? [] : whole.split('\n');
+    const text = this.chunks.join('');
+    const completeLines = text.slice(0, text.lastIndexOf('\n') + 1);
+    const last = text.slice(completeLines.length);
+    const rows = last === '' ? [] : completeLines.split('\n');
     const line = rows.length;
-    const isTorn = (error: unknown) => error instanceof SessionsError && error.line === line && whole !== '';
+    const isTorn = (error: unknown) =>
+      error instanceof SessionsError && error.line === line && completeLines !== '';
     const ends = new LineEnds();
     for (const row of rows) ends.add(row.trimEnd());
     // Drop a possibly truncated line only if it is a read. Dropping a write could make other reads look invalid.
@@ -74,11 +75,11 @@ export class SessionsDecoder implements Decoder {
     try {
       if (why === undefined) return this.parse(text);
       this.collector.warn(why, line);
-      return this.parse(whole);
+      return this.parse(completeLines);
     } catch (error) {
       if (last !== '' && isTorn(error)) {
         this.collector.warn(TORN, line);
-        return this.parse(whole);
+        return this.parse(completeLines);
       }
       if (!(error instanceof SessionsError)) throw error;
       throw new HistoryFileError(this.collector.path, error.line, error.message, { cause: error });

@@ -11,7 +11,7 @@ const SYNONYMS: readonly Readonly<Record<string, string>>[] = [
 ];
 
 /** The standard function names, by kind of object. */
-const USUAL: readonly (readonly string[])[] = [
+const STANDARD_NAMES: readonly (readonly string[])[] = [
   ['read', 'write', 'cas'],
   ['get', 'put', 'append'],
   ['acquire', 'release', 'write'],
@@ -25,13 +25,13 @@ const USUAL: readonly (readonly string[])[] = [
 /** Renames the clients' functions to their standard names, for example `GET` and `SET` to `read` and `write`. */
 export function withUsualNames(read: Decoded): Decoded {
   const { history, warnings } = read;
-  const own = clientFunctions(history);
-  const usual = usualNames(own);
-  const changed = own.filter((name) => usual !== undefined && usual.get(name) !== name);
+  const actual = clientFunctions(history);
+  const standard = standardNames(actual);
+  const changed = actual.filter((name) => standard !== undefined && standard.get(name) !== name);
   if (changed.length === 0) return read;
-  const fNames = history.fNames.map((name) => usual!.get(name) ?? name);
+  const fNames = history.fNames.map((name) => standard!.get(name) ?? name);
   if (new Set(fNames).size < fNames.length) return read;
-  const message = `functions have other names here: ${changed.map((name) => `${name} is ${usual!.get(name)}`).join(', ')}`;
+  const message = `functions have other names here: ${changed.map((name) => `${name} is ${standard!.get(name)}`).join(', ')}`;
   return {
     ...read,
     history: new History({ ...history.columns, fNames }),
@@ -40,18 +40,18 @@ export function withUsualNames(read: Decoded): Decoded {
 }
 
 function clientFunctions({ fNames, f, process }: History): string[] {
-  const isClients = fNames.map(() => false);
-  for (let i = 0; i < f.length; i++) if (process[i] !== NEMESIS) isClients[f[i]!] = true;
-  return fNames.filter((_, id) => isClients[id]);
+  const isClientFunction = fNames.map(() => false);
+  for (let i = 0; i < f.length; i++) if (process[i] !== NEMESIS) isClientFunction[f[i]!] = true;
+  return fNames.filter((_, id) => isClientFunction[id]);
 }
 
-/** Maps each function to its standard name. Returns undefined unless they all belong to one kind of object. */
-function usualNames(own: readonly string[]): ReadonlyMap<string, string> | undefined {
-  const inKind = (names: ReadonlyMap<string, string>) =>
-    USUAL.some((kind) => [...names.values()].every((name) => kind.includes(name)));
-  const lower = new Map(own.map((name) => [name, name.toLowerCase()]));
-  if (inKind(lower)) return lower;
+/** Maps each function to its standard name. Returns undefined unless all functions belong to one kind of object. */
+function standardNames(actual: readonly string[]): ReadonlyMap<string, string> | undefined {
+  const isOneKind = (names: ReadonlyMap<string, string>) =>
+    STANDARD_NAMES.some((kind) => [...names.values()].every((name) => kind.includes(name)));
+  const lower = new Map(actual.map((name) => [name, name.toLowerCase()]));
+  if (isOneKind(lower)) return lower;
   return SYNONYMS.map((each) => new Map([...lower].map(([name, low]) => [name, each[low] ?? low]))).find(
-    inKind,
+    isOneKind,
   );
 }

@@ -43,9 +43,9 @@ function detectKeyStyle(history: History): keyof typeof KEY_STYLES | undefined {
 type KeyExtractor = (value: unknown, f: string, isCall: boolean) => Keyed | undefined;
 
 /**
- * Whether every client invocation contains a key, and some contain nothing else, as a read does (`[key nil]`). That
- * distinguishes keys from the `[old new]` of a cas, and from registers that hold pairs, whose reads have no argument.
- * Completions must either repeat the key of their invocation, or all omit it.
+ * Whether the values contain keys. Every client invocation must contain a key, and at least one must contain nothing else, as a
+ * read does (`[key nil]`). That distinguishes keys from the `[old new]` of a cas, and from registers that hold pairs, whose
+ * reads have no argument. Completions must either all repeat the key of their invocation, or all omit it.
  */
 function containsKeys(history: History, extract: KeyExtractor): boolean {
   const { process, type, pair, key } = history.columns;
@@ -62,9 +62,9 @@ function containsKeys(history: History, extract: KeyExtractor): boolean {
       if (key[i] !== -1 || keyed === undefined) return false;
       hasKeyOnlyCall ||= isCall && (hasPlaceholder(keyed[1]) || !Array.isArray(value) || value.length === 3);
     } else if (keyed !== undefined) {
-      const [key, asked] = extract(history.value(pair[i]!), f, true) ?? [];
+      const [key, argument] = extract(history.value(pair[i]!), f, true) ?? [];
       if (key !== keyed[0]) return false;
-      if (asked === null) repeated++;
+      if (argument === null) repeated++;
     } else if (value !== null) bare++;
   }
   return hasKeyOnlyCall && (repeated === 0 || bare === 0);
@@ -88,28 +88,30 @@ function tupleOf(value: unknown, f: string, isCall: boolean): Keyed | undefined 
 
 /** Like `tupleOf`, but a lock invocation may also give only the key. */
 function tupleOrLockOf(value: unknown, f: string, isCall: boolean): Keyed | undefined {
-  return isCall && isOfLock(f) && isKey(value) ? [value, null] : tupleOf(value, f, isCall);
+  return isCall && isLockFunction(f) && isKey(value) ? [value, null] : tupleOf(value, f, isCall);
 }
 
-function isOfLock(f: string): boolean {
+function isLockFunction(f: string): boolean {
   return f === 'acquire' || f === 'release';
 }
 
 /** Field names that tools use for the two values of a cas. */
-const OLD = ['from', 'old', 'expected'];
-const NEW = ['to', 'new', 'value'];
+const OLD_VALUE_FIELDS = ['from', 'old', 'expected'];
+const NEW_VALUE_FIELDS = ['to', 'new', 'value'];
 
 /** Extracts the key from `{ key, value }`, `{ key, from, to }` (cas), `{ key }` (read), or `{ key, ... }` or `{ lock, ... }` (lock). */
 function fieldsOf(value: unknown, f: string, isCall: boolean): Keyed | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const fields = value as Readonly<Record<string, unknown>>;
-  const { [isOfLock(f) && 'lock' in fields ? 'lock' : 'key']: key, ...rest } = fields;
+  const { [isLockFunction(f) && 'lock' in fields ? 'lock' : 'key']: key, ...rest } = fields;
   if (!isKey(key)) return undefined;
   const names = Object.keys(rest);
   if (names.length === 0) return isCall ? [key, null] : undefined;
   if (names.length === 1 && names[0] === 'value') return [key, rest.value];
-  if (isOfLock(f)) return [key, rest];
-  const [old, next] = [OLD, NEW].map((known) => names.find((name) => known.includes(name)));
+  if (isLockFunction(f)) return [key, rest];
+  const [old, next] = [OLD_VALUE_FIELDS, NEW_VALUE_FIELDS].map((aliases) =>
+    names.find((name) => aliases.includes(name)),
+  );
   if (f !== 'cas' || names.length !== 2 || old === undefined || next === undefined) return undefined;
   return [key, [rest[old], rest[next]]];
 }

@@ -1,7 +1,7 @@
 import type { History } from '../history.ts';
 import { INFO, INVOKE, type Key, NEMESIS, OK } from '../op.ts';
 
-/** The acquires with one value: the processes that invoked them, and how many succeeded. */
+/** The `acquire` calls that have the same value: the processes that invoked them, and how many succeeded. */
 interface Acquires {
   readonly by: Set<number>;
   granted: number;
@@ -19,7 +19,7 @@ type Lifetimes = ReadonlyMap<number, { readonly first: number; readonly last: nu
  */
 export function namesLocks(history: History): boolean | 'maybe' {
   const { process, type, pair, key } = history.columns;
-  const wanted = new Map<Key, Acquires>();
+  const acquiresByName = new Map<Key, Acquires>();
   const released = new Set<Key>();
   const lifetimes = new Map<number, { first: number; last: number }>();
   const namesOf = new Map<number, Set<Key>>();
@@ -37,24 +37,24 @@ export function namesLocks(history: History): boolean | 'maybe' {
       released.add(name);
       continue;
     }
-    const calls = wanted.get(name) ?? { by: new Set(), granted: 0 };
-    wanted.set(name, calls);
+    const calls = acquiresByName.get(name) ?? { by: new Set(), granted: 0 };
+    acquiresByName.set(name, calls);
     calls.by.add(client);
     if (type[i] === OK && history.value(i) !== false) calls.granted++;
     namesOf.set(client, (namesOf.get(client) ?? new Set()).add(name));
   }
-  const names = new Set([...wanted.keys(), ...released]);
+  const names = new Set([...acquiresByName.keys(), ...released]);
   if (names.size < 2) return false;
-  if (released.size > 0 && ![...released].some((name) => wanted.has(name))) return false;
+  if (released.size > 0 && ![...released].some((name) => acquiresByName.has(name))) return false;
   if ([...names].every((name) => Number.isInteger(name) && Number(name) > 0)) return 'maybe';
-  const isNamed = [...wanted].some(
+  const isNamed = [...acquiresByName].some(
     ([, { by, granted }]) =>
       anyOverlap(by, lifetimes) || (granted > 1 && [...by].some((client) => namesOf.get(client)!.size > 1)),
   );
   return isNamed || 'maybe';
 }
 
-/** Whether the lifetimes of any two of these processes overlap. A process that replaces a crashed one may reuse its name. */
+/** Whether the lifetimes of any two of these processes overlap. A process that replaces a crashed process may reuse its name. */
 function anyOverlap(processes: ReadonlySet<number>, lifetimes: Lifetimes): boolean {
   const spans = [...processes].map((process) => lifetimes.get(process)!).sort((a, b) => a.first - b.first);
   return spans.some(({ first }, i) => i > 0 && first < spans[i - 1]!.last);

@@ -10,7 +10,7 @@ const NUMBER = /^-?(0|[1-9]\d{0,14})$/;
  */
 export function withNumbers(read: Decoded): Decoded {
   const { history, warnings } = read;
-  if (!answersWithText(history)) return read;
+  if (!readsNumericStrings(history)) return read;
   const { type, process, values } = history.columns;
   const numbers = values.map((value, i) =>
     type[i] === OK && process[i] !== NEMESIS ? asNumbers(value) : value,
@@ -24,18 +24,18 @@ export function withNumbers(read: Decoded): Decoded {
 }
 
 /** Whether all written values are numbers and all read values are numeric strings. The first read usually settles it. */
-function answersWithText(history: History): boolean {
+function readsNumericStrings(history: History): boolean {
   const { type, pair, process } = history.columns;
-  let answers = 0;
+  let strings = 0;
   for (let i = 0; i < history.length; i++) {
     if (process[i] === NEMESIS || type[i] !== OK || pair[i]! < 0 || history.value(pair[i]!) !== null)
       continue;
     for (const leaf of leavesOf(history.value(i))) {
       if (typeof leaf !== 'string' || !NUMBER.test(leaf)) return false;
-      answers++;
+      strings++;
     }
   }
-  if (answers === 0) return false;
+  if (strings === 0) return false;
   let numbers = 0;
   for (let i = 0; i < history.length; i++) {
     if (process[i] === NEMESIS || type[i] !== INVOKE) continue;

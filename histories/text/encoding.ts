@@ -30,7 +30,7 @@ export class Decoding {
       this.rest = bytes;
       return '';
     }
-    return this.decoded(bytes, wholeCharacters(bytes));
+    return this.decodeBytes(bytes, endOfLastCharacter(bytes));
   }
 
   /** Flushes the remaining bytes, which may be a truncated character if the file's writer was killed. */
@@ -38,25 +38,25 @@ export class Decoding {
     return this.utf16 === undefined ? stripBom(Buffer.from(this.rest).toString('utf8')) : this.utf16.decode();
   }
 
-  private decoded(bytes: Uint8Array, end: number): string {
+  private decodeBytes(bytes: Uint8Array, end: number): string {
     const first = !this.begun;
     if (first) {
       this.begun = true;
       const encoding = utf16Of(bytes);
       if (encoding !== undefined) this.utf16 = new TextDecoder(encoding, { ignoreBOM: true });
     }
-    const text = this.utf16 === undefined ? this.utf8(bytes, end) : this.pairs(bytes);
+    const text = this.utf16 === undefined ? this.decodeUtf8(bytes, end) : this.decodeUtf16(bytes);
     return first ? stripBom(text) : text;
   }
 
-  private utf8(bytes: Uint8Array, end: number): string {
+  private decodeUtf8(bytes: Uint8Array, end: number): string {
     const whole = bytes.subarray(0, end);
     this.rest = bytes.subarray(end);
     if (!isUtf8(whole)) throw new NotText(linesBeforeInvalid(whole));
     return Buffer.from(whole.buffer, whole.byteOffset, whole.length).toString('utf8');
   }
 
-  private pairs(bytes: Uint8Array): string {
+  private decodeUtf16(bytes: Uint8Array): string {
     this.rest = new Uint8Array();
     return this.utf16!.decode(bytes, { stream: true });
   }
@@ -75,7 +75,7 @@ function utf16Of([first, second]: Uint8Array): string | undefined {
 }
 
 /** Returns the offset at which the last complete UTF-8 character ends. */
-function wholeCharacters(bytes: Uint8Array): number {
+function endOfLastCharacter(bytes: Uint8Array): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back]!;
     if ((byte & 0xc0) === 0x80) continue;

@@ -30,15 +30,15 @@ export async function readText(
 
 async function decode(path: string, onText: (text: string) => void, name = path): Promise<boolean> {
   const decoding = new Decoding();
-  const give = (text: string): void => {
+  const emit = (text: string): void => {
     if (text !== '') onText(text);
   };
-  const take = (chunk: Buffer): void => give(decoding.push(chunk));
+  const take = (chunk: Buffer): void => emit(decoding.push(chunk));
   const whole = smallPlainFile(path);
   let cutShort = false;
   if (whole !== undefined) take(whole);
   else cutShort = (await isGzip(path)) ? await unzip(path, take, name) : await read(path, take);
-  give(decoding.end());
+  emit(decoding.end());
   return cutShort;
 }
 
@@ -56,7 +56,7 @@ async function lineOfInvalidText(path: string): Promise<number> {
   return line;
 }
 
-/** The bytes of a regular file that fits into one chunk and is not zipped. Setting up a stream takes longer than reading such a file. */
+/** Reads a file synchronously if it is a regular, uncompressed file that fits into one chunk. Setting up a stream would take longer. */
 function smallPlainFile(path: string): Buffer | undefined {
   const stats = statSync(path);
   if (!stats.isFile() || stats.size === 0 || stats.size > CHUNK) return undefined;

@@ -2,7 +2,7 @@ import { printable } from './printable.ts';
 
 /** The target line width, in columns. */
 const WIDTH = 90;
-/** Texts up to this length are kept on one line. */
+/** Strings up to this length are kept on one line. */
 const MAX_INLINE_LENGTH = 100;
 /** Entries up to this length, such as numbers, are packed several to a line. */
 const MAX_PACKED_LENGTH = 12;
@@ -12,8 +12,8 @@ const OBJECT = /^(?:<ref \*\d+> )?(?:[\w$.]+(?:\(\d+\))? |\[.*?\] )?[{[]/;
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']', '(': ')' };
 
 /**
- * Splits a text, or the output of `util.inspect`, into lines for display. A long object gets one line per entry, and a
- * multi-line string in it is split at its line breaks. Control characters are escaped.
+ * Splits plain text, or the output of `util.inspect`, into lines for display. A long object gets one line per
+ * entry, and a multi-line string in it is split at its line breaks. Control characters are escaped.
  */
 export function laidOut(text: string): string[] {
   if (text.length <= MAX_INLINE_LENGTH && !/\n|\\n/.test(text)) return [printable(text)];
@@ -37,9 +37,9 @@ function wrapEntry(entry: string, indent: string): string[] {
   const starts = [from + 1, ...commas.map((comma) => comma + 1)];
   const inner = starts.map((start, i) => entry.slice(start, (commas[i] ?? to - 1) + 1).trim());
   const deeper = `${indent}  `;
-  const lines = inner.every((one) => one.length <= MAX_PACKED_LENGTH)
+  const lines = inner.every((item) => item.length <= MAX_PACKED_LENGTH)
     ? fillLines(inner, deeper)
-    : inner.flatMap((one) => wrapEntry(one, deeper));
+    : inner.flatMap((item) => wrapEntry(item, deeper));
   return [indent + entry.slice(0, from + 1), ...lines, indent + entry.slice(to)];
 }
 

@@ -7,7 +7,10 @@ import type { MessageCode } from '../../../histories/op.ts';
 import { CHECKING, THREAD } from '../determinism/thread-state.ts';
 import type { CheckFailure } from '../function-test/tools/backend.ts';
 
-/** Number of characters after the checker's name by which a quoted message is recognized. Errors are truncated and put on one line. */
+/**
+ * A quoted message is recognized by the checker's name plus this many characters, because errors get truncated
+ * and joined onto one line.
+ */
 const QUOTED_LENGTH = 20;
 
 /** The latest result of one checker. */
@@ -17,13 +20,13 @@ interface Check {
 }
 
 /**
- * The results of `check(...)`. A result that is not a pass counts whether or not the test catches its error. Only a pass of the same checker on a
- * longer history replaces it, because a test may poll until replicas converge.
+ * Keeps the results of `check(...)`. A failure counts whether or not the test catches its error. It is replaced only if
+ * the same checker later passes on a longer history, because a test may poll until replicas converge.
  */
 export class Checks {
   private readonly passed = new Map<string, Check>();
   private readonly failed = new Map<string, Check>();
-  /** Names of the checkers by the messages of the errors that they caused. */
+  /** Maps the message of each error that `check(...)` threw to the name of its checker. */
   private readonly messages = new Map<string, string>();
   private readonly replaced = new Set<string>();
 
@@ -33,7 +36,7 @@ export class Checks {
     const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
     THREAD.signs[CHECKING] = 0;
     const id = `${checker.name}: ${checker.about}`;
-    // Only user-written checkers do not report what they compared.
+    // Built-in checkers report what they compared. For user-written checkers that is unknown.
     const comparesWhole = verdict.compared !== undefined && checker.selectsValues !== true;
     const check = { verdict, scope: { ...scopeOf(checker, history.length), comparesWhole } };
     const earlier = this.failed.get(id);
@@ -50,12 +53,12 @@ export class Checks {
     return { message, isViolation: verdict.valid === false };
   }
 
-  /** The name of the checker that caused an error with this message; undefined if none did. */
+  /** Returns the name of the checker that caused an error with this message, if any. */
   checkerOf(message: unknown): string | undefined {
     return this.messages.get(message as string);
   }
 
-  /** The code of the message that this text quotes; undefined if it quotes no error of `check(...)`. */
+  /** Returns the message code if `text` quotes an error of `check(...)`, otherwise undefined. */
   codeIn(text: string | undefined): MessageCode | undefined {
     if (text === undefined) return undefined;
     for (const [message, checker] of this.messages) {
@@ -87,10 +90,10 @@ export class Checks {
   verdicts(thrown: string | undefined): Verdict[] {
     const passes = [...this.passed].flatMap(([id, { verdict }]) => (this.failed.has(id) ? [] : [verdict]));
     const failures = [...this.failed.values()].map(({ verdict }) =>
-      verdict.checker === thrown ? verdict : { ...verdict, notes: [...(verdict.notes ?? []), CAUGHT] },
+      verdict.checker === thrown ? verdict : { ...verdict, notes: [...(verdict.notes ?? []), CAUGHT_NOTE] },
     );
     return [...passes, ...failures];
   }
 }
 
-const CAUGHT = 'the error of check(...) was caught, but this result still counts';
+const CAUGHT_NOTE = 'the error of check(...) was caught, but this result still counts';

@@ -27,14 +27,14 @@ function isTypeError(error: unknown): boolean {
 }
 
 /**
- * Whether an error shows a bug in the user's code, whatever the system under test did. A `TypeError` from a package does not: client libraries
- * throw them when a connection breaks.
+ * Whether an error shows a bug in the user's code, regardless of what the system under test did. A `TypeError` from
+ * a package does not count, because client libraries throw `TypeError`s when a connection breaks.
  */
 export function isProgrammingError(error: unknown): boolean {
   return propertyOf(error, 'name') === 'ReferenceError' || (isTypeError(error) && isFromUserCode(error));
 }
 
-/** Whether an error is a failed assertion or a programming error. No fault excuses either. */
+/** Whether an error is a failed assertion or a programming error. An injected fault cannot excuse either kind. */
 export function isBug(error: unknown): boolean {
   return isAssertion(error) || isProgrammingError(error);
 }
@@ -49,8 +49,8 @@ export function isThrownByUser(error: unknown): boolean {
 
 /** Whether an error reports a failing or full disk. */
 export function isDiskError(error: unknown): boolean {
-  return [error, propertyOf(error, 'cause')].some((one) =>
-    ['EIO', 'ENOSPC', 'SQLITE_FULL', 'SQLITE_IOERR'].includes(propertyOf(one, 'code') as string),
+  return [error, propertyOf(error, 'cause')].some((candidate) =>
+    ['EIO', 'ENOSPC', 'SQLITE_FULL', 'SQLITE_IOERR'].includes(propertyOf(candidate, 'code') as string),
   );
 }
 

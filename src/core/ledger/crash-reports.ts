@@ -2,7 +2,7 @@
 export interface CrashReport {
   /** The line that names the error. */
   readonly error: string;
-  /** Whether it proves a crashed process or a failed assertion. Other reports may be of errors that the program expects. */
+  /** Whether the report proves that a process crashed or an assertion failed. If not, it may describe an error that the program expects. */
   readonly isCertain: boolean;
 }
 
@@ -11,7 +11,7 @@ const CONTEXT = 10_000;
 
 const ERROR_LINE = /^[\w.]*(Error|Exception)\b.*/gm;
 
-/** Signatures of runtimes, each with the function that reads the report from the text before and after it. */
+/** Patterns for the crash reports of language runtimes, each with a function that extracts the report from the surrounding text. */
 const SIGNATURES: readonly (readonly [
   RegExp,
   (line: string, before: string, after: string) => CrashReport,

@@ -6,7 +6,7 @@ interface Exposure {
   readonly over: boolean;
 }
 
-/** Tracks the injected disk faults that each node's servers were exposed to. Such a server may exit without that being a bug. */
+/** Tracks the injected disk faults that each node's servers were exposed to. An exposed server may exit without that being a bug. */
 export class DiskFaultLog {
   private readonly active = new Map<NodeId, string>();
   private readonly exposures = new Map<NodeId, Exposure>();
@@ -28,8 +28,8 @@ export class DiskFaultLog {
   }
 
   /**
-   * Records that a node's servers are started. They inherit the previous servers' exposure once, because the kernel reports a
-   * failed write to the next process that syncs the file.
+   * Records that a node's servers are starting. An exposure carries over to one restart, because the kernel
+   * reports a failed write to the next process that syncs the file.
    */
   start(node: NodeId): void {
     const before = this.exposures.get(node);

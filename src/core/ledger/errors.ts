@@ -9,7 +9,7 @@ import { type Nanos, SECOND } from '../world/nanos.ts';
 
 /** An error that did not reach the test as an exception or the history as an event. Plain data. */
 export interface RaisedError extends Thrown {
-  /** `failed` and `crashed` are kinds of violations. A `blind-spot` may be a violation, but Momus cannot know. */
+  /** `failed` and `crashed` are violations. A `blind-spot` might be a violation, but Momus cannot tell. */
   readonly kind: 'failed' | 'crashed' | 'blind-spot';
   /** The name under which it is reported as a blind spot. Default: `uncaught-error`. */
   readonly name?: BlindSpotName | undefined;
@@ -21,17 +21,17 @@ export interface RaisedError extends Thrown {
 
 interface Entry extends RaisedError {
   readonly host: string;
-  /** Unknown for an error that was found in the output of its host. */
+  /** Undefined for an error that was found in its host's output. */
   readonly time: Nanos | undefined;
 }
 
 /** Maximum number of entries, for violations and for blind spots separately. */
 const MAX_ENTRIES = 100;
 
-/** A program that fails within this time after one of its processes crashed has failed because of that crash. */
+/** If a program fails within this time after one of its processes crashed, the failure is attributed to that crash. */
 const PROPAGATES_WITHIN: Nanos = 2 * SECOND;
 
-/** The errors that were raised in a run, each under the identity of its error object. */
+/** The errors that were raised in a run, keyed by the identity of the error object. */
 export class RaisedErrors {
   private readonly violations = new Map<unknown, Entry>();
   private readonly suspects = new Map<unknown, Entry>();
@@ -85,18 +85,19 @@ function distinct(entries: ReadonlyMap<unknown, Entry>, history: History): Entry
   if (entries.size === 0) return [];
   const exits = programFailures(history);
   const hasPropagated = ({ kind, host, time }: Entry) => {
-    const ofHost = exits.filter((exit) => exit.host === host);
-    if (time === undefined) return ofHost.length > 0;
+    const hostExits = exits.filter((exit) => exit.host === host);
+    if (time === undefined) return hostExits.length > 0;
     return (
-      kind === 'crashed' && ofHost.some((exit) => exit.time >= time && exit.time <= time + PROPAGATES_WITHIN)
+      kind === 'crashed' &&
+      hostExits.some((exit) => exit.time >= time && exit.time <= time + PROPAGATES_WITHIN)
     );
   };
-  const byPlace = new Map<string, Entry>();
+  const byLocation = new Map<string, Entry>();
   for (const entry of entries.values()) {
-    const place = `${entry.host} ${entry.how} ${entry.at ?? entry.error}`;
-    if (!byPlace.has(place) && !hasPropagated(entry)) byPlace.set(place, entry);
+    const location = `${entry.host} ${entry.how} ${entry.at ?? entry.error}`;
+    if (!byLocation.has(location) && !hasPropagated(entry)) byLocation.set(location, entry);
   }
-  return [...byPlace.values()];
+  return [...byLocation.values()];
 }
 
 function programFailures(history: History): { host: string | undefined; time: Nanos }[] {

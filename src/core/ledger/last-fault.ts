@@ -2,36 +2,39 @@ import type { Op } from '../../../histories/op.ts';
 
 /** Tracks whether a function test verified anything after its last fault. */
 export class LastFault {
-  /** The earliest fault after which nothing was verified: `process/kill on db`. */
+  /** The earliest fault after which nothing was verified, such as `process/kill on db`. */
   unchecked: string | undefined;
-  /** Whether the test's source has checks that pass unreported. Called only if a fault seems unchecked. */
+  /** Whether the test's source has checks that Momus would not see pass. Called only if a fault seems unchecked. */
   mayCheckUnseen: () => boolean = () => false;
   private hasOperation = false;
-  private isBlind = false;
+  private hasHiddenChecks = false;
 
-  /** Records a fault. Only the first fault of a `faults(...)` call counts, since the test cannot know which is the last. */
+  /** Records a fault. Only the first fault of a `faults(...)` call counts, since the test cannot know which fault is the last. */
   onFault(description: string): void {
     this.hasOperation = false;
-    if (!this.isBlind) this.unchecked ??= description;
+    if (!this.hasHiddenChecks) this.unchecked ??= description;
   }
 
   observe({ process, type }: Op): void {
     this.hasOperation ||= process !== 'nemesis' && type === 'ok';
   }
 
-  /** The test evaluated an assertion or an invariant, or ran a program that can fail it. */
+  /** Called when the test evaluates an assertion or an invariant, or runs a program that can fail the test. */
   onVerification(): void {
     this.unchecked = undefined;
   }
 
-  /** The test ran a checker, which knows about a fault only from later operations. */
+  /**
+   * Called when the test runs a checker. That counts only if an operation has succeeded since the fault, because
+   * checkers see nothing else.
+   */
   onCheck(): void {
     if (this.hasOperation) this.onVerification();
   }
 
-  /** The test can verify something without Momus noticing, so no fault is known to be unchecked. */
+  /** Called if the test can verify something without Momus noticing. From then on, no fault is reported as unchecked. */
   onHiddenVerification(): void {
-    this.isBlind = true;
+    this.hasHiddenChecks = true;
     this.onVerification();
   }
 }

@@ -35,7 +35,7 @@ export interface LedgerEvidence {
   readonly checked: readonly CheckScope[];
   /** The last error of each `always` function that threw, by the name of its invariant. */
   readonly unanswered: Readonly<Record<string, string>>;
-  /** The last fault, if the test verified nothing after it. */
+  /** The fault after which the test verified nothing, if any. */
   readonly uncheckedFault?: string | undefined;
   /** Values that the history could not record faithfully. */
   readonly flaws?: readonly ValueFlaw[] | undefined;
@@ -59,7 +59,7 @@ export class Ledger {
   private readonly blindSpots = new Map<string, BlindSpot>();
   private readonly notes = new Set<string>();
   private readonly unanswered = new Map<string, string>();
-  private readonly inHistory = new FailFast([promises(), crashes()]);
+  private readonly historyMonitor = new FailFast([promises(), crashes()]);
   private readonly now: () => Nanos;
 
   constructor(now: () => Nanos) {
@@ -68,7 +68,7 @@ export class Ledger {
 
   /** Receives each history event, to track violations and disk faults. */
   observe(event: Op): void {
-    this.inHistory.onEvent(event);
+    this.historyMonitor.onEvent(event);
     this.lastFault.observe(event);
     const { process, type, f, value } = event;
     if (f === 'process/refused') this.hadUnsupportedCalls.add(event.node ?? '');
@@ -84,7 +84,7 @@ export class Ledger {
   /** Whether the run is invalid, whatever else happens in it. */
   hasViolation(history: History): boolean {
     return (
-      this.inHistory.end !== undefined ||
+      this.historyMonitor.end !== undefined ||
       this.checks.hasViolation ||
       this.errors.anomalies(history).length > 0
     );
@@ -102,7 +102,10 @@ export class Ledger {
     return entry !== undefined && entry.kind !== 'blind-spot';
   }
 
-  /** Looks for the crash of a child process or thread in the output of a host. Real programs that do not import `momus/test` report it only there. */
+  /**
+   * Searches a host's output for the crash of a child process or thread. For real programs that do not import
+   * `momus/test`, the output is the only evidence.
+   */
   addOutput(host: string, output: string): void {
     const report = crashReportIn(output);
     if (report === undefined || this.errors.has(host) || this.hadDiskFaults.has(host)) return;
@@ -137,7 +140,7 @@ export class Ledger {
     this.notes.add(note);
   }
 
-  /** Records that the function of an invariant threw, or gave no answer in time. */
+  /** Records that an invariant's condition threw or timed out. */
   addUnanswered(invariant: string, error: string): void {
     this.unanswered.set(invariant, error);
   }
@@ -166,7 +169,7 @@ export class Ledger {
     const notes = [...this.notes];
     const verdicts = this.checks.verdicts(thrown);
     if (found.length + spots.length + notes.length === 0) return verdicts;
-    const own = {
+    const ledgerVerdict = {
       checker: 'ledger',
       valid: anomalies.length === 0,
       anomalies,
@@ -174,8 +177,8 @@ export class Ledger {
       ...listing(spots),
       notes,
     };
-    const undecided = own.valid &&
+    const undecided = ledgerVerdict.valid &&
       unsupported && { valid: 'unknown' as const, reason: unsupported.message, code: UNSUPPORTED };
-    return [...verdicts, inPrint(withoutUnsupportedEffects({ ...own, ...undecided }, history))];
+    return [...verdicts, inPrint(withoutUnsupportedEffects({ ...ledgerVerdict, ...undecided }, history))];
   }
 }

@@ -12,7 +12,7 @@
  *    `npx tsx test/releases/fence/record.ts BUILD_ROOT VERSION-COMMIT SCENARIO`.
  */
 
-/** The behaviour that differs between versions. */
+/** The behaviours that differ between versions. Each flag describes the old behaviour, which applies when the flag is true. */
 export interface Semantics {
   /** Logging and clock reads always use virtual time. Otherwise they are free, up to a limit (`free-looks.ts`). */
   readonly timedLogging: boolean;
@@ -41,11 +41,15 @@ export interface Semantics {
   readonly partialKills: boolean;
   /** Go programs always run one goroutine at a time, and no other goroutine runs during a short fsync. */
   readonly serialGo: boolean;
-  /** Every seed starts its traced servers with randomness of its own, so that no two seeds can share a snapshot (`bootSeedOf`). */
+  /** Every seed starts its traced servers with its own randomness, so no two seeds can share a snapshot (`bootSeedOf`). */
   readonly separateBoots: boolean;
   /** A run ends with its final reads, without the server's integrity checks. */
   readonly skipsIntegrity: boolean;
-  /** Built-in clients use `node:http`, and connect to PostgreSQL again after each conflict, for each poll for the leader, and without a pause. Every exit of Galera is a crash, each of its nodes is installed, and it is bootstrapped again only if all are dead. */
+  /**
+   * Built-in clients use `node:http`. They reconnect to PostgreSQL after each conflict and for each leader poll,
+   * without a pause. For Galera, every exit counts as a crash, each node is installed separately, and the cluster
+   * is bootstrapped again only if all nodes are dead.
+   */
   readonly legacyClients: boolean;
   /** A server that keeps crashing is restarted every second until the time limit, and traced programs have no budget of system calls. */
   readonly unlimitedWork: boolean;
@@ -56,8 +60,8 @@ export interface Semantics {
   /** The built-in PostgreSQL keeps its default `max_files_per_process`. */
   readonly defaultFileLimit: boolean;
   /**
-   * An event may be scheduled in the past, and then turns the clock back: a TCP segment that became due while a program blocked, or an overdue
-   * timer of a paused actor whose clock changes its rate.
+   * An event may be scheduled in the past, which turns the clock back. This affects a TCP segment that became due
+   * while a program was blocked, and an overdue timer of a paused actor whose clock rate changes.
    */
   readonly pastEvents: boolean;
   /**
@@ -80,7 +84,10 @@ export interface Semantics {
    * unwritten data, and a full disk fails every write and nothing else.
    */
   readonly coarseDisk: boolean;
-  /** A spec test without nemeses does not poll its servers for leaders, so its report shows none. The first poll of a user's server comes 250 ms late. */
+  /**
+   * A spec test without nemeses does not poll its servers for leaders, so its report shows no leaders. The first
+   * poll of a user's server comes 250 ms late.
+   */
   readonly unwatchedLeaders: boolean;
   /**
    * Runs see details of the real machine: the paths of the project and of programs, the shell's PATH, the owners, modes and times of files, the
@@ -93,12 +100,12 @@ export interface Semantics {
 
 /** The settings of a spec that select its semantics. */
 export interface VersionedSpec {
-  /** Default: the newest. */
+  /** The version. Default: the newest. */
   readonly semantics?: number | undefined;
   readonly world?: string | undefined;
   /** Set for a function test. */
   readonly written?: true | undefined;
-  /** Version 1 spans several releases. `timed` marks the first ones, and means nothing in later versions. */
+  /** Version 1 spans several releases, and `timed` marks the earliest of them. Later versions ignore this setting. */
   readonly looks?: string | undefined;
 }
 
@@ -130,7 +137,7 @@ export const NEWEST: Semantics = {
   wording: [],
 };
 
-/** How each version differs from the next one, oldest first. */
+/** How each version differs from its successor, oldest first. */
 const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 1: all releases that recorded no version.
   ({ world, written, looks }) => ({
@@ -187,13 +194,13 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   }),
 ];
 
-/** The version of stored specs that record none. */
+/** The version assumed for stored specs that record no version. */
 export const FIRST_SEMANTICS = 1;
 
 /** The version of new runs. */
 export const NEWEST_SEMANTICS = OLDER.length + 1;
 
-/** The behaviour of the version that a spec names. */
+/** Returns the behaviour of the version that a spec names. */
 export function semanticsOf(spec: VersionedSpec): Semantics {
   let semantics = NEWEST;
   for (const older of OLDER.slice((spec.semantics ?? NEWEST_SEMANTICS) - 1).reverse()) {
@@ -203,12 +210,15 @@ export function semanticsOf(spec: VersionedSpec): Semantics {
   return semantics;
 }
 
-/** An error message as the given semantics word it. Only for errors that tested programs receive, and may record or act on. */
+/**
+ * Rewrites an error message to the wording of an older version. Use it only for errors that tested programs
+ * receive, since they may record or act on the text.
+ */
 export function worded(message: string, { wording }: Semantics): string {
   return wording.reduce((text, [current, former]) => text.replaceAll(current, former), message);
 }
 
-/** The error message for a version that this release cannot run; undefined for a supported version. */
+/** Returns an error message if this release cannot run the version, otherwise undefined. */
 export function unsupportedSemantics(version: unknown): string | undefined {
   if (typeof version !== 'number' || !Number.isInteger(version) || version < FIRST_SEMANTICS)
     return `expected a version from ${FIRST_SEMANTICS} to ${NEWEST_SEMANTICS}`;
@@ -223,8 +233,9 @@ const ALWAYS_STORED = ['system', 'workload', 'seed', 'timeLimit', 'world'];
 const ONLY_STORED = ['anomalies', 'recorded', 'looks'];
 
 /**
- * Adds the version to the settings of a spec file that an earlier release wrote. Such a file describes one run completely, or says what that run
- * found. Any other file without a version is hand-written, and gets the newest semantics.
+ * Sets the version of a spec file that an earlier release wrote without one. These files are recognized because
+ * they describe a run completely, or record what the run found. Any other file without a version is
+ * hand-written, and gets the newest semantics.
  */
 export function withStoredSemantics<Spec extends VersionedSpec>(spec: Spec): Spec {
   if (spec.semantics !== undefined) return spec;
@@ -233,7 +244,7 @@ export function withStoredSemantics<Spec extends VersionedSpec>(spec: Spec): Spe
   return isStored ? { ...spec, semantics: FIRST_SEMANTICS } : spec;
 }
 
-/** The settings that the first releases implied for a function test in virtual time, from the manifest of its stored run. */
+/** Returns the settings that the first releases implied for a function test in virtual time, given the manifest of its stored run. */
 export function impliedSettings(manifest: { readonly looks?: 'free' }): { readonly looks?: 'timed' } {
   return manifest.looks === 'free' ? {} : { looks: 'timed' };
 }
