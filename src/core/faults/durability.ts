@@ -51,7 +51,7 @@ export interface Durability {
   /** Closing a file that was truncated and written again starts the write-back of its data. */
   readonly flushOnRewrite: boolean;
   /**
-   * What the two write-backs above guarantee: the part of the file that reaches the disk before the rename, or
+   * The guarantee of the two write-backs above: the part of the file that reaches the disk before the rename, or
    * before any later name change.
    */
   readonly flushOrders: 'data' | 'size' | 'nothing';

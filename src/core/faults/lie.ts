@@ -18,7 +18,7 @@ export interface LiePolicy {
   readonly share: number;
 }
 
-/** What the node does with one message. It is decided once and applies to all receivers. */
+/** The node's treatment of one message. It is decided once and applies to all receivers. */
 type Plan =
   | { readonly lie: 'none' | 'silence-to-all' | 'silence-to-some' }
   | { readonly lie: 'to-all' | 'to-some'; readonly instead: unknown };

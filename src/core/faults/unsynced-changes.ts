@@ -213,8 +213,7 @@ export class UnsyncedChanges<File> {
     } else if (commitsAll === 'directories' && isDirectory)
       this.journal.commit(({ number }) => number <= after(upTo));
     else {
-      // Commit no more than this file needs. A periodic commit could have happened just before the sync, so later
-      // changes of other files may stay unsynced.
+      // Commit only what this file needs, as if a periodic commit had just happened. Later changes of other files stay unsynced.
       const last = Math.max(resized, this.journal.latestOf(file, upTo, dataOnly && !datasyncCoversNames));
       this.journal.commit(({ number }) => number <= last);
     }
@@ -264,10 +263,7 @@ export class UnsyncedChanges<File> {
     return mergeFiles(this.lostRanges(planPrefix(this, 0)));
   }
 
-  /**
-   * Lists the states that a power loss could leave now. `unseen` holds changes that are not recorded yet; they
-   * apply only during this call.
-   */
+  /** Lists the states that a power loss could leave now. The `unseen` changes are not recorded yet, and apply only to this call. */
   crashStates(now = 0, unseen: readonly (readonly [File, DataChange])[] = []): CrashStates {
     this.writeBack(now);
     const count = this.lastNumber;

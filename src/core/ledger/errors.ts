@@ -9,7 +9,7 @@ import { type Nanos, SECOND } from '../world/nanos.ts';
 
 /** An error that did not reach the test as an exception or the history as an event. Plain data. */
 export interface RaisedError extends Thrown {
-  /** `failed` and `crashed` are violations. A `blind-spot` might be a violation, but Momus cannot tell. */
+  /** `failed` and `crashed` are violations. A `blind-spot` might be a violation, but Momus cannot be sure. */
   readonly kind: 'failed' | 'crashed' | 'blind-spot';
   /** The name under which it is reported as a blind spot. Default: `uncaught-error`. */
   readonly name?: BlindSpotName | undefined;

@@ -6,7 +6,7 @@ import { type Accept, misspellingOf, reasonFor } from './accept.ts';
 /** Whether a run reached each goal (`sometimes`). The key is the sentence that reports the goal as unreached. */
 export type Reached = Readonly<Record<string, boolean>>;
 
-/** What one run contributes to the blind spots of its test, as plain data. A blind spot is something that a passing run did not verify. */
+/** One run's contribution to the blind spots of its test, as plain data. A blind spot is something that a passing run did not verify. */
 export interface Evidence {
   /** Blind spots of this run, regardless of other runs. */
   readonly doubts?: readonly string[] | undefined;

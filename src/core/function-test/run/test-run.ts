@@ -43,10 +43,7 @@ import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
 import { TESTER } from './tester.ts';
 import { createBackend } from './tool-backend.ts';
 
-/**
- * A test that ends within this fraction of the duration of its `faults(...)` call is assumed to have forgotten
- * to await it. A later end may be deliberate.
- */
+/** If a test ends within this fraction of its `faults(...)` period, it forgot to await the call. A later end may be deliberate. */
 const UNAWAITED_FRACTION = 0.1;
 
 /** The state of a run at the moment when its test function returned. */
@@ -95,7 +92,7 @@ export class TestRun {
   /** The call of `faults(...)` in progress. */
   private activeFaults: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
   /** Faults that `faults(...)` has injected. */
-  private readonly injectedFaults: ScriptedFault[] = [];
+  private readonly injected: ScriptedFault[] = [];
 
   /** Pass `outputs` if the test's own output is already being collected. */
   constructor(
@@ -188,7 +185,7 @@ export class TestRun {
       evidence: { ...ledger.evidence, flaws: recording.flaws.all },
       sabotaged: this.saboteur?.log,
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
-      faults: this.injectedFaults.slice(0, atReturn?.faults),
+      faults: this.injected.slice(0, atReturn?.faults),
       faultsBegan: this.faultStartTimes,
       output,
       printed: outputs.printed(),
@@ -209,16 +206,14 @@ export class TestRun {
   /** Waits for the work that a returned test left pending. Returns the run's state before that wait, or undefined if nothing was pending. */
   private async finishPendingWork(): Promise<AtReturn | undefined> {
     const { hosts, recording, ledger } = this;
-    if (
-      this.activeFaults !== null &&
-      hosts.now() - this.activeFaults.began < this.activeFaults.lasts * UNAWAITED_FRACTION
-    ) {
+    const faults = this.activeFaults;
+    if (faults !== null && hosts.now() - faults.began < faults.lasts * UNAWAITED_FRACTION) {
       recording.observe({ f: UNFINISHED, value: { what: 'faults(...)' } });
       // The run cannot pass any more, so it injects no further faults into real processes.
       if (!isSimulated(hosts.asWorld().kind)) return undefined;
     }
     if (!this.hasReturned || hosts.pendingWork().length === 0 || this.hasFailed()) return undefined;
-    const atReturn = { history: recording.history, time: hosts.now(), faults: this.injectedFaults.length };
+    const atReturn = { history: recording.history, time: hosts.now(), faults: this.injected.length };
     const output = this.lastOutput();
     const events: Op[] = [];
     this.lateEvents = events;
@@ -368,7 +363,7 @@ export class TestRun {
     };
     const { world, record } = recordedAtStrike(hosts.asWorld(), (event) => recording.append(event));
     const faultRandom = random.fork(`faults/${call}`);
-    const injectedBefore = this.injectedFaults.length;
+    const injectedBefore = this.injected.length;
     playFaults(nemeses, {
       world,
       random: faultRandom,
@@ -383,10 +378,9 @@ export class TestRun {
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
       onEvent: ({ index, time, ...event }) => {
         record(event);
-        const isFirst = this.injectedFaults.length === injectedBefore;
+        const isFirst = this.injected.length === injectedBefore;
         this.noteInjected(event);
-        if (isFirst && this.injectedFaults.length > injectedBefore)
-          this.ledger.lastFault.onFault('faults(...)');
+        if (isFirst && this.injected.length > injectedBefore) this.ledger.lastFault.onFault('faults(...)');
       },
     }).then(
       () => finish(null),
@@ -399,6 +393,6 @@ export class TestRun {
 
   private noteInjected({ type, process, f, value }: Omit<Op, 'index' | 'time'>): void {
     if (type !== 'invoke' || process !== 'nemesis' || f === HEAL) return;
-    this.injectedFaults.push({ at: this.hosts.now(), kind: f, ...(value as object) } as ScriptedFault);
+    this.injected.push({ at: this.hosts.now(), kind: f, ...(value as object) } as ScriptedFault);
   }
 }

@@ -72,7 +72,7 @@ export interface Backend {
   random(stream?: string): number;
   /**
    * Registers two functions that describe the currently running code. `where` returns the host on whose behalf the
-   * code acts, or undefined for the process's own host. `cutOff` returns a predicate that tells whether that host
+   * code acts, or undefined for the process's own host. `cutOff` returns a predicate that reports whether that host
    * has crashed since the code began.
    */
   setWhere(where: () => string | undefined, cutOff?: () => (() => boolean) | undefined): void;
