@@ -12,7 +12,7 @@ export class Watchers {
   /** Called when a program adds a watch. */
   onWatch = (): void => {};
 
-  get areAny(): boolean {
+  get hasWatches(): boolean {
     return this.listeners.size > 0;
   }
 

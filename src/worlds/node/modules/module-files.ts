@@ -96,8 +96,10 @@ export function withModuleLookups(owner: Owner, fs: Binding): Binding {
      */
     forLoaders: (real: Untyped) =>
       Object.assign(Object.create(real), {
-        readFileSync: (...args: unknown[]) => filesOf(owner).inNoTime(() => real.readFileSync(...args)),
-        realpathSync: (...args: unknown[]) => filesOf(owner).inNoTime(() => real.realpathSync(...args)),
+        readFileSync: (...args: unknown[]) =>
+          filesOf(owner).withoutVirtualTime(() => real.readFileSync(...args)),
+        realpathSync: (...args: unknown[]) =>
+          filesOf(owner).withoutVirtualTime(() => real.realpathSync(...args)),
       }),
     /** Returns a promise that resolves in the next turn of the event loop. */
     nextTurn: () => new owner.realm.global.Promise((resolve: () => void) => owner.later(0, resolve)),

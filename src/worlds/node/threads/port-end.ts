@@ -28,12 +28,12 @@ export class PortEnd {
   holder: PortHolder | null = null;
   isClosed = false;
   /** Whether this end belongs to a `BroadcastChannel`, which stays open when one of its ends closes. */
-  readonly isOfGroup: boolean;
+  readonly isBroadcast: boolean;
   private readonly others: Set<PortEnd>;
 
-  private constructor(others: Iterable<PortEnd> = [], isOfGroup = false) {
+  private constructor(others: Iterable<PortEnd> = [], isBroadcast = false) {
     this.others = new Set(others);
-    this.isOfGroup = isOfGroup;
+    this.isBroadcast = isBroadcast;
     for (const other of this.others) other.others.add(this);
   }
 
@@ -43,8 +43,8 @@ export class PortEnd {
   }
 
   /** Whether the other end was closed. */
-  get isAlone(): boolean {
-    return !this.isOfGroup && this.others.size === 0;
+  get isPeerClosed(): boolean {
+    return !this.isBroadcast && this.others.size === 0;
   }
 
   /** Creates an end and adds it to the ends of a `BroadcastChannel`. */
@@ -67,7 +67,7 @@ export class PortEnd {
     this.isClosed = true;
     for (const other of this.others) {
       other.others.delete(this);
-      if (!this.isOfGroup) other.holder?.onOtherClosed();
+      if (!this.isBroadcast) other.holder?.onOtherClosed();
     }
     this.others.clear();
   }

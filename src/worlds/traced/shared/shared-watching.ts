@@ -25,7 +25,7 @@ export class SharedWatching implements FileWatcher {
     this.simulated = simulated;
     this.watchers = watchers;
     simulated.watchers.onWatch = () => void watchers.add(this);
-    if (simulated.watchers.areAny) watchers.add(this);
+    if (simulated.watchers.hasWatches) watchers.add(this);
   }
 
   /** Reports a change by a simulated program to the traced watchers. */

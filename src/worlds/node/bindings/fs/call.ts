@@ -56,9 +56,9 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
     if (call.mode !== undefined && args[call.mode] !== undefined)
       requireInteger(owner, args[call.mode], 'mode', 7);
     const request = args[call.count];
-    const isLogWrite = call.syscall === 'write' && files.isFreePrint(args[0]);
+    const isLogWrite = call.syscall === 'write' && files.isFreeLogWrite(args[0]);
     const operation = files.here(() =>
-      isLogWrite ? files.inNoTime(() => call.run(...args)) : call.run(...args),
+      isLogWrite ? files.withoutVirtualTime(() => call.run(...args)) : call.run(...args),
     );
     const run = isLogWrite ? pool.runAtOnce.bind(pool) : pool.run.bind(pool);
     const toNodeError = (error: unknown) => errorFor(owner, error, namesOf(call, args));

@@ -64,7 +64,7 @@ export class ProcessFiles implements Handle {
   }
 
   /** Runs `act` so that its file calls use no virtual time and no random numbers. */
-  inNoTime<T>(act: () => T): T {
+  withoutVirtualTime<T>(act: () => T): T {
     const previous = this.takesTime;
     this.takesTime = false;
     try {
@@ -91,7 +91,7 @@ export class ProcessFiles implements Handle {
   }
 
   get keepsAlive(): boolean {
-    return this.pool.underWay > 0;
+    return this.pool.pendingCalls > 0;
   }
 
   abandon(): void {
@@ -101,7 +101,7 @@ export class ProcessFiles implements Handle {
   }
 
   /** Whether a write to this descriptor is only log output, which takes no virtual time. */
-  isFreePrint(fd: unknown): boolean {
+  isFreeLogWrite(fd: unknown): boolean {
     const { device } = this.descriptors.get(fd as number)?.inode ?? {};
     return device?.isOutput === true && this.owner.clock.isFreeLook();
   }

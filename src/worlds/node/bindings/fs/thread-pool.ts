@@ -66,7 +66,7 @@ const DEFAULT_THREADS = 4;
  */
 export class ThreadPool {
   /** Number of calls whose callback has not run yet. */
-  underWay = 0;
+  pendingCalls = 0;
   private readonly owner: Owner;
   private idleThreads: number;
   private readonly waiting: (() => void)[] = [];
@@ -78,7 +78,7 @@ export class ThreadPool {
 
   /** Runs `operation` on a pool thread, then calls `done` in the process with the outcome. */
   run(operation: () => unknown, done: (outcome: Outcome) => void): void {
-    this.underWay++;
+    this.pendingCalls++;
     const hasHostCrashed = this.owner.cutOff?.();
     // If the host of the calling test function has crashed, the call has no effect and never completes.
     const begin =
@@ -98,10 +98,10 @@ export class ThreadPool {
    * time or occupy a pool thread.
    */
   runAtOnce(operation: () => unknown, done: (outcome: Outcome) => void): void {
-    this.underWay++;
+    this.pendingCalls++;
     const outcome = outcomeOf(operation);
     this.owner.loop.afterTicks(() => {
-      this.underWay--;
+      this.pendingCalls--;
       done(outcome);
     });
   }
@@ -131,7 +131,7 @@ export class ThreadPool {
     this.idleThreads++;
     this.waiting.shift()?.();
     this.owner.enter(() => {
-      this.underWay--;
+      this.pendingCalls--;
       done(outcome);
     });
   }

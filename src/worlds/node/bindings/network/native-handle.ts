@@ -30,7 +30,7 @@ export abstract class NativeHandle extends Referenced implements Handle {
   protected abstract leave(): void;
 
   /** Cancels the requests that are pending when the handle is closed. */
-  protected callOff(): void {}
+  protected cancelRequests(): void {}
 
   get keepsAlive(): boolean {
     return this.requests > 0 || (this.isRefed && this.isActive);
@@ -46,7 +46,7 @@ export abstract class NativeHandle extends Referenced implements Handle {
     if (!this.isLost) this.leave();
     this.process.handles.delete(this);
     this.process.later(NEXT_ITERATION_NS, () => {
-      this.callOff();
+      this.cancelRequests();
       this.process.async.as(this, () => onClosed?.call(this));
     });
   }

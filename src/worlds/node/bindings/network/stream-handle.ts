@@ -189,7 +189,7 @@ export abstract class StreamHandle extends NativeHandle {
     return OK;
   }
 
-  protected override callOff(): void {
+  protected override cancelRequests(): void {
     this.writes.cancel();
     if (this.connectRequest !== null) this.completeConnect(errnoOf('ECANCELED'));
     if (this.shutdownRequest !== null) this.completeShutdown(errnoOf('ECANCELED'));

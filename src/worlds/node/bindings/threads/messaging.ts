@@ -41,7 +41,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       for (const name of Object.keys(this)) Object.defineProperty(this, name, { enumerable: false });
       owner.handles.add(this);
       (this as Untyped)[oninit]?.();
-      if (end.isAlone) this.onOtherClosed();
+      if (end.isPeerClosed) this.onOtherClosed();
     }
 
     static endOf(port: object): PortEnd | undefined {
@@ -79,7 +79,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       let data: unknown;
       let event = 'message';
       try {
-        data = copies.read(message, ports, this.end.isOfGroup);
+        data = copies.read(message, ports, this.end.isBroadcast);
       } catch (error) {
         data = error;
         event = 'messageerror';
@@ -89,7 +89,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
 
     take(): Message | undefined {
       const message = this.isOpen ? this.end.queue.shift() : undefined;
-      if (message !== undefined && this.end.isAlone) this.onOtherClosed();
+      if (message !== undefined && this.end.isPeerClosed) this.onOtherClosed();
       return message;
     }
 
@@ -193,7 +193,9 @@ export function messaging(owner: Owner, real: Binding): Binding {
     drainMessagePort: (port: MessagePort | null) => port?.drain(),
     receiveMessageOnPort(port: Untyped) {
       const message = (port as MessagePort).take();
-      return message === undefined ? noMessage : copies.read(message, [], MessagePort.endOf(port)?.isOfGroup);
+      return message === undefined
+        ? noMessage
+        : copies.read(message, [], MessagePort.endOf(port)?.isBroadcast);
     },
   });
 }
