@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { Script } from 'node:vm';
 
-// An import of `node:fs` would also load its streams and promises.
+// Not a static import, because importing `node:fs` would also load its streams and promises, which slows the start.
 const fs = process.getBuiltinModule('node:fs');
 
 /** A loaded bundle. */
@@ -14,10 +14,10 @@ export interface CachedBundle<Exports> {
 }
 
 /**
- * Loads a CommonJS bundle with V8's code cache; undefined if the file does not exist. The bundle must not call `import()`, and its
- * first line must identify its contents, because V8 compares only the length of the source.
+ * Loads a CommonJS bundle with V8's code cache. Returns undefined if the file does not exist. The bundle must not call
+ * `import()`. Its first line must identify its contents, because V8 validates a cache only by the length of the source.
  *
- * The cache is a file beside the bundle, so only those who can change the bundle's directory can change it.
+ * The cache file is stored next to the bundle, so changing it needs the same permissions as changing the bundle.
  */
 export function loadWithCodeCache<Exports>(file: string): CachedBundle<Exports> | undefined {
   if (!fs.existsSync(file)) return undefined;

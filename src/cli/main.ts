@@ -4,7 +4,7 @@ import { loadWithCodeCache } from './code-cache.ts';
 
 type CheckBundle = typeof import('./commands/check/bundle.ts');
 
-/** Written by `scripts/build-check.mjs`; an unbundled build has none. */
+/** `scripts/build-check.mjs` writes this bundle. It does not exist in an unbundled build. */
 const CHECK_BUNDLE = fileURLToPath(new URL('./commands/check/bundle.cjs', import.meta.url));
 
 const argv = process.argv.slice(2);

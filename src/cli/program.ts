@@ -57,13 +57,13 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   worker: async () => (await import('./usage/worker.ts')).workerCommand,
 };
 
-/** Loads the command that the line starts with, or else all commands, for help and suggestions. */
+/** Loads the command that the line starts with. If there is no such command, loads all commands, for help and suggestions. */
 function commandsFor([first = '']: readonly string[]): Promise<AddCommand[]> {
-  const named = own(COMMANDS, first);
-  return Promise.all((named === undefined ? Object.values(COMMANDS) : [named]).map((load) => load()));
+  const loader = own(COMMANDS, first);
+  return Promise.all((loader === undefined ? Object.values(COMMANDS) : [loader]).map((load) => load()));
 }
 
-/** Runs a parsed command elsewhere and returns its exit code, or returns undefined to run it here. */
+/** Runs a parsed command in a container and returns its exit code. Returns undefined if the command should run locally. */
 export type Delegate = (
   command: Command,
   line: readonly string[],
@@ -83,8 +83,8 @@ export async function run(line: readonly string[], output: Terminal, delegate?: 
     return EXIT.valid;
   }
   let code: number = EXIT.valid;
-  const finish: Finish = (answer) => {
-    code = answer;
+  const finish: Finish = (exitCode) => {
+    code = exitCode;
   };
   const program = await programFor(argv, terminal, finish);
   if (argv.length === 0) {
@@ -92,9 +92,9 @@ export async function run(line: readonly string[], output: Terminal, delegate?: 
     return EXIT.usage;
   }
   program.hook('preAction', async (_, command) => {
-    const elsewhere = await delegate?.(command, line, terminal);
-    if (elsewhere === undefined) return;
-    finish(elsewhere);
+    const delegatedCode = await delegate?.(command, line, terminal);
+    if (delegatedCode === undefined) return;
+    finish(delegatedCode);
     throw new Delegated();
   });
   try {
@@ -109,7 +109,7 @@ export async function run(line: readonly string[], output: Terminal, delegate?: 
   } catch (error) {
     if (error instanceof Delegated) return code;
     if (error instanceof NeedsRoot) return runAgainAsRoot();
-    return explain(error, program, argv, terminal);
+    return reportError(error, program, argv, terminal);
   }
 }
 
@@ -137,16 +137,16 @@ export async function programFor(
 }
 
 /** Prints a concise message for an error, and returns its exit code. */
-function explain(error: unknown, program: Command, argv: readonly string[], terminal: Terminal): number {
+function reportError(error: unknown, program: Command, argv: readonly string[], terminal: Terminal): number {
   const momus = terminal.paintErr.red('momus:');
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return EXIT.valid;
     const message = printable(error.message.replace('\n(Did', ' (did'))
       .replace(/^error: /, '')
       .replace(/\.$/, '');
-    const command = program.commands.find((known) => known.name() === argv[0]);
-    const about = command === undefined ? '' : `${command.name()} `;
-    terminal.err(`${momus} ${message}; see ${terminal.momus} ${about}--help`);
+    const command = program.commands.find((candidate) => candidate.name() === argv[0]);
+    const commandPrefix = command === undefined ? '' : `${command.name()} `;
+    terminal.err(`${momus} ${message}; see ${terminal.momus} ${commandPrefix}--help`);
     return EXIT.usage;
   }
   if (isUsage(error)) {

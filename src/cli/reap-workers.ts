@@ -2,15 +2,19 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { processStat } from '../core/runtime/process-stat.ts';
 import { loadWaitpid } from '../core/runtime/waitpid.ts';
 
-/** The end of a virtual-time worker's command line. Real-time workers must undo their faults, so they are not killed. */
-const WORKER = '/worker-process/serve.js\0';
+/**
+ * The end of a virtual-time worker's command line. Real-time workers do not match, because they must undo their faults
+ * and may not be killed.
+ */
+const WORKER_SUFFIX = '/worker-process/serve.js\0';
 
-/** A flag of /proc/PID/stat. */
+/** The flag in /proc/PID/stat of a process that is exiting. */
 const PF_EXITING = 4;
 
 /**
- * Ends the idle worker processes and waits for them. The kernel adds the CPU time of a child to that of its parent only then, and
- * `time` reports that sum. Node cannot wait for the children of a thread that has ended, so this calls waitpid(2) itself.
+ * Kills the idle worker processes and waits for them, so that `time` includes their CPU time: the kernel adds a child's
+ * CPU time to its parent's only when the parent waits for it. Node cannot wait for the children of a thread that has
+ * ended, so this calls waitpid(2) itself.
  */
 export function reapWorkers(): void {
   try {
@@ -33,7 +37,7 @@ function children(): number[] {
 /** Whether a child is a worker. An exiting child has no command line, but is included because waiting for it is instant. */
 function isWorker(pid: number): boolean {
   const flags = processStat(pid)?.flags ?? 0;
-  return (flags & PF_EXITING) !== 0 || read(`/proc/${pid}/cmdline`).endsWith(WORKER);
+  return (flags & PF_EXITING) !== 0 || read(`/proc/${pid}/cmdline`).endsWith(WORKER_SUFFIX);
 }
 
 function read(path: string): string {

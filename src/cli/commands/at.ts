@@ -47,10 +47,10 @@ export async function at(
       onInput: (name, now) => input.next(paintErr.dim(`${name} ${inSeconds(now)} $ `)),
     },
   ).finally(() => input.close());
-  const passed = end.took === 0 ? 'no time' : `${(end.took / MILLISECOND).toFixed(1)} ms`;
+  const elapsed = end.took === 0 ? 'no time' : `${(end.took / MILLISECOND).toFixed(1)} ms`;
   err(
     paintErr.dim(
-      `${end.host ?? 'all nodes'} at ${inSeconds(at)}; ${passed} passed in the run during the command`,
+      `${end.host ?? 'all nodes'} at ${inSeconds(at)}; ${elapsed} passed in the run during the command`,
     ),
   );
   return end.exitCode;
@@ -61,11 +61,11 @@ function differenceText(
   run: string,
   { paintErr, width }: Terminal,
 ): string {
-  const [before, now] = cutToDifference(recorded, replayed, width - 14);
+  const [before, after] = cutToDifference(recorded, replayed, width - 14);
   return [
     `${paintErr.red.bold('✗ this is not the stored run')}: momus replay ${run} shows the differences. The following output is from a different run`,
     `    ${run} diverges at event ${index}`,
     `    ${paintErr.dim('recorded')}  ${before}`,
-    `    ${paintErr.dim('replayed')}  ${now}`,
+    `    ${paintErr.dim('replayed')}  ${after}`,
   ].join('\n');
 }

@@ -52,8 +52,8 @@ import { withLiveView } from '../terminal/live-view.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { replayOf } from './replay/replay-of.ts';
 
-/** Number of seeds within which every bug must be found. */
-const SEEDS_FOR_A_BUG = 200;
+/** The built-in campaign must find every seeded bug within this many seeds. */
+const SEEDS_PER_BUG = 200;
 
 /** `momus campaign`: runs many tests and reports. Returns the exit code. */
 export async function campaign(
@@ -68,17 +68,17 @@ export async function campaign(
     return { ...cell, resolved: strictly(resolved), draw: draw && ((seed: Seed) => strictly(draw(seed))) };
   });
   const planned = { ...declared, cells };
-  const known = knownFindingsOf(flags, planned);
+  const knownFindings = knownFindingsOf(flags, planned);
   const store = new Store(flags.store);
   store.prepare();
   const executor = await executorOf(flags, planned);
-  const run = new CampaignRun(planned, store, flags.fresh ?? false, known);
+  const run = new CampaignRun(planned, store, flags.fresh ?? false, knownFindings);
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
-  const ending = await perform(run, executor, terminal).finally(() => executor.close());
+  const ending = await runWithLiveView(run, executor, terminal).finally(() => executor.close());
   const isInterrupted = ending === 'interrupted';
   if (flags.report && !isInterrupted)
     await writeFailurePages(
-      unexpected(run),
+      unexpectedFailures(run),
       store,
       { json: flags.json, isQuiet: true, most: MAX_FINDINGS },
       terminal,
@@ -93,14 +93,14 @@ export async function campaign(
         conclusion(run, ending, terminal),
       ].join('\n\n'),
     );
-  printMistakes(run, terminal);
+  printUsageErrors(run, terminal);
   if (planned.expect === 'valid') {
-    const place =
-      [file, flags.known, flags.updateKnown].find((one) => one !== undefined && isFile(one)) ?? file!;
+    const alertFile =
+      [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path)) ?? file!;
     const seconds = run.elapsed / 1e3;
     const unreached = unreachedInStrictMode(run);
     writeReports(
-      findingSuite(report, { name: planned.name, file: place, seconds, isInterrupted, unreached }),
+      findingSuite(report, { name: planned.name, file: alertFile, seconds, isInterrupted, unreached }),
       flags,
       terminal,
     );
@@ -112,7 +112,7 @@ export async function campaign(
   return isInterrupted ? EXIT.interrupted : exitCode(run, flags.updateKnown !== undefined);
 }
 
-/** The executor for the runs: local threads, or the workers of a queue. */
+/** Creates the executor for the runs: local threads, or the workers of a queue. */
 async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Campaign): Promise<Executor> {
   if (queue === undefined) {
     const specs = cells.map(({ resolved }) => resolved.spec);
@@ -132,17 +132,17 @@ async function readCampaign(file: string | undefined, flags: CampaignFlags): Pro
   }
   const report = (['junit', 'sarif'] as const).find((name) => flags[name] !== undefined);
   if (report !== undefined) throw new UsageError(`--${report} needs a campaign file or a server`);
-  const right = readCount(flags.seeds ?? '5', '--seeds');
-  return builtInCampaign(registry, { right, bug: SEEDS_FOR_A_BUG });
+  const seedsPerTest = readCount(flags.seeds ?? '5', '--seeds');
+  return builtInCampaign(registry, { right: seedsPerTest, bug: SEEDS_PER_BUG });
 }
 
 /** Runs the campaign with a live progress view. Ctrl-C ends it early. */
-async function perform(run: CampaignRun, executor: Executor, terminal: Terminal): Promise<Ending> {
+async function runWithLiveView(run: CampaignRun, executor: Executor, terminal: Terminal): Promise<Ending> {
   const view = {
     lines: (style: Style) => liveView(run, executor.where, style),
     line: () => progressLine(run, executor.where),
   };
-  return withLiveView(view, terminal, async (say) => {
+  return withLiveView(view, terminal, async (printAbove) => {
     const stop = async () => {
       run.interrupt();
       await executor.stop();
@@ -152,13 +152,13 @@ async function perform(run: CampaignRun, executor: Executor, terminal: Terminal)
       if (run.campaign.expect !== 'valid') return;
       const needs = finding.isReduced ? `; ${needsOf(finding).flat().join(' ')}` : '';
       const text = `${findingName(finding, terminal.width)}, seed ${finding.fastest.seed}${needs}`;
-      say(
+      printAbove(
         finding.status === 'new'
           ? terminal.paintErr.red(`✗ ${text}`)
           : terminal.paintErr.yellow(`! documented: ${text}`),
       );
     };
-    const { result } = await interruptible(stop, { ...terminal, err: say }, () =>
+    const { result } = await interruptible(stop, { ...terminal, err: printAbove }, () =>
       run.perform(executor, { onFinding }),
     );
     return result;
@@ -169,12 +169,12 @@ function intro(
   { campaign: { cells, name, expect }, resumed, otherBuild, cells: tests }: CampaignRun,
   { where }: Executor,
 ): string {
-  const what =
+  const scope =
     expect === 'bugs-found'
       ? 'every bug must be found, and correct systems must pass'
       : `seeds ${formatSeeds(cells[0]!.seeds)}`;
-  const led = cells.some(({ explored }) => explored) ? ', explored' : '';
-  const lines = [`campaign ${name}: ${counted(tests.size, 'test')} on ${where}, ${what}${led}`];
+  const exploredNote = cells.some(({ explored }) => explored) ? ', explored' : '';
+  const lines = [`campaign ${name}: ${counted(tests.size, 'test')} on ${where}, ${scope}${exploredNote}`];
   if (resumed > 0) lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
   if (otherBuild !== undefined)
     lines.push(`starting over: the interrupted campaign ran on another build of Momus, ${otherBuild}`);
@@ -193,25 +193,27 @@ const ENDINGS: Readonly<Record<Ending, string>> = {
 function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal): string {
   const { total } = run.tally;
   const rate = (total.runs - run.resumed) / (run.elapsedNow / 1e3);
-  const work =
+  const workSummary =
     `${counted(total.operations, 'operation')}, ${counted(total.faults, 'fault')}, ` +
     `${spokenTime(total.nanos)} simulated, ${rateText(rate)}`;
-  const lines = [wrap(verdict(run, ending, paint), width), paint.dim(wrap(work, width, '  '))];
+  const lines = [wrap(verdict(run, ending, paint), width), paint.dim(wrap(workSummary, width, '  '))];
   if (ENDINGS[ending] !== '') lines.push(`  ${paint.yellow(ENDINGS[ending])}`);
   if (run.known !== undefined) {
-    const fresh = run.tally.findings.all.filter(({ status }) => status === 'new').length;
+    const newCount = run.tally.findings.all.filter(({ status }) => status === 'new').length;
     lines.splice(
       1,
       0,
-      fresh === 0 ? paint.green('✓ no new finding') : paint.red.bold(`✗ ${counted(fresh, 'new finding')}`),
+      newCount === 0
+        ? paint.green('✓ no new finding')
+        : paint.red.bold(`✗ ${counted(newCount, 'new finding')}`),
     );
   }
-  const idle = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
+  const neverRan = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
   const strict = unreachedInStrictMode(run);
   if (strict > 0)
     lines.push(`  ${paint.yellow(`? unknown in strict mode: ${counted(strict, 'test')} with blind spots`)}`);
-  if (idle > 0)
-    lines.push(`  ${paint.yellow(`${grouped(idle)} of ${counted(run.cells.size, 'test')} never ran`)}`);
+  if (neverRan > 0)
+    lines.push(`  ${paint.yellow(`${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`);
   return lines.join('\n');
 }
 
@@ -235,17 +237,17 @@ function verdict(
     bug: cell.resolved.spec.bugs.length > 0,
     good: asExpected(cell.resolved.spec, tally.cells.get(id)!, planned),
   }));
-  const [bugs, right] = [judged.filter(({ bug }) => bug), judged.filter(({ bug }) => !bug)];
-  const good = (some: typeof judged) => some.filter((one) => one.good).length;
+  const [bugs, correct] = [judged.filter(({ bug }) => bug), judged.filter(({ bug }) => !bug)];
+  const countExpected = (tests: typeof judged) => tests.filter((test) => test.good).length;
   const text =
-    `${good(bugs)} of ${counted(bugs.length, 'bug')} found, ` +
-    `${good(right)} of ${counted(right.length, 'test')} of correct systems passed, in ${runs}`;
+    `${countExpected(bugs)} of ${counted(bugs.length, 'bug')} found, ` +
+    `${countExpected(correct)} of ${counted(correct.length, 'test')} of correct systems passed, in ${runs}`;
   if (ending === 'interrupted') return text;
-  return good(judged) === judged.length ? paint.green(`✓ ${text}`) : paint.red(`✗ ${text}`);
+  return countExpected(judged) === judged.length ? paint.green(`✓ ${text}`) : paint.red(`✗ ${text}`);
 }
 
 function findingReport(
-  { cells, tally, known, subjects }: CampaignRun,
+  { cells, tally, known: knownFindings, subjects }: CampaignRun,
   store: Store,
   terminal: Terminal,
 ): FindingReport {
@@ -261,36 +263,46 @@ function findingReport(
   return {
     findings: tally.findings.all,
     unseen,
-    hasKnown: known !== undefined,
+    hasKnown: knownFindings !== undefined,
     runs: tally.total.runs,
     pointersOf,
   };
 }
 
-/** The smallest run of each violation that fails the campaign. Violations of seeded bugs are expected, and omitted. */
-function unexpected({ campaign: planned, tally, known }: CampaignRun): Failure[] {
+/**
+ * Returns the smallest run of each violation that fails the campaign. Violations of seeded bugs are expected, so they
+ * are omitted.
+ */
+function unexpectedFailures({ campaign: planned, tally, known: knownFindings }: CampaignRun): Failure[] {
   if (planned.expect !== 'valid') return [];
   return tally.findings.all
-    .filter((finding) => finding.valid === false && isFailing(finding, known !== undefined))
+    .filter((finding) => finding.valid === false && isFailing(finding, knownFindings !== undefined))
     .flatMap(({ smallest: run }) => (run === undefined ? [] : [{ run, kind: run }]));
 }
 
-/** Prints the user's errors in full, because the report has no room for them. */
-function printMistakes({ tally }: CampaignRun, terminal: Terminal): void {
+/** Prints the full text of usage errors, because the report has no room for it. */
+function printUsageErrors({ tally }: CampaignRun, terminal: Terminal): void {
   for (const { fastest } of tally.findings.all)
     if (fastest.mistake) terminal.err(`${terminal.paintErr.red('momus:')} ${fastest.kinds?.[0]}`);
 }
 
-/** The exit code of the worst result: invalid, crash, usage error, unknown, valid. Seeded bugs must all be found. */
-function exitCode({ campaign: planned, cells, tally, known }: CampaignRun, isUpdated: boolean): number {
+/**
+ * Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. A campaign with
+ * seeded bugs passes only if it finds them all.
+ */
+function exitCode(
+  { campaign: planned, cells, tally, known: knownFindings }: CampaignRun,
+  isUpdated: boolean,
+): number {
   if (planned.expect === 'bugs-found') {
-    const good = [...cells].every(([id, { resolved }]) =>
+    const isExpected = [...cells].every(([id, { resolved }]) =>
       asExpected(resolved.spec, tally.cells.get(id)!, planned),
     );
-    return good ? EXIT.valid : EXIT.invalid;
+    return isExpected ? EXIT.valid : EXIT.invalid;
   }
   const failing = tally.findings.all.filter(
-    (finding) => finding.valid === 'crashed' || (!isUpdated && isFailing(finding, known !== undefined)),
+    (finding) =>
+      finding.valid === 'crashed' || (!isUpdated && isFailing(finding, knownFindings !== undefined)),
   );
   if (failing.some(({ valid }) => valid === false)) return EXIT.invalid;
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
@@ -298,7 +310,7 @@ function exitCode({ campaign: planned, cells, tally, known }: CampaignRun, isUpd
   return failing.length > 0 || unreachedInStrictMode({ cells, tally }) > 0 ? EXIT.unknown : EXIT.valid;
 }
 
-/** The number of strict tests with an invariant or goal that none of their runs reached. */
+/** Counts the strict tests that have an invariant or goal which no run reached. */
 function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
   return [...cells].filter(
     ([id, { resolved }]) => resolved.spec.strict && tally.cells.get(id)!.blindSpots.unreached.length > 0,
@@ -313,11 +325,11 @@ function printJson(
   for (const [id, cell] of cells) {
     const { kinds, blindSpots: spots, ...counts } = tally.cells.get(id)!;
     const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
-    const good = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
+    const isExpected = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
     terminal.out(
       jsonOutput({
         cell: id,
-        asExpected: good,
+        asExpected: isExpected,
         ...counts,
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields(spots.all),

@@ -20,7 +20,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** A run to compare. */
 interface Side {
   readonly history: History;
-  /** Settings of its spec; empty for a history without one. */
+  /** The settings of the run's spec; empty for a bare history file. */
   readonly settings: Readonly<Record<string, unknown>>;
 }
 
@@ -46,9 +46,9 @@ export async function diff(
   } else {
     for (const {
       name,
-      values: [one, two],
+      values: [first, second],
     } of settings)
-      terminal.out(paint.dim(`${name}: ${settingText(one)} and ${settingText(two)}`));
+      terminal.out(paint.dim(`${name}: ${settingText(first)} and ${settingText(second)}`));
     if (isSame) terminal.out(`${paint.green('✓')} the same ${grouped(index)} events`);
     else {
       const after = index === 0 ? '' : `, after ${grouped(index)} identical events`;
@@ -84,12 +84,12 @@ async function sideOf(run: string, { store }: DiffFlags): Promise<Side> {
   return { history: await recorded.history(), settings: readSpecFile(recorded.specFile).data };
 }
 
-/** The event at `index`, or null if the history has ended. */
+/** Returns the event at `index`, or null if the history has ended. */
 function eventAt({ history }: Side, index: number): Op | null {
   return index < history.length ? history.op(index) : null;
 }
 
-/** A setting that the two specs don't share. */
+/** A setting whose value differs between the two specs. */
 interface DifferentSetting {
   readonly name: string;
   readonly values: readonly [one: unknown, other: unknown];

@@ -7,21 +7,25 @@ import { registryWith } from '../../run/user-files/registry-with.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** `momus explain`: prints every explanation of a name, which may refer to several things. */
+/** `momus explain`: prints every explanation of a name. One name may refer to several things, such as a system and a workload. */
 export async function explain(name: string | undefined, json: boolean, terminal: Terminal): Promise<number> {
   if (name === undefined)
     throw new UsageError('name a topic to explain: a system, a bug, a model or an anomaly');
   const topics = topicsOf(await registryWith({ system: name }));
-  const found = topics.get(name);
-  if (found === undefined) {
+  const explainers = topics.get(name);
+  if (explainers === undefined) {
     const hint = didYouMean(name, topics.keys());
     throw new UsageError(
       `unknown topic ${inQuotes(name)}${hint}; momus list names the systems, bugs, workloads, nemeses and checkers`,
     );
   }
-  const explanations = found.map((explained) => explained());
+  const explanations = explainers.map((createExplanation) => createExplanation());
   if (json) terminal.out(JSON.stringify(explanations, null, 2));
   else
-    terminal.out(explanations.map((each) => explanationText(each, terminal, terminal.momus)).join('\n\n\n'));
+    terminal.out(
+      explanations
+        .map((explanation) => explanationText(explanation, terminal, terminal.momus))
+        .join('\n\n\n'),
+    );
   return EXIT.valid;
 }

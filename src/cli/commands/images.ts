@@ -31,9 +31,9 @@ export function listImages(flags: ImagesFlags, terminal: Terminal): number {
 export async function load(file: string, { name }: LoadImagesFlags, terminal: Terminal): Promise<number> {
   const engine = await findEngine();
   for (const image of await loadImages(new ImageCache(), file, name)) {
-    terminal.out(loaded(image));
-    const held = typeof engine === 'string' ? undefined : await engine.find(image.name);
-    if (typeof engine !== 'string' && held !== undefined && !image.root.includes(held.id))
+    terminal.out(describeLoaded(image));
+    const engineImage = typeof engine === 'string' ? undefined : await engine.find(image.name);
+    if (typeof engine !== 'string' && engineImage !== undefined && !image.root.includes(engineImage.id))
       terminal.err(
         terminal.paintErr.yellow(
           `${engine.client} has a different ${image.name}, which takes precedence in compose files; load this image into the engine, or remove the image from the engine`,
@@ -51,11 +51,11 @@ export async function pull(names: readonly string[], terminal: Terminal): Promis
     const pulling = finder.pull(name).catch((cause: Error) => {
       throw new UsageError([`${name} can't be pulled:`, ...cause.message.split('\n')], { cause });
     });
-    terminal.out(loaded(await pulling));
+    terminal.out(describeLoaded(await pulling));
   }
   return EXIT.valid;
 }
 
-function loaded({ name, reference }: ServiceImage): string {
+function describeLoaded({ name, reference }: ServiceImage): string {
   return `${name} is ${reference}`;
 }

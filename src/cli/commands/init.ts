@@ -42,9 +42,9 @@ export function init(kind: string, { dir }: InitFlags, terminal: Terminal): numb
     throw new UsageError(`${join(dir, existing[0]!)} already exists; choose another directory with --dir`);
   mkdirSync(dir, { recursive: true });
   for (const file of files) copyFileSync(join(examples, file), join(dir, file));
-  const shown = quoted(`./${relative('', join(dir, run))}`);
+  const testPath = quoted(`./${relative('', join(dir, run))}`);
   out(`wrote ${files.map((file) => join(dir, file)).join(' and ')}\n`);
-  out(`  ${paint.bold(`${momus} test ${shown} ${flags}`.trimEnd())}`);
+  out(`  ${paint.bold(`${momus} test ${testPath} ${flags}`.trimEnd())}`);
   out(`\nfinds a bug. Then replace the example with your own ${kind}: ${fileURLToPath(new URL(page, ROOT))}`);
   return EXIT.valid;
 }

@@ -30,7 +30,7 @@ export async function maelstromTest(
   });
 }
 
-/** Translates Maelstrom's flags to those of `momus test`. */
+/** Translates Maelstrom's flags to the flags of `momus test`. */
 export function testFlags(args: readonly string[], flags: MaelstromFlags): TestFlags {
   const messages = choose(
     flags.workload,
@@ -69,8 +69,8 @@ export function testFlags(args: readonly string[], flags: MaelstromFlags): TestF
 
 /** Parses `--concurrency`: a count, or `4n` for four clients per node. */
 function clientsOf(text: string, nodes: number): number {
-  const each = text.endsWith('n');
-  return readCount(each ? text.slice(0, -1) : text, '--concurrency') * (each ? nodes : 1);
+  const isPerNode = text.endsWith('n');
+  return readCount(isPerNode ? text.slice(0, -1) : text, '--concurrency') * (isPerNode ? nodes : 1);
 }
 
 /** Adds the unit to a bare number, which Maelstrom takes as seconds. A duration with a unit is left unchanged. */
@@ -80,28 +80,28 @@ function inSeconds(text: string): string {
 
 function workloadOf(messages: MaelstromName, flags: MaelstromFlags): string {
   const { workload } = MAELSTROM_WORKLOADS[messages];
-  const given = {
+  const candidates = {
     [workload === 'kafka' ? 'logs' : 'keys']: flags.keyCount,
     'max-length': flags.maxTxnLength,
     'max-writes': flags.maxWritesPerKey,
     latencies: workload === 'set' ? 'true' : undefined,
     decrements: messages === 'pn-counter' ? '0.5' : undefined,
   };
-  const parameters = Object.entries(given).filter(([, value]) => value !== undefined);
+  const parameters = Object.entries(candidates).filter(([, value]) => value !== undefined);
   return `${workload}:${parameters.map(([name, value]) => `${name}=${value}`).join(',')}`;
 }
 
-/** The `--nemesis` values for `momus test`. Each gets `--nemesis-interval` unless it sets its own interval. */
+/** Returns the `--nemesis` values for `momus test`. Each nemesis gets `--nemesis-interval` unless it sets its own interval. */
 function nemesesOf({ nemesis = ['none'], nemesisInterval }: MaelstromFlags): string[] {
   if (nemesisInterval === undefined) return [...nemesis];
   const time = inSeconds(nemesisInterval);
-  const paced = parseNemeses(nemesis.join(',')).map(({ name, parameters }) =>
+  const withInterval = parseNemeses(nemesis.join(',')).map(({ name, parameters }) =>
     formatNemesis({ name, parameters: { interval: time, duration: time, ...parameters } }),
   );
-  return paced.length === 0 ? ['none'] : paced;
+  return withInterval.length === 0 ? ['none'] : withInterval;
 }
 
-/** Prints the standard error of the nodes, each line with its node. */
+/** Prints each node's standard error, with the node's name before each line. */
 function printLogs(results: readonly RunResult[], nodes: number, store: Store, terminal: Terminal): void {
   for (const { run } of results) {
     if (run === undefined) continue;

@@ -23,24 +23,25 @@ import { openSaved } from './replay/open-spec.ts';
 /** `momus save`: writes a run's spec and its failure rate to a directory of regression tests. Returns the exit code. */
 export async function save(run: string, dir: string, flags: SaveFlags, terminal: Terminal): Promise<number> {
   const recorded = isFile(run) ? undefined : openRun(new Store(flags.store).find(run));
-  const { resolved, past: noted } = await openSaved(recorded?.specFile ?? run);
-  const past = recorded === undefined ? noted : await pastFailureOf(recorded);
+  const { resolved, past: pastFromFile } = await openSaved(recorded?.specFile ?? run);
+  const past = recorded === undefined ? pastFromFile : await pastFailureOf(recorded);
   if (isSimulated(resolved.spec.world)) warnOfNewerRun(new Store(flags.store), run, terminal);
   const extra = extraRunsAsked(flags, resolved);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
   const { file, isNew } = storing(dir, () => {
     mkdirSync(dir, { recursive: true });
-    return placeFor(dir, name, formatSpec(resolved.spec, { anomalies: past.anomalies }));
+    return chooseFile(dir, name, formatSpec(resolved.spec, { anomalies: past.anomalies }));
   });
   const write = (rate: FailureRate | undefined) =>
     storing(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
-  // The test is saved before its slow measurement, which may be killed.
+  // Save the test before measuring its failure rate, because the user may kill the slow measurement.
   if (isNew) write(past.rate);
   const measured = isNew && extra.most > 0 ? await measure(resolved, past, extra, terminal) : undefined;
   const isStopped = measured?.interrupted === true;
-  const isBetter = measured !== undefined && (!isStopped || measured.rate.runs > (past.rate?.runs ?? 0));
-  const rate = isBetter ? measured.rate : past.rate;
-  if (isBetter) write(rate);
+  const usesMeasurement =
+    measured !== undefined && (!isStopped || measured.rate.runs > (past.rate?.runs ?? 0));
+  const rate = usesMeasurement ? measured.rate : past.rate;
+  if (usesMeasurement) write(rate);
   const code = isStopped ? EXIT.interrupted : EXIT.valid;
   if (flags.json) {
     terminal.out(jsonOutput({ file, isNew, anomalies: past.anomalies, rate }));
@@ -51,8 +52,8 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   return code;
 }
 
-/** The first of `name.yaml`, `name-2.yaml` ... that is unused or already holds the same test. */
-function placeFor(
+/** Picks the file for a test: the first of `name.yaml`, `name-2.yaml` ... that is unused or already holds the same test. */
+function chooseFile(
   dir: string,
   name: string,
   text: string,
@@ -64,7 +65,7 @@ function placeFor(
   }
 }
 
-/** Measures the current program's failure rate. Undefined if it no longer fails or cannot be replayed. */
+/** Measures the current program's failure rate. Returns undefined if the program no longer fails or the run cannot be replayed. */
 async function measure(
   resolved: ResolvedSpec,
   past: PastFailure,
@@ -73,8 +74,8 @@ async function measure(
 ): Promise<{ readonly rate: FailureRate; readonly interrupted: boolean } | undefined> {
   if (past.anomalies.length === 0 || !isSimulated(resolved.spec.world)) return undefined;
   if ((await runJudgedInThread(resolved)).outcome.valid !== false) return undefined;
-  const kept = { store: '', keep: 'brought' } as const;
-  const { results, interrupted } = await performConfirming(resolved, past, extra, kept, terminal);
+  const storage = { store: '', keep: 'brought' } as const;
+  const { results, interrupted } = await performConfirming(resolved, past, extra, storage, terminal);
   const { failed, runs } = confirmationOf(results, undefined);
   return { rate: { failed, runs }, interrupted };
 }

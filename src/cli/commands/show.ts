@@ -8,9 +8,9 @@ import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** `momus show`: prints a stored run's verdict and counterexample. Returns the exit code of the verdict. */
-export async function show(asked: string | undefined, flags: ShowFlags, terminal: Terminal): Promise<number> {
+export async function show(run: string | undefined, flags: ShowFlags, terminal: Terminal): Promise<number> {
   const store = new Store(flags.store);
-  const record = await storedRecord(store, asked ?? store.newest(), terminal.momus);
+  const record = await storedRecord(store, run ?? store.newest(), terminal.momus);
   if (flags.json) terminal.out(jsonOutput(record, 2));
   else terminal.out(`${terminal.paint.bold(sentences(record.tested))}\n\n${wholeRun(record, terminal)}`);
   return exitCode(record.valid);

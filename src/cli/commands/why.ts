@@ -23,8 +23,8 @@ import { roughly } from '../terminal/time-left.ts';
 import { withPool } from '../terminal/with-pool.ts';
 import { openSimulated } from './replay/open-spec.ts';
 
-/** Runs that a search usually takes, for the estimate of its duration. */
-const USUAL_RUNS = 20;
+/** Typical number of runs in a search. Used to estimate the remaining time. */
+const TYPICAL_RUNS = 20;
 
 /** `momus why`: finds the moment at which the failure of a run became inevitable. Returns the exit code of its verdict. */
 export async function why(run: string, flags: WhyFlags, terminal: Terminal): Promise<number> {
@@ -46,23 +46,25 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const budget = new RunBudget(time);
   const progress = () => {
     const done = pool.runsDone;
-    const left = budget.estimate(done, Math.max(USUAL_RUNS - done, pool.threads));
-    return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${roughly(left)} left`;
+    const timeLeft = budget.estimate(done, Math.max(TYPICAL_RUNS - done, pool.threads));
+    return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${roughly(timeLeft)} left`;
   };
   const { result, interrupted } = await withPool(pool, progress, terminal, () =>
     findCause(outcome, history, turns, { pool, budget, readyAt, needsWholeRun, culprit: trail?.culprit }),
   );
   const isPartial = interrupted || (budget.affords(result.runs) === 0 && result.removal === undefined);
-  const found = { ...result, ...(isPartial && { isPartial, runs: pool.runsDone }) };
+  const inevitability = { ...result, ...(isPartial && { isPartial, runs: pool.runsDone }) };
 
-  // A partial answer does not replace a complete one.
+  // A partial result must not replace a stored complete result.
   if (folder !== undefined && (!isPartial || recorded?.why === undefined || recorded.why.isPartial))
-    writeInevitability(folder, found);
-  if (flags.json) out(jsonOutput({ run, ...found, ...(trail && { trail }) }));
+    writeInevitability(folder, inevitability);
+  if (flags.json) out(jsonOutput({ run, ...inevitability, ...(trail && { trail }) }));
   else {
-    const tried = `  ${paint.dim(`${counted(found.runs, 'branch')} tried`)}`;
+    const tried = `  ${paint.dim(`${counted(inevitability.runs, 'branch')} tried`)}`;
     out(
-      [inevitableText(found, terminal), ...(trail ? [trailText(trail, terminal)] : []), tried].join('\n\n'),
+      [inevitableText(inevitability, terminal), ...(trail ? [trailText(trail, terminal)] : []), tried].join(
+        '\n\n',
+      ),
     );
   }
   if (interrupted) return EXIT.interrupted;

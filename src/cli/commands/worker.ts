@@ -9,7 +9,7 @@ import { poolForAny } from '../flags/threads.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** `momus worker`: runs chunks of campaigns from a queue until it is stopped. Returns the exit code. */
+/** `momus worker`: runs batches of campaign runs from a queue until it is stopped. Returns the exit code. */
 export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<number> {
   const refuse = onlySystemsIn(flags.systems);
   const pool = poolForAny(flags.threads);

@@ -16,7 +16,7 @@ export interface User {
 
 export const ROOT_USER: User = { uid: 0, gid: 0 };
 
-/** The uid and gid used on Windows, which has neither and whose shared directories accept any. */
+/** The UID and GID to use on Windows. Windows has no such IDs, and its shared directories accept any value. */
 const ANY_USER = 1000;
 
 export function thisComputer(): Computer {

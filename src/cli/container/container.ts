@@ -8,11 +8,11 @@ import { OUR_NAME } from './image.ts';
 import { type FromKeeper, type KeeperTask, keep, type ToKeeper } from './keeper.ts';
 
 /** A tmpfs directory for the keeper (see `keeper.ts`). */
-const RUN = '/momus/run';
-const PID_FILE = `${RUN}/pid`;
+const RUN_DIRECTORY = '/momus/run';
+const PID_FILE = `${RUN_DIRECTORY}/pid`;
 
 /** The socket through which Momus in the container sends requests to the engine outside. */
-export const ENGINE_SOCKET = `${RUN}/engine`;
+export const ENGINE_SOCKET = `${RUN_DIRECTORY}/engine`;
 
 const LAST_LINES = 4;
 
@@ -24,7 +24,7 @@ export interface ContainerOptions extends Partial<Pick<KeeperTask, 'reads' | 'ha
   readonly answer?: (request: EngineRequest, container: Container) => Promise<EngineAnswer>;
 }
 
-/** A running container, in which commands can be started. It lives no longer than this process. */
+/** A running container in which commands can be started. It is removed when this process ends. */
 export class Container {
   readonly client: string;
   readonly name = `${OUR_NAME}-${randomBytes(6).toString('hex')}`;
@@ -39,12 +39,12 @@ export class Container {
     const container = new Container(options);
     if (await container.ready) return container;
     const { stderr = '', shortMessage = 'it exited immediately' } = await container.run;
-    const why = lastLines(stderr, LAST_LINES);
-    const isUnshared = /source path does not exist|mounts denied|statfs /i.test(stderr);
+    const errorLines = lastLines(stderr, LAST_LINES);
+    const isMountDenied = /source path does not exist|mounts denied|statfs /i.test(stderr);
     throw new UsageError([
       `${options.client} could not start the container:`,
-      ...(why.length === 0 ? [shortMessage] : why).map((line) => `  ${line}`),
-      isUnshared
+      ...(errorLines.length === 0 ? [shortMessage] : errorLines).map((line) => `  ${line}`),
+      isMountDenied
         ? 'the engine must run on this computer and share that directory with its virtual machine; your home directory is usually shared'
         : 'run momus doctor --in-container to check the engine',
     ]);
@@ -55,7 +55,7 @@ export class Container {
     const task: KeeperTask = { reads, handsBack, pidFile: PID_FILE, socket: ENGINE_SOCKET };
     // `sh` remains PID 1, to reap orphans.
     const keeper = ['-c', 'node -e "$0"; exit', `(${keep})(require, ${JSON.stringify(task)})`];
-    const always = [
+    const commonFlags = [
       '--rm',
       '--interactive',
       '--name',
@@ -63,16 +63,18 @@ export class Container {
       '--log-driver',
       'none',
       '--tmpfs',
-      `${RUN}:mode=1777`,
+      `${RUN_DIRECTORY}:mode=1777`,
     ];
-    this.run = runDetached(client, ['run', ...always, ...flags, '--entrypoint', 'sh', image, ...keeper]);
+    this.run = runDetached(client, ['run', ...commonFlags, ...flags, '--entrypoint', 'sh', image, ...keeper]);
     this.ready = new Promise((resolve) => {
       void this.run.then(() => resolve(false));
       createInterface({ input: this.run.stdout }).on('line', (line) => {
         if (!line.startsWith('{')) return;
         const message: FromKeeper = JSON.parse(line);
         if ('request' in message)
-          void answer?.(message.request, this).then((given) => this.send({ id: message.id, answer: given }));
+          void answer?.(message.request, this).then((response) =>
+            this.send({ id: message.id, answer: response }),
+          );
         else if ('began' in message) this.began = message.began;
         else {
           this.texts = message.texts;
@@ -98,8 +100,8 @@ export class Container {
   }
 
   /**
-   * Stops the container and waits for its removal. Returns whether it was still alive and its main command had started. If
-   * not, the exit code of `exec` came from the engine.
+   * Stops the container and waits for its removal. Returns true if it was still alive and its main command had started.
+   * Otherwise the exit code of `exec` came from the engine, not from the command.
    */
   async close(): Promise<boolean> {
     this.run.stdin.end();

@@ -11,18 +11,21 @@ const HOST_SPECIFIC = new RegExp(
   'i',
 );
 
-/** The names of the user's variables that are passed to the container, since tests and compose files read them. */
+/** Lists the user's environment variables that are passed to the container, since tests and compose files read them. */
 export function passedVariables({ env }: Computer): string[] {
   return Object.keys(env).filter((name) => /^[A-Za-z_]\w*$/.test(name) && !HOST_SPECIFIC.test(name));
 }
 
-/** `--env` flags. Those in `passed` have no value and inherit the client's, which keeps secrets off the command line. */
+/**
+ * Builds `--env` flags. Variables in `passed` are given without a value, so they inherit the client's value and secrets
+ * stay off the command line.
+ */
 export function variableFlags(
-  set: Readonly<Record<string, string>>,
+  values: Readonly<Record<string, string>>,
   passed: readonly string[] = [],
 ): string[] {
   return [
-    ...passed.filter((name) => !Object.hasOwn(set, name)),
-    ...Object.entries(set).map(([name, value]) => `${name}=${value}`),
+    ...passed.filter((name) => !Object.hasOwn(values, name)),
+    ...Object.entries(values).map(([name, value]) => `${name}=${value}`),
   ].flatMap((variable) => ['--env', variable]);
 }

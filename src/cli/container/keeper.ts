@@ -9,7 +9,7 @@ export interface KeeperTask {
   readonly pidFile: string;
   /** The socket on which Momus in the container sends requests for the engine outside. */
   readonly socket: string;
-  /** Paths under which files created by root are chowned to the user at the end. */
+  /** When the container ends, files that root created under `paths` are chowned to the user `to`. */
   readonly handsBack?: { readonly paths: readonly string[]; readonly to: User } | undefined;
 }
 
@@ -24,11 +24,12 @@ export type ToKeeper =
   | { readonly id: number; readonly answer: EngineAnswer };
 
 /**
- * The keeper: the program that keeps a container alive. It exits when its standard input, a pipe from Momus outside,
- * closes. So the container is removed however Momus ends, even by SIGKILL. The keeper also forwards signals, because
- * engines do not pass them to commands started with `exec`.
+ * The keeper: the program that keeps a container alive. Its standard input is a pipe from Momus outside, and it exits
+ * when that pipe closes. The container is therefore removed however Momus ends, even by SIGKILL. The keeper also
+ * forwards signals, because engines do not pass them to commands started with `exec`.
  *
- * It runs before anything is installed, so its source is passed to `node -e` and may refer only to its parameters.
+ * The keeper runs before anything is installed, so its source is passed to `node -e` and may refer only to its
+ * parameters.
  */
 export function keep(load: NodeJS.Require, { reads, pidFile, socket, handsBack }: KeeperTask): void {
   const fs: typeof import('node:fs') = load('node:fs');
@@ -43,10 +44,11 @@ export function keep(load: NodeJS.Require, { reads, pidFile, socket, handsBack }
   };
   const textOf = (file: string) => attempt(() => fs.readFileSync(file, 'utf8'));
   const send = (message: FromKeeper) => process.stdout.write(`${JSON.stringify(message)}\n`);
-  // Nobody may be left to read it.
+  // Ignore write errors, because Momus outside may already have exited.
   process.stdout.on('error', () => {});
 
-  // File systems that keep no time of birth give 0, and their clocks tick coarsely.
+  // The keeper's start time, minus a margin for coarse file timestamps. File systems without a birth time report 0; ctime is
+  // used there.
   const since = Date.now() - 1_000;
   const handBack = (path: string, to: User): void => {
     const stats = fs.lstatSync(path);
@@ -65,10 +67,10 @@ export function keep(load: NodeJS.Require, { reads, pidFile, socket, handsBack }
     process.stdout.write(`${JSON.stringify({ began })}\n`, () => process.exit());
   };
 
-  const asking: import('node:net').Socket[] = [];
+  const connections: import('node:net').Socket[] = [];
   net
     .createServer((connection) => {
-      const id = asking.push(connection) - 1;
+      const id = connections.push(connection) - 1;
       readline
         .createInterface({ input: connection })
         .on('error', () => {})
@@ -81,7 +83,7 @@ export function keep(load: NodeJS.Require, { reads, pidFile, socket, handsBack }
     .on('close', end)
     .on('line', (line) => {
       const message: ToKeeper = JSON.parse(line);
-      if ('answer' in message) asking[message.id]!.end(JSON.stringify(message.answer));
+      if ('answer' in message) connections[message.id]!.end(JSON.stringify(message.answer));
       else if (signal(message.signal) === false) end();
     });
 }

@@ -8,8 +8,9 @@ import type { Container } from './container.ts';
 import { withDriveLetters } from './paths.ts';
 
 /**
- * Finds, pulls, builds and saves compose images on behalf of Momus in the container. Mounting the engine's socket instead
- * would give the container root on the engine's machine. This also keeps the user's registry logins outside.
+ * Finds, pulls, builds and saves compose images on behalf of Momus in the container. Momus forwards these requests
+ * instead of mounting the engine's socket, which would give the container root on the engine's machine. This also keeps
+ * the user's registry logins outside.
  */
 export async function lendEngine(
   engine: Engine,

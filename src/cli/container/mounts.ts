@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { inside, isWithin } from './paths.ts';
+import { containerPath, isWithin } from './paths.ts';
 
 /** A host file or directory that is mounted in the container. */
 export interface Shared {
@@ -12,29 +12,32 @@ export interface Shared {
 const SYSTEM_DIRECTORIES =
   /^\/(|bin|dev|etc|lib|lib64|proc|sbin|sys|var|usr(\/local)?(\/bin|\/sbin|\/lib)?)$/;
 
-/** Bind-mount flags for these paths, omitting any that another mount covers. Throws a `UsageError` for a system directory. */
+/**
+ * Builds the bind-mount flags for these paths, omitting paths that another mount covers. Throws a `UsageError` for a
+ * system directory.
+ */
 export function bindFlags(shared: readonly Shared[], platform: NodeJS.Platform): string[] {
   const needed: Shared[] = [];
-  // Outer and writable ones first.
+  // Sort outer directories first, and writable mounts before read-only mounts.
   const inOrder = shared.toSorted(
     (a, b) => a.path.length - b.path.length || Number(b.isWritable) - Number(a.isWritable),
   );
-  for (const one of inOrder) {
+  for (const mount of inOrder) {
     const covers = ({ path, isWritable }: Shared) =>
-      isWithin(one.path, path, platform) && (isWritable || !one.isWritable);
-    if (!needed.some(covers)) needed.push(one);
+      isWithin(mount.path, path, platform) && (isWritable || !mount.isWritable);
+    if (!needed.some(covers)) needed.push(mount);
   }
-  return needed.flatMap((one) => {
-    const target = inside(one.path, platform);
+  return needed.flatMap((mount) => {
+    const target = containerPath(mount.path, platform);
     if (SYSTEM_DIRECTORIES.test(target))
       throw new UsageError(
-        `${one.path}: this path is reserved in the container; move the project and the output of Momus to another directory`,
+        `${mount.path}: this path is reserved in the container; move the project and the output of Momus to another directory`,
       );
-    return bindFlag(one, target);
+    return bindFlag(mount, target);
   });
 }
 
-/** The flag that bind-mounts a file or directory at `target`. */
+/** Builds the flag that bind-mounts a file or directory at `target`. */
 export function bindFlag({ path, isWritable }: Shared, target: string): string[] {
   return mountFlag(
     'type=bind',
@@ -44,7 +47,7 @@ export function bindFlag({ path, isWritable }: Shared, target: string): string[]
   );
 }
 
-/** The flag that mounts a named volume, which the engine creates if necessary. */
+/** Builds the flag that mounts a named volume, which the engine creates if necessary. */
 export function volumeFlag(name: string, target: string): string[] {
   return mountFlag('type=volume', `source=${name}`, `target=${target}`);
 }
@@ -55,7 +58,7 @@ function mountFlag(...fields: readonly string[]): string[] {
   return ['--mount', quoted.join(',')];
 }
 
-/** Resolves symbolic links, which the engine's virtual machine cannot follow. On macOS, `/tmp` is one. */
+/** Resolves symbolic links, such as `/tmp` on macOS, because the engine's virtual machine cannot follow them. */
 function realPath(path: string): string {
   try {
     return realpathSync(path);

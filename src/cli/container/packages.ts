@@ -10,16 +10,16 @@ import { Container } from './container.ts';
 import { variableFlags } from './environment.ts';
 import { type Note, OUR_NAME } from './image.ts';
 import { bindFlag, bindFlags, volumeFlag } from './mounts.ts';
-import { inside, pathsOf } from './paths.ts';
-import { BARE } from './privileges.ts';
+import { containerPath, pathsOf } from './paths.ts';
+import { BASE_SECURITY_FLAGS } from './privileges.ts';
 import { hashOf, type Project } from './projects.ts';
 
-/** Where and for whom packages are installed. */
-export interface Site {
+/** The computer, image and user for which packages are installed. */
+export interface InstallTarget {
   readonly computer: Computer;
   readonly client: string;
   readonly image: string;
-  /** Identifies the Node image and the tools added to it, on which native builds depend. */
+  /** A hash of the Node image and the tools added to it. Native builds depend on both. */
   readonly builtFor: string;
   readonly owner: User;
 }
@@ -44,39 +44,56 @@ const LAST_LINES = 12;
 const POLL_INTERVAL = 200;
 
 /**
- * Flags that mount a volume with Linux packages over each `node_modules` of a project. Packages in the image would be
- * hidden by the project's mount. Volumes are named by path, not by lockfile, so a new lockfile leaves no stale volume.
+ * Builds the flags that mount a volume with Linux packages over each `node_modules` of a project. The packages cannot be
+ * part of the image, because the project's mount would hide them. Volumes are named by path, not by lockfile, so a new
+ * lockfile leaves no stale volume.
  */
-export function packageFlags({ places }: Project, { computer, owner }: Site): string[] {
-  return places.flatMap((place) => {
-    // Otherwise the engine would create the mount point, owned by root.
-    mkdirSync(place, { recursive: true });
-    return volumeFlag(`${OUR_NAME}-packages-${hashOf(place, owner)}`, inside(place, computer.platform));
+export function packageFlags({ moduleDirectories }: Project, { computer, owner }: InstallTarget): string[] {
+  return moduleDirectories.flatMap((directory) => {
+    // Create the mount point here, or the engine would create it as root.
+    mkdirSync(directory, { recursive: true });
+    return volumeFlag(
+      `${OUR_NAME}-packages-${hashOf(directory, owner)}`,
+      containerPath(directory, computer.platform),
+    );
   });
 }
 
-/** The stamp file, written last in an installation, and the text that it has if the packages are up to date. */
+/**
+ * Returns the path of the stamp file, which an installation writes last, and the text that it has if the packages are up
+ * to date.
+ */
 export function stampOf(
-  { places, hash }: Project,
-  { computer, builtFor }: Site,
+  { moduleDirectories, hash }: Project,
+  { computer, builtFor }: InstallTarget,
 ): { file: string; text: string } {
-  return { file: `${inside(places[0]!, computer.platform)}/.momus-made-of`, text: hashOf(hash, builtFor) };
+  return {
+    file: `${containerPath(moduleDirectories[0]!, computer.platform)}/.momus-made-of`,
+    text: hashOf(hash, builtFor),
+  };
 }
 
 /** Installs a project's packages into its volumes, unless another process has just done so. Rejects with a `UsageError`. */
-export async function installPackages(project: Project, site: Site, note: Note): Promise<void> {
-  const lock = await locked(project, site, note);
+export async function installPackages(project: Project, target: InstallTarget, note: Note): Promise<void> {
+  const lock = await acquireLock(project, target, note);
   try {
-    // The project must be writable, as package managers chmod the commands of workspaces and linked directories in place.
-    const isNew = await inContainer(project, site, true, (shell) => install(shell, project, site, note));
-    // Install scripts get a read-only project, so that Linux builds cannot overwrite the host's.
-    if (isNew) await inContainer(project, site, false, (shell) => runScripts(shell, project, site, note));
+    // The project must be writable, because package managers chmod the executables of workspaces and linked directories in
+    // place.
+    const didInstall = await inContainer(project, target, true, (shell) =>
+      install(shell, project, target, note),
+    );
+    // Install scripts get a read-only project, so that Linux builds cannot overwrite the host's builds.
+    if (didInstall)
+      await inContainer(project, target, false, (shell) => runScripts(shell, project, target, note));
   } finally {
     lock.release();
   }
 }
 
-/** Runs commands in the installation container. On failure they return the last lines of output. */
+/**
+ * Runs commands in the installation container. Each function returns the last lines of output on failure, and undefined
+ * on success.
+ */
 interface Shell {
   readonly isUpToDate: boolean;
   run(command: readonly string[]): Promise<string[] | undefined>;
@@ -84,14 +101,14 @@ interface Shell {
 }
 
 /** Installs the packages if they are out of date. Returns whether it did. */
-async function install(shell: Shell, project: Project, site: Site, note: Note): Promise<boolean> {
+async function install(shell: Shell, project: Project, target: InstallTarget, note: Note): Promise<boolean> {
   if (shell.isUpToDate) return false;
-  const { root, places } = project;
+  const { root, moduleDirectories } = project;
   note(`installing the packages of ${root} for Linux; later runs reuse them`);
-  const volumes = places.map((place) => inside(place, site.computer.platform));
+  const volumes = moduleDirectories.map((directory) => containerPath(directory, target.computer.platform));
   const failure =
-    (await shell.asRoot(['chown', userFlag(site.owner), ...volumes])) ??
-    (await shell.run(['rm', '-f', stampOf(project, site).file])) ??
+    (await shell.asRoot(['chown', userFlag(target.owner), ...volumes])) ??
+    (await shell.run(['rm', '-f', stampOf(project, target).file])) ??
     (await shell.run(project.install));
   if (failure === undefined) return true;
   throw new UsageError([
@@ -102,7 +119,7 @@ async function install(shell: Shell, project: Project, site: Site, note: Note): 
 }
 
 /** Runs the install scripts. A failure is only a warning, because most tests never load the affected package. */
-async function runScripts(shell: Shell, project: Project, site: Site, note: Note): Promise<void> {
+async function runScripts(shell: Shell, project: Project, target: InstallTarget, note: Note): Promise<void> {
   const failure = await shell.run(project.rebuild);
   if (failure !== undefined) {
     note('an install script failed in the container, so native addons may be missing there:');
@@ -111,35 +128,35 @@ async function runScripts(shell: Shell, project: Project, site: Site, note: Note
       'if one has to be compiled, add "momus": { "container": { "packages": ["g++", "make", "python3"] } } to package.json',
     );
   }
-  const { text, file } = stampOf(project, site);
+  const { text, file } = stampOf(project, target);
   await shell.run(['sh', '-c', 'printf %s "$0" >"$1"', text, file]);
 }
 
 /** Calls `act` with a container that has network access, the project and the user's npm settings. */
 async function inContainer<T>(
   project: Project,
-  site: Site,
+  target: InstallTarget,
   isWritable: boolean,
   act: (shell: Shell) => Promise<T>,
 ): Promise<T> {
-  const { computer, client, image, owner } = site;
-  const stamp = stampOf(project, site);
+  const { computer, client, image, owner } = target;
+  const stamp = stampOf(project, target);
   const flags = [
-    ...[...BARE, '--cap-add', 'CHOWN', '--tmpfs', `${NPM_CACHE}:mode=1777,exec`],
+    ...[...BASE_SECURITY_FLAGS, '--cap-add', 'CHOWN', '--tmpfs', `${NPM_CACHE}:mode=1777,exec`],
     ...bindFlags(
       [project.root, ...project.local].map((path) => ({ path, isWritable })),
       computer.platform,
     ),
-    ...packageFlags(project, site),
+    ...packageFlags(project, target),
     ...npmFlags(computer),
   ];
   const asOwner = [
-    ...['--user', userFlag(owner), '--workdir', inside(project.root, computer.platform)],
+    ...['--user', userFlag(owner), '--workdir', containerPath(project.root, computer.platform)],
     ...variableFlags(VARIABLES, npmVariables(computer)),
   ];
   const container = await Container.start({ client, image, flags, reads: [stamp.file] });
-  const runWith = (how: readonly string[]) => async (command: readonly string[]) => {
-    const { failed, all = '' } = await container.exec(how, command, { stdin: 'ignore', all: true });
+  const runWith = (execFlags: readonly string[]) => async (command: readonly string[]) => {
+    const { failed, all = '' } = await container.exec(execFlags, command, { stdin: 'ignore', all: true });
     return failed ? lastLines(all, LAST_LINES).map((line) => `  ${line}`) : undefined;
   };
   try {
@@ -153,20 +170,23 @@ async function inContainer<T>(
   }
 }
 
-/** Mounts npm's cache, so that only Linux packages are downloaded, and `.npmrc`, for private registries. Tests see neither. */
+/**
+ * Builds the mounts for npm's cache, so that only Linux packages are downloaded, and for `.npmrc`, which configures
+ * private registries. Tests see neither.
+ */
 function npmFlags({ platform, env, home }: Computer): string[] {
   const paths = pathsOf(platform);
-  const usual =
+  const defaultCache =
     platform === 'win32' ? paths.join(env.LOCALAPPDATA ?? home, 'npm-cache') : paths.join(home, '.npm');
-  const cache = paths.join(env.npm_config_cache ?? usual, '_cacache');
-  const settings = env.npm_config_userconfig ?? paths.join(home, '.npmrc');
+  const cache = paths.join(env.npm_config_cache ?? defaultCache, '_cacache');
+  const npmrc = env.npm_config_userconfig ?? paths.join(home, '.npmrc');
   return [
     ...(existsSync(cache) ? bindFlag({ path: cache, isWritable: true }, `${NPM_CACHE}/_cacache`) : []),
-    ...(existsSync(settings) ? bindFlag({ path: settings, isWritable: false }, `${HOME}/.npmrc`) : []),
+    ...(existsSync(npmrc) ? bindFlag({ path: npmrc, isWritable: false }, `${HOME}/.npmrc`) : []),
   ];
 }
 
-/** The variables that configure the registry, and the tokens that `.npmrc` files commonly refer to. */
+/** Lists the environment variables that configure the registry, and the tokens that `.npmrc` files commonly refer to. */
 function npmVariables({ env }: Computer): string[] {
   return Object.keys(env).filter((name) =>
     /^(npm_config_(registry|offline)|NPM_TOKEN|NODE_AUTH_TOKEN)$/i.test(name),
@@ -174,7 +194,7 @@ function npmVariables({ env }: Computer): string[] {
 }
 
 /** Waits for the project's lock, because concurrent installations would corrupt the volume. */
-async function locked({ root }: Project, { owner }: Site, note: Note): Promise<FileLock> {
+async function acquireLock({ root }: Project, { owner }: InstallTarget, note: Note): Promise<FileLock> {
   const file = join(tmpdir(), `${OUR_NAME}-${hashOf(root, owner)}.lock`);
   for (let attempts = 0; ; attempts++) {
     const lock = lockFile(file, String(process.pid));

@@ -4,16 +4,16 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 /** The container directory under which Windows drives are mounted, by letter. */
 const DRIVES = '/momus/drives';
 
-/** The `node:path` implementation for a platform. */
+/** Returns the `node:path` implementation for a platform. */
 export function pathsOf(platform: NodeJS.Platform): typeof posix {
   return platform === 'win32' ? win32 : posix;
 }
 
 /**
- * The container path of a host file. On macOS and Linux it is unchanged, so printed and stored paths are valid on both
- * sides. Throws a `UsageError` for a Windows network path.
+ * Translates a host path to its path in the container. On macOS and Linux it is unchanged, so printed and stored paths
+ * are valid on both sides. Throws a `UsageError` for a Windows network path.
  */
-export function inside(path: string, platform: NodeJS.Platform): string {
+export function containerPath(path: string, platform: NodeJS.Platform): string {
   if (platform !== 'win32') return path;
   const slashed = path.replace(/^\\\\\?\\(?=[a-z]:)/i, '').replaceAll('\\', '/');
   if (slashed.startsWith('//'))
@@ -23,12 +23,12 @@ export function inside(path: string, platform: NodeJS.Platform): string {
   return slashed.replace(/^([a-z]):\//i, (_, drive: string) => `${DRIVES}/${drive.toLowerCase()}/`);
 }
 
-const ON_A_DRIVE = new RegExp(`(file://)?${DRIVES}/([a-z])/`, 'g');
+const DRIVE_PATH = new RegExp(`(file://)?${DRIVES}/([a-z])/`, 'g');
 
 /** Rewrites container paths in a text to Windows paths, with forward slashes: `C:/Users/ann`, `file:///C:/Users/ann`. */
 export function withDriveLetters(text: string): string {
   return text.replace(
-    ON_A_DRIVE,
+    DRIVE_PATH,
     (_, url: string | undefined, drive: string) => `${url ? 'file:///' : ''}${drive.toUpperCase()}:/`,
   );
 }

@@ -5,21 +5,21 @@ import { Container } from './container.ts';
 import { CACHE, imageWith, type Note, nodeImage, nodeImageName, OUR_NAME } from './image.ts';
 import { lendEngine } from './lend-engine.ts';
 import { bindFlags, type Shared, volumeFlag } from './mounts.ts';
-import { installPackages, packageFlags, type Site, stampOf } from './packages.ts';
-import { inside } from './paths.ts';
+import { type InstallTarget, installPackages, packageFlags, stampOf } from './packages.ts';
+import { containerPath } from './paths.ts';
 import { type Abilities, ownerIn, privilegeFlags, userFor } from './privileges.ts';
-import { hashOf, type ImageSettings, momusItself, type Project, projectAround } from './projects.ts';
+import { hashOf, type ImageSettings, locateMomus, type Project, projectAround } from './projects.ts';
 import type { Runner } from './runner.ts';
 
 /** A command's requirements for its container. */
-export interface Wanted extends Abilities {
+export interface ContainerRequirements extends Abilities {
   /** Debian packages. */
   readonly packages: readonly string[];
-  /** The directories of its tests. Their projects are needed in addition to the current directory's. */
+  /** The directories of the command's tests. Their projects are mounted in addition to the current directory's project. */
   readonly folders: readonly string[];
-  /** Other files and directories that it reads or writes. */
+  /** Other files and directories that the command reads or writes. */
   readonly shared: readonly Shared[];
-  /** Files and directories that it may create. */
+  /** Files and directories that the command may create. */
   readonly outputs: readonly string[];
 }
 
@@ -29,60 +29,72 @@ export interface Prepared {
   readonly program: string;
 }
 
-/** The settings of the project that contains the current directory. */
+/** Returns the container settings of the project that contains the current directory. */
 export function settingsFor({ cwd }: Computer): ImageSettings {
   return projectAround(cwd)?.settings ?? {};
 }
 
 /** Starts the container, first building its image and installing its packages if necessary. Rejects with a `UsageError`. */
 export async function prepareContainer(
-  wanted: Wanted,
+  requirements: ContainerRequirements,
   runner: Runner,
   computer: Computer,
   note: Note,
 ): Promise<Prepared> {
   const { platform, cwd } = computer;
   const { engine } = runner;
-  const momus = momusItself();
-  const own = [cwd, ...wanted.folders].map((folder) => projectAround(folder) ?? folder);
-  const projects = distinct([...own.filter((one) => typeof one !== 'string'), momus.project]);
-  const roots = own.map((one) => (typeof one === 'string' ? one : one.root));
+  const momus = locateMomus();
+  const projectsOrFolders = [cwd, ...requirements.folders].map((folder) => projectAround(folder) ?? folder);
+  const projects = uniqueByRoot([
+    ...projectsOrFolders.filter((entry) => typeof entry !== 'string'),
+    momus.project,
+  ]);
+  const roots = projectsOrFolders.map((entry) => (typeof entry === 'string' ? entry : entry.root));
   const shared = [
     ...roots.map((path) => ({ path, isWritable: true })),
     ...[momus.project.root, ...projects.flatMap(({ local }) => local)].map((path) => ({
       path,
       isWritable: false,
     })),
-    ...wanted.shared,
+    ...requirements.shared,
   ];
   const binds = bindFlags(shared, platform);
 
-  const { packages: more = [], ...settings } = settingsFor(computer);
+  const { packages: extraPackages = [], ...settings } = settingsFor(computer);
   const node = await nodeImage(engine, nodeImageName(settings), note);
-  const image = await imageWith(engine, node, [...wanted.packages, ...more], note);
+  const image = await imageWith(engine, node, [...requirements.packages, ...extraPackages], note);
   const owner = ownerIn(runner, computer);
-  const site: Site = { computer, owner, image, client: engine.client, builtFor: hashOf(node.id, more) };
+  const target: InstallTarget = {
+    computer,
+    owner,
+    image,
+    client: engine.client,
+    builtFor: hashOf(node.id, extraPackages),
+  };
 
-  const user = userFor(wanted, owner);
-  const installed = projects.filter(({ places }) => places.length > 0);
-  const stamps = installed.map((project) => stampOf(project, site));
-  const folder = inside(momus.folder, platform);
-  const caches = installed.map(({ places }) => `${places[0]}/.cache`);
-  // On macOS and Windows, the engine's virtual machine already gives the user ownership of files in shared directories.
-  const made = [...caches, ...(platform === 'linux' ? [...roots, ...wanted.outputs] : [])];
+  const user = userFor(requirements, owner);
+  const installed = projects.filter(({ moduleDirectories }) => moduleDirectories.length > 0);
+  const stamps = installed.map((project) => stampOf(project, target));
+  const folder = containerPath(momus.folder, platform);
+  const caches = installed.map(({ moduleDirectories }) => `${moduleDirectories[0]}/.cache`);
+  // The paths whose new files are chowned to the user. On macOS and Windows, the engine's virtual machine already does that in
+  // shared directories.
+  const pathsToChown = [...caches, ...(platform === 'linux' ? [...roots, ...requirements.outputs] : [])];
   const start = () =>
     Container.start({
       client: engine.client,
       image,
       flags: [
-        ...privilegeFlags(wanted, owner),
+        ...privilegeFlags(requirements, owner),
         ...binds,
-        ...installed.flatMap((project) => packageFlags(project, site)),
+        ...installed.flatMap((project) => packageFlags(project, target)),
         ...volumeFlag(`${OUR_NAME}-cache-${user.uid}`, CACHE),
       ],
       reads: [`${folder}/package.json`, ...stamps.map(({ file }) => file)],
       handsBack:
-        user.uid === owner.uid ? undefined : { paths: made.map((path) => inside(path, platform)), to: owner },
+        user.uid === owner.uid
+          ? undefined
+          : { paths: pathsToChown.map((path) => containerPath(path, platform)), to: owner },
       answer: (request, container) => lendEngine(engine, request, container),
     });
 
@@ -90,7 +102,7 @@ export async function prepareContainer(
   const stale = installed.filter((_, i) => container.texts[i + 1] !== stamps[i]!.text);
   if (stale.length > 0) {
     await container.close();
-    for (const project of stale) await installPackages(project, site, note);
+    for (const project of stale) await installPackages(project, target, note);
     container = await start();
   }
   const { version } = JSON.parse(container.texts[0] ?? '{}') as { version?: string };
@@ -101,6 +113,6 @@ export async function prepareContainer(
   );
 }
 
-function distinct(projects: readonly Project[]): Project[] {
-  return [...new Map(projects.map((one) => [one.root, one])).values()];
+function uniqueByRoot(projects: readonly Project[]): Project[] {
+  return [...new Map(projects.map((entry) => [entry.root, entry])).values()];
 }

@@ -3,13 +3,13 @@ import type { Runner } from './runner.ts';
 
 /** The features that a command needs from its container. */
 export interface Abilities {
-  /** Whether it runs programs in virtual time. */
+  /** Whether the command traces programs, to run them in virtual time. */
   readonly traces: boolean;
-  /** Whether it runs the linux world. */
-  readonly makesNodes: boolean;
+  /** Whether the command runs the linux world. */
+  readonly runsLinuxWorld: boolean;
 }
 
-/** The capabilities that the linux world needs: for namespaces, mounts, the switch, clocks, server accounts and chroots. */
+/** The capabilities that the linux world needs for namespaces, mounts, the network switch, clocks, server accounts and chroots. */
 const LINUX_WORLD_CAPABILITIES = [
   'SYS_ADMIN',
   'NET_ADMIN',
@@ -28,7 +28,7 @@ const LINUX_WORLD_CAPABILITIES = [
 ];
 
 /** Flags for every container. They drop all capabilities, and disable SELinux labels, which would block access to the project. */
-export const BARE = [
+export const BASE_SECURITY_FLAGS = [
   '--cap-drop',
   'ALL',
   '--security-opt',
@@ -37,31 +37,32 @@ export const BARE = [
   'label=disable',
 ];
 
-/** The container user whose files belong to the user on the host. */
+/** Returns the container user that maps to the user on the host. */
 export function ownerIn({ isRootless }: Runner, { user }: Computer): User {
   return isRootless ? ROOT_USER : user;
 }
 
-/** The user who runs Momus in the container. */
-export function userFor({ makesNodes }: Abilities, owner: User): User {
-  return makesNodes ? ROOT_USER : owner;
+/** Returns the user that runs Momus in the container. */
+export function userFor({ runsLinuxWorld }: Abilities, owner: User): User {
+  return runsLinuxWorld ? ROOT_USER : owner;
 }
 
-/** The least-privilege flags for `docker run`. No world needs a network outside the container. */
+/** Builds the least-privilege flags for `docker run`. No world needs a network outside the container. */
 export function privilegeFlags(abilities: Abilities, owner: User): string[] {
-  const { traces, makesNodes } = abilities;
+  const { traces, runsLinuxWorld } = abilities;
   return [
-    ...BARE,
+    ...BASE_SECURITY_FLAGS,
     ...['--network', 'none', '--user', userFlag(userFor(abilities, owner))],
     // Node disks are in /dev/shm, whose default size is 64 MB. Memory is allocated only as it is used.
     ...['--shm-size', '4g'],
-    // The default seccomp profile blocks personality(ADDR_NO_RANDOMIZE), which determinism needs, and cannot be amended.
+    // Disable seccomp. The default profile blocks personality(ADDR_NO_RANDOMIZE), which determinism needs, and it cannot be
+    // extended.
     ...(traces ? ['--security-opt', 'seccomp=unconfined'] : []),
-    ...(makesNodes
+    ...(runsLinuxWorld
       ? [
           ...LINUX_WORLD_CAPABILITIES.flatMap((name) => ['--cap-add', name]),
           ...['--device', '/dev/net/tun', '--device', '/dev/fuse'],
-          // The default AppArmor profile denies all mounts.
+          // Disable AppArmor, because its default profile denies all mounts.
           ...['--security-opt', 'apparmor=unconfined'],
           // Node networks are configured through /proc/sys, which is read-only by default.
           ...['--security-opt', 'systempaths=unconfined'],

@@ -5,17 +5,17 @@ import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { UsageError } from '../../core/errors/usage-error.ts';
 
-/** A directory with a `package.json`. Its packages are reinstalled for Linux, since the host's may contain native code. */
+/** A directory with a `package.json`. Its packages are reinstalled for Linux, since the host's packages may contain native code. */
 export interface Project {
   readonly root: string;
   /** The `node_modules` directories of the project and its workspaces. Empty if it has no dependencies. */
-  readonly places: readonly string[];
+  readonly moduleDirectories: readonly string[];
   /** `install` installs the packages without running their scripts, and `rebuild` runs the scripts. */
   readonly install: readonly string[];
   readonly rebuild: readonly string[];
-  /** The targets of its `file:` and `link:` dependencies. */
+  /** The targets of the project's `file:` and `link:` dependencies. */
   readonly local: readonly string[];
-  /** A hash of everything that determines its packages. */
+  /** A hash of everything that determines the project's packages. */
   readonly hash: string;
   readonly settings: ImageSettings;
 }
@@ -47,60 +47,66 @@ interface Manifest {
 const LOCKFILES = ['package-lock.json', 'npm-shrinkwrap.json', 'pnpm-lock.yaml', 'yarn.lock'];
 
 /** Maximum directory depth at which workspaces are found. */
-const DEEPEST_WORKSPACE = 4;
+const MAX_WORKSPACE_DEPTH = 4;
 
-/** The project, or workspace root, that contains a directory, if any. Throws a `UsageError` for an invalid `package.json`. */
+/** Finds the project, or workspace root, that contains a directory. Throws a `UsageError` for an invalid `package.json`. */
 export function projectAround(folder: string): Project | undefined {
-  const roots = upFrom(folder).filter((one) => existsSync(join(one, 'package.json')));
+  const roots = selfAndAncestors(folder).filter((directory) => existsSync(join(directory, 'package.json')));
   const [nearest] = roots;
   if (nearest === undefined) return undefined;
-  const locked = roots.find((root) => lockfileOf(root) !== undefined);
-  return projectAt(locked !== undefined && hasWorkspaces(locked) ? locked : nearest);
+  const lockfileRoot = roots.find((root) => lockfileOf(root) !== undefined);
+  return projectAt(lockfileRoot !== undefined && hasWorkspaces(lockfileRoot) ? lockfileRoot : nearest);
 }
 
-/** The project that installed this Momus (or else Momus's own directory), and the directory of the Momus package. */
-export function momusItself(folder = fileURLToPath(new URL('../../../..', import.meta.url))): {
+/**
+ * Locates the running Momus. `folder` is the directory of the Momus package. `project` is the project that has it as a
+ * dependency, or the package itself if there is no such project.
+ */
+export function locateMomus(folder = fileURLToPath(new URL('../../../..', import.meta.url))): {
   readonly project: Project;
   readonly folder: string;
 } {
-  const own = resolve(folder);
-  const [above = own] = own.split(`${sep}node_modules${sep}`);
+  const packageDirectory = resolve(folder);
+  const [dependent = packageDirectory] = packageDirectory.split(`${sep}node_modules${sep}`);
   // Momus runs from its checkout or from a global installation.
-  if (above === own || !existsSync(join(above, 'package.json')))
-    return { project: projectAt(own, above === own ? [] : ['--omit=dev']), folder: own };
+  if (dependent === packageDirectory || !existsSync(join(dependent, 'package.json')))
+    return {
+      project: projectAt(packageDirectory, dependent === packageDirectory ? [] : ['--omit=dev']),
+      folder: packageDirectory,
+    };
   // Prefer the symlink, because pnpm's real directory name depends on the platform.
-  const link = join(above, 'node_modules', 'momus');
+  const link = join(dependent, 'node_modules', 'momus');
   return {
-    project: projectAround(above)!,
-    folder: existsSync(link) && realpathSync(link) === own ? link : own,
+    project: projectAround(dependent)!,
+    folder: existsSync(link) && realpathSync(link) === packageDirectory ? link : packageDirectory,
   };
 }
 
 function projectAt(root: string, flags: readonly string[] = []): Project {
   const manifest = manifestOf(root);
   const lockfile = lockfileOf(root);
-  const wanted = Object.values({
+  const versionSpecifiers = Object.values({
     ...manifest.dependencies,
     ...manifest.devDependencies,
     ...manifest.optionalDependencies,
   });
-  const isSplit = hasWorkspaces(root);
-  const places = [
-    ...(isSplit || wanted.length > 0 ? [join(root, 'node_modules')] : []),
-    ...(isSplit ? workspacePlaces(root, DEEPEST_WORKSPACE) : []),
+  const isMonorepo = hasWorkspaces(root);
+  const moduleDirectories = [
+    ...(isMonorepo || versionSpecifiers.length > 0 ? [join(root, 'node_modules')] : []),
+    ...(isMonorepo ? workspaceModuleDirectories(root, MAX_WORKSPACE_DEPTH) : []),
   ];
-  const local = wanted
+  const local = versionSpecifiers
     .flatMap((version) => /^(?:file|link):(.+)/.exec(version)?.[1] ?? [])
     .map((path) => resolve(root, path));
   const { install, rebuild } = commandsFor(root, lockfile, manifest);
   const texts = ['package.json', lockfile ?? []].flat().map((name) => readFileSync(join(root, name), 'utf8'));
   return {
     root,
-    places,
+    moduleDirectories,
     install: [...install, ...flags],
     rebuild,
     local: local.filter((path) => existsSync(path)),
-    hash: hashOf(texts, places),
+    hash: hashOf(texts, moduleDirectories),
     settings: settingsOf(root, manifest),
   };
 }
@@ -111,12 +117,12 @@ function commandsFor(
   { packageManager = '' }: Manifest,
 ): Pick<Project, 'install' | 'rebuild'> {
   // The image has only npm, so other package managers are fetched with npx.
-  const fetched = (name: string, usual: string) => {
-    const [, version = usual] = new RegExp(`^${name}@([\\w.-]+)`).exec(packageManager) ?? [];
+  const viaNpx = (name: string, defaultVersion: string) => {
+    const [, version = defaultVersion] = new RegExp(`^${name}@([\\w.-]+)`).exec(packageManager) ?? [];
     return ['npx', '--yes', `${name}@${version}`];
   };
   if (lockfile === 'pnpm-lock.yaml') {
-    const pnpm = [...fetched('pnpm', '10'), '--config.store-dir=/tmp/pnpm'];
+    const pnpm = [...viaNpx('pnpm', '10'), '--config.store-dir=/tmp/pnpm'];
     return {
       install: [...pnpm, 'install', '--frozen-lockfile', '--ignore-scripts'],
       rebuild: [...pnpm, 'rebuild'],
@@ -129,7 +135,7 @@ function commandsFor(
         `${join(root, lockfile)}: the container can't install packages with Yarn 2 or later; npm install --package-lock-only writes a supported lockfile`,
       );
     return {
-      install: [...fetched('yarn', '1'), 'install', '--frozen-lockfile', '--ignore-scripts'],
+      install: [...viaNpx('yarn', '1'), 'install', '--frozen-lockfile', '--ignore-scripts'],
       rebuild,
     };
   }
@@ -166,27 +172,27 @@ function hasWorkspaces(root: string): boolean {
   return manifestOf(root).workspaces !== undefined || existsSync(join(root, 'pnpm-workspace.yaml'));
 }
 
-/** Every `node_modules` below a directory, except in projects that have their own lockfile. */
-function workspacePlaces(folder: string, depth: number): string[] {
+/** Lists the `node_modules` directories of the workspaces below a directory. Projects with their own lockfile are skipped. */
+function workspaceModuleDirectories(folder: string, depth: number): string[] {
   if (depth === 0) return [];
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules' && !entry.name.startsWith('.'))
     .map(({ name }) => join(folder, name))
-    .filter((below) => lockfileOf(below) === undefined)
+    .filter((child) => lockfileOf(child) === undefined)
     .sort()
-    .flatMap((below) => [
-      ...(['package.json', 'node_modules'].every((name) => existsSync(join(below, name)))
-        ? [join(below, 'node_modules')]
+    .flatMap((child) => [
+      ...(['package.json', 'node_modules'].every((name) => existsSync(join(child, name)))
+        ? [join(child, 'node_modules')]
         : []),
-      ...workspacePlaces(below, depth - 1),
+      ...workspaceModuleDirectories(child, depth - 1),
     ]);
 }
 
-function upFrom(folder: string): string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))];
+function selfAndAncestors(folder: string): string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...selfAndAncestors(dirname(folder))];
 }
 
-/** A short hash of plain data, for names of images and volumes. */
+/** Returns a short hash of plain data, for the names of images and volumes. */
 export function hashOf(...parts: readonly unknown[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }

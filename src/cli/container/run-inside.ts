@@ -3,7 +3,7 @@ import type { Computer } from './computer.ts';
 import { Container, ENGINE_SOCKET } from './container.ts';
 import { passedVariables, variableFlags } from './environment.ts';
 import { CACHE } from './image.ts';
-import { inside } from './paths.ts';
+import { containerPath } from './paths.ts';
 import type { Prepared } from './prepare.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -16,7 +16,10 @@ export interface InnerCommand {
   readonly readsInput: boolean;
 }
 
-/** How a command in the container ended. `code` is undefined if the engine failed, since its exit codes look like verdicts. */
+/**
+ * How a command in the container ended. `code` is undefined if the engine failed, because the engine's exit codes would
+ * look like verdicts.
+ */
 export interface Ending {
   readonly code: number | undefined;
   readonly wasSignalled: boolean;
@@ -39,24 +42,25 @@ export async function runInside(
   };
   const flags = [
     ...(hasTerminal ? ['--interactive', '--tty'] : command.readsInput ? ['--interactive'] : []),
-    ...['--workdir', inside(computer.cwd, computer.platform)],
+    ...['--workdir', containerPath(computer.cwd, computer.platform)],
     ...variableFlags(variables, passedVariables(computer)),
   ];
-  const line = Container.main(['node', program, ...command.args]);
-  // Docker would advertise its other products afterwards.
+  const commandLine = Container.main(['node', program, ...command.args]);
+  // Turn off the product tips that Docker prints after a command.
   const env = { DOCKER_CLI_HINTS: 'false' };
 
   let wasSignalled = false;
-  const pass = (signal: NodeJS.Signals) => {
+  const forwardSignal = (signal: NodeJS.Signals) => {
     wasSignalled = true;
     container.signal(signal);
   };
-  for (const signal of SIGNALS) process.on(signal, pass);
+  for (const signal of SIGNALS) process.on(signal, forwardSignal);
   try {
-    // With a TTY, the client forwards Ctrl-C as a character. Without one it is a signal, which must not end the client.
+    // With a TTY, the client forwards Ctrl-C as a character. Without a TTY, Ctrl-C is a signal, so the client is detached to
+    // survive it.
     const exec = hasTerminal
-      ? container.exec(flags, line, { env, stdio: 'inherit', cleanup: false })
-      : container.exec(flags, line, {
+      ? container.exec(flags, commandLine, { env, stdio: 'inherit', cleanup: false })
+      : container.exec(flags, commandLine, {
           env,
           stdin: command.readsInput ? 'pipe' : 'ignore',
           buffer: false,
@@ -69,7 +73,7 @@ export async function runInside(
     if (exec.stdin !== null) stdin.destroy();
     return { code: (await container.close()) ? exitCode : undefined, wasSignalled };
   } finally {
-    for (const signal of SIGNALS) process.off(signal, pass);
+    for (const signal of SIGNALS) process.off(signal, forwardSignal);
   }
 }
 

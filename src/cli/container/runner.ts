@@ -11,11 +11,11 @@ export interface Runner {
   readonly name: string;
   /** The CPU architecture, in Node's terms: `x64`, `arm64`. */
   readonly arch: string;
-  /** Whether the engine runs as an ordinary user, who is root in its containers. */
+  /** Whether the engine runs as an ordinary user, who is root inside its containers. */
   readonly isRootless: boolean;
 }
 
-/** The relevant fields of `info`: those of Docker and nerdctl, and Podman's `host`. */
+/** The relevant fields of the engine's `info` output. Podman uses `host`; Docker and nerdctl use the other fields. */
 interface Info {
   readonly Architecture?: string;
   readonly OSType?: string;
@@ -25,7 +25,7 @@ interface Info {
   readonly host?: { readonly arch?: string; readonly security?: { readonly rootless?: boolean } };
 }
 
-/** Finds a running engine, or returns why there is none and what to do. OrbStack and Colima use Docker's client. */
+/** Finds a running engine. If there is none, returns the reason and advice. OrbStack and Colima use Docker's client. */
 export async function findRunner(computer: Computer): Promise<Runner | string> {
   const engine = await findEngine();
   if (typeof engine === 'string') return `${engine.replace(/[.?]$/, '')}; ${adviceFor(computer)}`;
@@ -49,10 +49,10 @@ export async function findRunner(computer: Computer): Promise<Runner | string> {
   };
 }
 
-/** Programs that provide an engine's virtual machine, with the command that starts it. */
-const STARTS = { orb: 'orb start', colima: 'colima start', podman: 'podman machine start' } as const;
+/** Maps the programs that provide an engine's virtual machine to the command that starts it. */
+const START_COMMANDS = { orb: 'orb start', colima: 'colima start', podman: 'podman machine start' } as const;
 
-/** How to start an engine that is installed, or else how to get one. */
+/** Returns advice on how to start an installed engine, or else on how to install an engine. */
 export function adviceFor(
   { platform, env }: Computer,
   exists: (path: string) => boolean = existsSync,
@@ -65,13 +65,13 @@ export function adviceFor(
   const desktop = isWindows
     ? join(env.ProgramFiles ?? 'C:\\Program Files', 'Docker', 'Docker')
     : '/Applications/Docker.app';
-  const starts = [
+  const startCommands = [
     ...(exists(desktop) ? ['open Docker Desktop'] : []),
-    ...Object.entries(STARTS)
+    ...Object.entries(START_COMMANDS)
       .filter(([name]) => folders.some((folder) => exists(join(folder, isWindows ? `${name}.exe` : name))))
       .map(([, start]) => start),
   ];
-  if (starts.length > 0) return `start the engine: ${starts.join(', or ')}`;
+  if (startCommands.length > 0) return `start the engine: ${startCommands.join(', or ')}`;
   return isWindows
     ? 'install Docker Desktop or Podman, or run Momus in WSL 2'
     : 'install Docker Desktop, OrbStack or Podman, or Colima: brew install colima docker && colima start';

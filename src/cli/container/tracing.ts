@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { runClient } from '../../worlds/compose/images/engines/engine.ts';
 import type { Computer } from './computer.ts';
 import { bindFlags } from './mounts.ts';
-import { inside } from './paths.ts';
+import { containerPath } from './paths.ts';
 import { ownerIn, privilegeFlags } from './privileges.ts';
-import { momusItself } from './projects.ts';
+import { locateMomus } from './projects.ts';
 import type { Runner } from './runner.ts';
 
 /** A script that prints the result of `virtualSupport`. It ignores a missing native package, which the container installs later. */
@@ -25,12 +25,12 @@ export async function tracingSupport(
   nodeImage: string,
 ): Promise<true | string> {
   const { platform } = computer;
-  const { project, folder } = momusItself();
+  const { project, folder } = locateMomus();
   const flags = [
-    ...privilegeFlags({ traces: true, makesNodes: false }, ownerIn(runner, computer)),
+    ...privilegeFlags({ traces: true, runsLinuxWorld: false }, ownerIn(runner, computer)),
     ...bindFlags([{ path: project.root, isWritable: false }], platform),
   ];
-  const sources = inside(join(folder, 'dist', 'src'), platform);
+  const sources = containerPath(join(folder, 'dist', 'src'), platform);
   const args = ['run', '--rm', ...flags, '--entrypoint', 'node', nodeImage, '-e', PROBE_SCRIPT, sources];
   return runClient(runner.engine.client, args)
     .then(JSON.parse)

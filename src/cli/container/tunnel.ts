@@ -12,15 +12,16 @@ process.stdin.pipe(socket).pipe(process.stdout);
 socket.on('error', () => {}).on('close', () => process.stdin.destroy());`;
 
 /**
- * Forwards a loopback port of the host to the same port in a container, through one `exec` per connection. Publishing the
- * port would need a network, on which other containers could reach the debugger and run arbitrary code.
+ * Forwards a loopback port of the host to the same port in a container, through one `exec` per connection. The port is
+ * not published, because that would need a network, on which other containers could reach the debugger and run arbitrary
+ * code.
  */
 export class Tunnel {
   private readonly server = createServer({ allowHalfOpen: true }, (socket) => this.relay(socket));
   private readonly sockets = new Set<Socket>();
   private container: Container | undefined;
 
-  /** Listens on the first of these ports that is free; 0 is any. Rejects with a `UsageError`. */
+  /** Listens on the first free port of the list; 0 means any port. Rejects with a `UsageError`. */
   static async open(ports: readonly number[]): Promise<Tunnel> {
     let cause: unknown;
     for (const port of ports) {
@@ -39,7 +40,7 @@ export class Tunnel {
     return (this.server.address() as AddressInfo).port;
   }
 
-  leadTo(container: Container): void {
+  connectTo(container: Container): void {
     this.container = container;
   }
 

@@ -1,9 +1,9 @@
 import { MILLISECOND, parseDuration } from '../../core/world/nanos.ts';
 
-/** The longest delay of a timer, in ms. */
-const LONGEST = 2 ** 31 - 1;
+/** The longest delay that a timer supports, in ms. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Reads `--budget`, in ms. */
+/** Parses `--budget` and returns it in ms. */
 export function readBudget(text: string): number {
-  return Math.min(LONGEST, parseDuration(text, '--budget') / MILLISECOND);
+  return Math.min(MAX_TIMER_MS, parseDuration(text, '--budget') / MILLISECOND);
 }

@@ -7,21 +7,21 @@ export interface Flag {
   readonly help: string;
   readonly default?: string;
   readonly required?: true;
-  /** Whether it may be given several times. */
+  /** Whether the flag may be given several times. */
   readonly repeated?: boolean;
   /** The name of a flag that cannot be combined with this one. */
   readonly conflicts?: string;
-  /** Whether its value must follow `=`. A word after a space is then an argument of the command. */
+  /** Whether the flag's value must follow `=`. A word after a space is then an argument of the command. */
   readonly joined?: true;
 }
 
 /** The parsed values of a command's flags, by camel-case name: `timeLimit` for `--time-limit <time>`. */
 export type Typed<All extends Flags> = {
-  readonly [F in keyof All as All[F] extends Given ? NameOf<F> : never]: ValueOf<F, All[F]>;
-} & { readonly [F in keyof All as All[F] extends Given ? never : NameOf<F>]?: ValueOf<F, All[F]> };
+  readonly [F in keyof All as All[F] extends AlwaysSet ? NameOf<F> : never]: ValueOf<F, All[F]>;
+} & { readonly [F in keyof All as All[F] extends AlwaysSet ? never : NameOf<F>]?: ValueOf<F, All[F]> };
 
 /** Flags that always have a value. */
-type Given = { readonly default: string } | { readonly required: true };
+type AlwaysSet = { readonly default: string } | { readonly required: true };
 
 type NameOf<F> = F extends `${string}--no-${infer Name}`
   ? CamelCase<FirstWord<Name>>
@@ -49,13 +49,13 @@ function keepJoined(command: Command, flag: string): void {
 
 /** Adds flags to a command, in their order. */
 export function withFlags(command: Command, flags: Flags): Command {
-  for (const [flag, about] of Object.entries(flags)) {
-    const { help, required, repeated, conflicts, joined, ...more } =
-      typeof about === 'string' ? { help: about } : about;
+  for (const [flag, definition] of Object.entries(flags)) {
+    const { help, required, repeated, conflicts, joined, ...rest } =
+      typeof definition === 'string' ? { help: definition } : definition;
     const option = new Option(flag, help);
-    if (more.default !== undefined) option.default(more.default);
+    if (rest.default !== undefined) option.default(rest.default);
     if (required) option.makeOptionMandatory();
-    if (repeated) option.argParser((text, before: readonly string[] = []) => [...before, text]);
+    if (repeated) option.argParser((text, previous: readonly string[] = []) => [...previous, text]);
     if (conflicts !== undefined) option.conflicts(conflicts);
     if (joined) keepJoined(command, option.long!);
     command.addOption(option);

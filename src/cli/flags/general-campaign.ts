@@ -15,15 +15,15 @@ import { versionOf } from '../../worlds/traced/platform.ts';
 import type { CampaignFlags } from './flags.ts';
 import { readCount } from './read-count.ts';
 
-const USUAL_BUDGET = 10 * MINUTE;
+const DEFAULT_BUDGET = 10 * MINUTE;
 const MAX_FIRST_SEED = 1e12;
 
-/** Whether the argument of `momus campaign` names a system, built in or in a module, and not a campaign file. */
+/** Whether the argument of `momus campaign` names a system (built in, or a module) rather than a campaign file. */
 export function namesServer(argument: string): boolean {
   return /\.[cm]?[jt]s$/.test(argument) || (Object.hasOwn(registry.systems, argument) && !isFile(argument));
 }
 
-/** Throws a `UsageError` with a suggestion if the argument is no file, but resembles the name of a server. */
+/** Throws a `UsageError` with a suggestion if the argument is not a file but resembles the name of a server. */
 export function refuseMistypedServer(argument: string): void {
   const servers = Object.values(registry.systems).filter((system) => worldsOf(system).includes('virtual'));
   const similar = servers.filter(
@@ -34,24 +34,30 @@ export function refuseMistypedServer(argument: string): void {
   throw new UsageError(`${argument}: no such campaign file or server (did you mean ${names}?)`);
 }
 
-/** The general campaign that the flags ask for. Rejects with a `UsageError`. */
+/**
+ * Builds the general campaign of a server, which covers all its workloads and variants, from the flags. Rejects with a
+ * `UsageError`.
+ */
 export async function readGeneralCampaign(system: string, flags: CampaignFlags): Promise<Campaign> {
   const first = readCount(flags.seed ?? '1', '--seed', MAX_FIRST_SEED);
   const count = flags.seeds === undefined ? undefined : readCount(flags.seeds, '--seeds');
-  const usual = count === undefined ? USUAL_BUDGET : undefined;
+  const defaultBudget = count === undefined ? DEFAULT_BUDGET : undefined;
   const campaign = generalCampaign(await registryWith({ system }), {
     system,
     parameters: parametersIn(flags.param ?? []),
     workloads: flags.workload,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
-    time: flags.budget === undefined ? usual : parseDuration(flags.budget, '--budget'),
+    time: flags.budget === undefined ? defaultBudget : parseDuration(flags.budget, '--budget'),
   });
   const cells = campaign.cells.filter((cell) => whyTooOld(cell) === undefined);
   if (cells.length === 0) throw new UsageError(`${system}: ${whyTooOld(campaign.cells[0]!)}`);
   return { ...campaign, cells };
 }
 
-/** The reason why the installed server cannot run this variant; undefined if it can, or if its version is unknown. */
+/**
+ * Returns why the installed server is too old for this variant. Returns undefined if it is new enough, or if its version
+ * is unknown.
+ */
 function whyTooOld({ resolved }: Cell): string | undefined {
   for (const program of resolved.kind === 'system' ? programsOf(resolved) : []) {
     if (program.since === undefined) continue;
@@ -62,9 +68,9 @@ function whyTooOld({ resolved }: Cell): string | undefined {
   return undefined;
 }
 
-/** Throws a `UsageError` for a flag that only the general campaign reads. */
+/** Throws a `UsageError` for a flag that applies only to the general campaign of a server. */
 export function refuseServerFlags(flags: CampaignFlags): void {
-  const given = (['seed', 'budget', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
-  if (given !== undefined)
-    throw new UsageError(`--${given}: applies only to a campaign for a server, as in momus campaign etcd`);
+  const flag = (['seed', 'budget', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
+  if (flag !== undefined)
+    throw new UsageError(`--${flag}: applies only to a campaign for a server, as in momus campaign etcd`);
 }

@@ -13,9 +13,9 @@ import { findingName, needsOf } from '../reports/finding-list.ts';
 import { writing } from '../reports/report-file.ts';
 import type { CampaignFlags } from './flags.ts';
 
-const LONGEST_NAME = 120;
+const MAX_NAME_LENGTH = 120;
 
-/** The known findings that the flags name; undefined if they name no file. Throws a `UsageError`. */
+/** Reads the known-findings file that the flags name. Returns undefined if they name no file. Throws a `UsageError`. */
 export function knownFindingsOf(
   { known, updateKnown }: CampaignFlags,
   { expect }: Campaign,
@@ -37,7 +37,7 @@ export function updateKnownFindings(file: string, findings: readonly Finding[]):
   const entries = listed.map((finding): KnownFinding => {
     const { id, subject, summary, also } = finding;
     const parts = [
-      findingName(finding, LONGEST_NAME),
+      findingName(finding, MAX_NAME_LENGTH),
       summary,
       ...needsOf(finding).map((fact) => fact.join(' ')),
     ];

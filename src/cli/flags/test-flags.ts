@@ -3,7 +3,7 @@ import { ALL_SETTINGS, plainValue, type Settings } from '../../core/spec/setting
 import type { Flag, Typed } from './flag.ts';
 import { IN_CONTAINER, STORE, THREADS } from './flags.ts';
 
-/** The flags of the spec settings that have one. */
+/** The command-line flags for spec settings. Not every setting has a flag. */
 type SettingFlags = {
   readonly [Path in keyof Settings as Settings[Path] extends {
     readonly flag: infer F extends string;
@@ -40,21 +40,21 @@ export const TEST = {
 } as const;
 export type TestFlags = Typed<typeof TEST>;
 
-/** The value given for a flag, or undefined if it was not given. */
-export function typedBehind(flag: string | undefined, flags: Partial<TestFlags>): unknown {
+/** Returns the value of a flag, or undefined if it was not given. */
+export function flagValue(flag: string | undefined, flags: Partial<TestFlags>): unknown {
   return flag === undefined ? undefined : flags[new Option(flag).attributeName() as keyof TestFlags];
 }
 
 function settingFlags(): SettingFlags {
-  const shown = ALL_SETTINGS.filter(([, { help }]) => help !== undefined);
-  const listed = shown.filter(([, { listedAfter }]) => listedAfter === undefined);
-  for (const entry of shown) {
+  const withHelp = ALL_SETTINGS.filter(([, { help }]) => help !== undefined);
+  const ordered = withHelp.filter(([, { listedAfter }]) => listedAfter === undefined);
+  for (const entry of withHelp) {
     const { listedAfter } = entry[1];
     if (listedAfter !== undefined)
-      listed.splice(listed.findIndex(([name]) => name === listedAfter) + 1, 0, entry);
+      ordered.splice(ordered.findIndex(([name]) => name === listedAfter) + 1, 0, entry);
   }
   return Object.fromEntries(
-    listed.map(([name, setting]): [string, Flag] => [
+    ordered.map(([name, setting]): [string, Flag] => [
       setting.flag!,
       { help: helpOf(name, setting), repeated: setting.repeated ?? false },
     ]),
@@ -62,6 +62,6 @@ function settingFlags(): SettingFlags {
 }
 
 function helpOf(...[name, { help = '', default: constant, usually }]: (typeof ALL_SETTINGS)[number]): string {
-  const usual = usually ?? (typeof constant === 'number' ? plainValue(name, constant) : undefined);
-  return usual === undefined ? help : `${help} (default: ${usual})`;
+  const defaultText = usually ?? (typeof constant === 'number' ? plainValue(name, constant) : undefined);
+  return defaultText === undefined ? help : `${help} (default: ${defaultText})`;
 }

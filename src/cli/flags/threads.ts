@@ -9,30 +9,33 @@ import { readCount } from './read-count.ts';
 /** Maximum number of worker threads. Each has its own V8 isolate and heap. */
 const MAX_THREADS = 1_000;
 
-/** A pool for simulated runs, with `--threads` threads or else one per core. */
+/** Creates a pool for simulated runs, with `--threads` threads or else one per core. */
 export function poolOf(threads: string | undefined, usesOwnWorkers = false): RunPool {
-  return new RunPool({ ...given(threads), usesOwnWorkers });
-}
-
-/** A pool for runs that resume this thread's snapshots. It defaults to one thread, since one worker process holds them. */
-export function snapshotPoolOf(threads: string | undefined): RunPool {
-  return new RunPool({ threads: 1, ...given(threads), usesOwnWorkers: true });
+  return new RunPool({ ...threadsOption(threads), usesOwnWorkers });
 }
 
 /**
- * A pool for runs of these specs. Real-time runs interfere with each other, so by default they run one at a time. Their
- * changes to the machine are undone when this process exits.
+ * Creates a pool for runs that resume this thread's snapshots. It defaults to one thread, since a single worker process
+ * holds the snapshots.
+ */
+export function snapshotPoolOf(threads: string | undefined): RunPool {
+  return new RunPool({ threads: 1, ...threadsOption(threads), usesOwnWorkers: true });
+}
+
+/**
+ * Creates a pool for runs of these specs. Real-time runs interfere with each other, so by default they run one at a
+ * time. Their changes to the machine are undone when this process exits.
  */
 export function poolFor(specs: readonly Pick<TestSpec, 'world'>[], threads: string | undefined): RunPool {
   if (specs.every(({ world }) => isSimulated(world))) return poolOf(threads);
   const root = specs.some(({ world }) => world === 'linux') ? becomeRoot() : true;
   if (root !== true) throw new UsageError(`the linux world: ${root}`);
-  return realPool({ threads: 1, ...given(threads) });
+  return realPool({ threads: 1, ...threadsOption(threads) });
 }
 
-/** Worker threads for runs that are not known yet, in virtual or real time. */
+/** Creates a pool for a queue worker, whose runs may be in virtual or real time. */
 export function poolForAny(threads: string | undefined): RunPool {
-  return realPool(given(threads));
+  return realPool(threadsOption(threads));
 }
 
 function realPool(options: { readonly threads?: number }): RunPool {
@@ -40,6 +43,6 @@ function realPool(options: { readonly threads?: number }): RunPool {
   return new RunPool({ grace: REAL_GRACE, ...options });
 }
 
-function given(threads: string | undefined): { readonly threads?: number } {
+function threadsOption(threads: string | undefined): { readonly threads?: number } {
   return threads === undefined ? {} : { threads: readCount(threads, '--threads', MAX_THREADS) };
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { Computer } from '../container/computer.ts';
 import type { Shared } from '../container/mounts.ts';
-import { inside, pathsOf } from '../container/paths.ts';
+import { containerPath, pathsOf } from '../container/paths.ts';
 import { IN_CONTAINER_FLAG } from '../flags/flags.ts';
 
 /** A path in a command line, as it was typed. */
@@ -13,15 +13,20 @@ export interface TypedPath {
 }
 
 /** The flags that name an input file. All other file flags name an output. */
-const READ = ['spec', 'bin'];
+const INPUT_FLAGS = ['spec', 'bin'];
 
-/** The paths among the flags and arguments of a command, known by their placeholders: `<dir>`, `<file.xml>`. */
+/**
+ * Finds the paths among the flags and arguments of a command. Path flags are recognized by placeholders such as `<dir>`
+ * and `<file.xml>`.
+ */
 export function pathsIn(command: Command): TypedPath[] {
   const flagPaths = command.options.flatMap((option): TypedPath[] => {
     const typed: unknown = command.getOptionValue(option.attributeName());
     const [, kind] = /[<[](dir|file)\b/.exec(option.flags) ?? [];
     if (typeof typed !== 'string' || kind === undefined) return [];
-    return [{ typed, use: kind === 'dir' ? 'fills' : READ.includes(option.name()) ? 'reads' : 'makes' }];
+    return [
+      { typed, use: kind === 'dir' ? 'fills' : INPUT_FLAGS.includes(option.name()) ? 'reads' : 'makes' },
+    ];
   });
   const argumentPaths = command.registeredArguments.flatMap((argument, i): TypedPath[] => {
     const typed = command.args[i];
@@ -31,7 +36,10 @@ export function pathsIn(command: Command): TypedPath[] {
   return [...flagPaths, ...argumentPaths];
 }
 
-/** The mounts that the container needs for these paths. For a path that does not exist yet, its nearest existing ancestor. */
+/**
+ * Returns the mounts that the container needs for these paths. For a path that does not exist yet, its nearest existing
+ * ancestor is mounted.
+ */
 export function sharedFor(
   paths: readonly TypedPath[],
   { platform, cwd }: Computer,
@@ -42,28 +50,29 @@ export function sharedFor(
     exists(path) || dirname(path) === path ? path : nearest(dirname(path));
   return paths.flatMap(({ typed, use }): Shared[] => {
     const path = resolve(cwd, typed);
-    // An argument may be a name and not a path. Inputs are writable because reports go into a run's directory.
+    // Skip inputs that do not exist, since an argument may be a name rather than a path. Inputs are writable, because reports
+    // go into a run's directory.
     if (use === 'reads') return exists(path) ? [{ path, isWritable: true }] : [];
     return [{ path: nearest(use === 'makes' ? dirname(path) : path), isWritable: true }];
   });
 }
 
-/** The command line inside the container: without `--in-container`, with translated paths, and with `more` as overrides. */
+/** Builds the command line for the container. It drops `--in-container`, translates paths, and appends `overrides`. */
 export function innerArgs(
   argv: readonly string[],
   paths: readonly TypedPath[],
-  more: readonly string[],
+  overrides: readonly string[],
   platform: NodeJS.Platform,
 ): string[] {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  const own = argv
+  const translated = argv
     .slice(0, end)
     .filter((arg) => arg !== IN_CONTAINER_FLAG)
     .map((arg) => {
       const [, flag = '', value = ''] = /^(--[\w-]+=)?(.*)$/s.exec(arg)!;
       // Workloads, nemeses and checkers may be files too.
       const isPath = paths.some(({ typed }) => typed === value) || /^([a-z]:[\\/]|\.{1,2}\\)/i.test(value);
-      return isPath ? `${flag}${inside(value, platform)}` : arg;
+      return isPath ? `${flag}${containerPath(value, platform)}` : arg;
     });
-  return [...own, ...more, ...argv.slice(end)];
+  return [...translated, ...overrides, ...argv.slice(end)];
 }

@@ -14,7 +14,7 @@ import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
 import { IN_CONTAINER_FLAG, type ReplayFlags, type ServeFlags } from '../flags/flags.ts';
 import { readCount } from '../flags/read-count.ts';
-import { USUAL_PORT } from '../serve/serve-store.ts';
+import { DEFAULT_PORT } from '../serve/serve-store.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { innerArgs, pathsIn, sharedFor } from './command-line.ts';
 import { type Needs, needsOf } from './needs.ts';
@@ -22,12 +22,12 @@ import { type Needs, needsOf } from './needs.ts';
 /** Values of MOMUS_CONTAINER. */
 const MODES = ['as-needed', 'never'];
 
-/** Code with which `git bisect` skips a commit. */
+/** Exit code with which `git bisect run` skips a commit. */
 const BISECT_SKIPS = 125;
 
 /**
- * Runs a command line in a container if it asks for one, or needs Linux on another platform. Returns its exit code, or
- * undefined if it should run locally. Rejects with a `UsageError`.
+ * Runs a command line in a container, if the user requested that or if the command needs Linux on another platform.
+ * Returns the exit code, or undefined if the command should run locally. Rejects with a `UsageError`.
  */
 export async function delegate(
   command: Command,
@@ -35,61 +35,66 @@ export async function delegate(
   terminal: Terminal,
   computer = thisComputer(),
 ): Promise<number | undefined> {
-  const isAsked = command.opts().inContainer === true || argv[0] === IN_CONTAINER_FLAG;
-  const usual = computer.platform === 'linux' ? 'never' : 'as-needed';
-  const isAutomatic = choose(computer.env.MOMUS_CONTAINER || usual, MODES, 'MOMUS_CONTAINER') === 'as-needed';
-  if (!isAsked && !isAutomatic) return undefined;
+  const isRequested = command.opts().inContainer === true || argv[0] === IN_CONTAINER_FLAG;
+  const defaultMode = computer.platform === 'linux' ? 'never' : 'as-needed';
+  const isAutomatic =
+    choose(computer.env.MOMUS_CONTAINER || defaultMode, MODES, 'MOMUS_CONTAINER') === 'as-needed';
+  if (!isRequested && !isAutomatic) return undefined;
   if (command.name() === 'doctor') {
     if (command.opts().host !== undefined) return undefined;
     const { examineContainer } = await import('../commands/doctor/container.ts');
     return examineContainer(command.args, command.opts(), terminal, computer);
   }
   const needs = await needsOf(command, computer.platform);
-  if (!isAsked && needs.reasons.length === 0 && !needs.simulatesNode) return undefined;
+  if (!isRequested && needs.reasons.length === 0 && !needs.simulatesNode) return undefined;
   if (needs.usesHosts || command.opts().queue !== undefined)
     throw new UsageError(
       `the container has no network, so it cannot reach your hosts or a queue; run this command without ${IN_CONTAINER_FLAG}`,
     );
   const note: Note = (text) => terminal.err(terminal.paintErr.dim(text));
   const runner = await findRunner(computer);
-  const place = typeof runner === 'string' ? undefined : { needs, runner, computer, note };
-  const what =
+  const context = typeof runner === 'string' ? undefined : { needs, runner, computer, note };
+  const subject =
     needs.reasons.join(', ') ||
     (needs.simulatesNode ? 'a Node program under test on Windows' : IN_CONTAINER_FLAG);
   const obstacle =
-    place === undefined
-      ? [`${what}: needs a Linux container, but ${runner}`]
-      : await withoutTracing(what, place);
+    context === undefined
+      ? [`${subject}: needs a Linux container, but ${runner}`]
+      : await whyNoTracing(subject, context);
   if (obstacle !== undefined) {
-    if (isAsked || !needs.hasStandIns || (needs.simulatesNode && place === undefined))
+    if (isRequested || !needs.hasEmulators || (needs.simulatesNode && context === undefined))
       throw new UsageError(obstacle);
-    const instead = 'emulators run instead; --world sim selects them without this note';
-    terminal.err(terminal.paintErr.yellow(`${[...obstacle.slice(0, 2), instead].join('\n')}\n`));
+    const fallbackNote = 'emulators run instead; --world sim selects them without this note';
+    terminal.err(terminal.paintErr.yellow(`${[...obstacle.slice(0, 2), fallbackNote].join('\n')}\n`));
     if (!needs.simulatesNode) return undefined;
   }
   // The commands that Momus prints must also run in the container.
-  const momus = isAsked ? `${terminal.momus} ${IN_CONTAINER_FLAG}` : terminal.momus;
-  return runInContainer(command, argv, place!, { ...terminal, momus });
+  const momus = isRequested ? `${terminal.momus} ${IN_CONTAINER_FLAG}` : terminal.momus;
+  return runInContainer(command, argv, context!, { ...terminal, momus });
 }
 
-/** If the engine cannot provide the required virtual time, returns lines with the reason and the alternatives. */
-async function withoutTracing(
-  what: string,
-  { needs, runner, computer, note }: Place,
+/**
+ * Checks that the engine supports virtual time, if the command needs it. If not, returns lines with the reason and the
+ * alternatives.
+ */
+async function whyNoTracing(
+  subject: string,
+  { needs, runner, computer, note }: ContainerContext,
 ): Promise<string[] | undefined> {
-  // x86-64 nearly always works, and Momus in the container checks again. On arm64, the image may be an emulated x86-64 one.
+  // Skip the check on x86-64: it nearly always passes, and Momus in the container checks again. On arm64, the image may be an
+  // emulated x86-64 image.
   if (!needs.traces || needs.reasons.length === 0 || runner.arch === 'x64') return undefined;
   const node = await nodeImage(runner.engine, nodeImageName(settingsFor(computer)), note);
   const support = await tracingSupport(runner, computer, node.name);
   if (support === true) return undefined;
   return [
-    `${what}: no virtual time in ${runner.name}: ${support}`,
+    `${subject}: no virtual time in ${runner.name}: ${support}`,
     '--world linux runs the real programs in that engine in real time, where a seed does not reproduce the run',
     '--world sim runs Node programs in virtual time, with emulators for PostgreSQL, Redis and MQTT',
   ];
 }
 
-interface Place {
+interface ContainerContext {
   readonly needs: Needs;
   readonly runner: Runner;
   readonly computer: Computer;
@@ -99,7 +104,7 @@ interface Place {
 async function runInContainer(
   command: Command,
   argv: readonly string[],
-  { needs, runner, computer, note }: Place,
+  { needs, runner, computer, note }: ContainerContext,
   terminal: Terminal,
 ): Promise<number> {
   const { store = DEFAULT_STORE, bisect } = command.opts<ReplayFlags>();
@@ -108,16 +113,16 @@ async function runInContainer(
     new Store(store).prepare();
   const summary = computer.env.GITHUB_STEP_SUMMARY;
   const paths = [...pathsIn(command), ...(summary ? [{ typed: summary, use: 'reads' } as const] : [])];
-  const wanted = {
+  const requirements = {
     ...needs,
     shared: sharedFor(paths, computer),
     outputs: paths.map(({ typed }) => resolve(computer.cwd, typed)),
   };
-  const port = await portOf(command);
+  const port = await openTunnel(command);
   try {
     const args = innerArgs(argv, paths, port === undefined ? [] : [port.flag], computer.platform);
-    const prepared = await prepareContainer(wanted, runner, computer, note);
-    port?.tunnel.leadTo(prepared.container);
+    const prepared = await prepareContainer(requirements, runner, computer, note);
+    port?.tunnel.connectTo(prepared.container);
     const colours = Math.min(terminal.paint.level, terminal.paintErr.level);
     const variables = {
       MOMUS_CONTAINER: 'never',
@@ -129,9 +134,9 @@ async function runInContainer(
       { args, variables, readsInput: command.name() === 'at' },
       computer,
     );
-    // `momus at` passes on the exit code of an arbitrary command.
-    const isOwn = command.name() === 'at' || [...Object.values(EXIT), BISECT_SKIPS].includes(code!);
-    if (code !== undefined && isOwn) return code;
+    // Accept only Momus's own exit codes, except from `momus at`, which passes on the exit code of an arbitrary command.
+    const isMomusCode = command.name() === 'at' || [...Object.values(EXIT), BISECT_SKIPS].includes(code!);
+    if (code !== undefined && isMomusCode) return code;
     if (wasSignalled) return EXIT.interrupted;
     terminal.err(
       `${terminal.paintErr.red('momus:')} the container stopped before the command finished${code === undefined ? '' : ` (exit code ${code})`}; check that ${runner.name} is still running and has enough memory`,
@@ -143,7 +148,7 @@ async function runInContainer(
 }
 
 /** Opens a tunnel for the port of `serve` or the debugger, and returns the flag for the same port in the container. */
-async function portOf(command: Command): Promise<{ tunnel: Tunnel; flag: string } | undefined> {
+async function openTunnel(command: Command): Promise<{ tunnel: Tunnel; flag: string } | undefined> {
   const { port, inspect, gdb } = command.opts<ServeFlags & ReplayFlags>();
   if (gdb !== undefined)
     throw new UsageError(
@@ -151,7 +156,7 @@ async function portOf(command: Command): Promise<{ tunnel: Tunnel; flag: string 
     );
   if (command.name() === 'serve') {
     const tunnel = await Tunnel.open(
-      port === undefined ? [USUAL_PORT, 0] : [readCount(port, '--port', 65_535)],
+      port === undefined ? [DEFAULT_PORT, 0] : [readCount(port, '--port', 65_535)],
     );
     return { tunnel, flag: `--port=${tunnel.port}` };
   }

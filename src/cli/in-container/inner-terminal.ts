@@ -1,7 +1,10 @@
 import { withDriveLetters } from '../container/paths.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** The terminal inside the container, which prints commands and paths that work outside. `momus` is the outside command. */
+/**
+ * Wraps the terminal inside the container, so that it prints commands and paths that work outside. `momus` is the
+ * command that the user ran.
+ */
 export function innerTerminal(terminal: Terminal, momus: string): Terminal {
   return {
     ...terminal,

@@ -22,7 +22,7 @@ export interface NamedTest extends Pick<SpecInput, 'system' | 'traced'> {
   readonly world?: string | undefined;
 }
 
-/** The tests that a command would run. Rejects with a `UsageError`, as the command would. */
+/** Resolves the tests that a command would run. Rejects with a `UsageError`, as the command would. */
 export async function resolvedTests(command: Command): Promise<ResolvedSpec[]> {
   const campaign = campaignOf(command);
   if (campaign !== undefined) {
@@ -35,30 +35,32 @@ export async function resolvedTests(command: Command): Promise<ResolvedSpec[]> {
     const flags = command.opts<TestFlags>();
     const resolved = await readTest(command.args[0], flags);
     if (resolved.kind === 'system' || flags.spec !== undefined) return [resolved];
-    return chosenTests(resolved, flags).map((one) => one.resolved);
+    return chosenTests(resolved, flags).map((test) => test.resolved);
   }
-  return readable(specFilesOf(command), async (file) => (await openSaved(file)).resolved);
+  return readIgnoringErrors(specFilesOf(command), async (file) => (await openSaved(file)).resolved);
 }
 
-/** The tests that a command names. Rejects with a `UsageError`. */
+/** Lists the tests that a command names, without loading user code. Rejects with a `UsageError`. */
 export async function namedTests(command: Command): Promise<NamedTest[]> {
   const campaign = campaignOf(command);
   if (campaign !== undefined)
     return namesServer(campaign) ? [{ system: campaign, world: 'virtual' }] : namedInCampaign(campaign);
-  if (!isTest(command)) return readable(specFilesOf(command), async (file) => readSpecFile(file).data);
+  if (!isTest(command))
+    return readIgnoringErrors(specFilesOf(command), async (file) => readSpecFile(file).data);
   const { spec, world } = command.opts<TestFlags>();
   const data: NamedTest = spec === undefined ? {} : readSpecFile(spec).data;
   return [{ ...data, system: command.args[0] ?? data.system, world: world ?? data.world }];
 }
 
-/** The worlds that the text of a test or a campaign names: `world: 'virtual'`. */
+/** Finds the worlds that the text of a test or campaign mentions, as in `world: 'virtual'`. */
 export function worldsIn(text: string): string[] {
   return [...text.matchAll(/\bworld: *['"]?(sim|virtual|linux|running)\b/g)].map(([, world]) => world!);
 }
 
 async function namedInCampaign(file: string): Promise<NamedTest[]> {
   let named: readonly NamedTest[] = [];
-  // Capture the tests when the reader asks for their registry. The reader then fails, because the registry is empty.
+  // Capture the tests when the campaign reader requests their registry. The reader then fails for lack of the user's systems,
+  // which is ignored.
   await readCampaignFile(file, async (tests) => {
     named = tests;
     return { ...registry, functionTests: {} };
@@ -72,7 +74,7 @@ function isTest(command: Command): boolean {
   return command.name() === 'test' && command.parent?.name() !== 'maelstrom';
 }
 
-/** The campaign that the command runs locally. With `--queue` there is none, because workers perform the runs. */
+/** Returns the campaign that the command runs locally. With `--queue` it returns undefined, because workers perform the runs. */
 function campaignOf(command: Command): string | undefined {
   return command.name() === 'campaign' && command.opts().queue === undefined ? command.args[0] : undefined;
 }
@@ -84,8 +86,11 @@ function specFilesOf(command: Command): string[] {
   return [isFile(first) ? first : join(new Store(command.opts().store).find(first), SPEC_FILE)];
 }
 
-/** Reads the files and skips those that fail, so that one broken spec does not block the others. */
-async function readable<T>(files: readonly string[], read: (file: string) => Promise<T>): Promise<T[]> {
-  const all = await Promise.allSettled(files.map(read));
-  return all.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+/** Reads the files and skips unreadable ones, so that one broken spec does not block the rest. */
+async function readIgnoringErrors<T>(
+  files: readonly string[],
+  read: (file: string) => Promise<T>,
+): Promise<T[]> {
+  const results = await Promise.allSettled(files.map(read));
+  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }

@@ -18,14 +18,17 @@ const UNITS = [
 ] as const;
 
 /** Real time after which the rate is stable enough to estimate the remaining time, in ms. */
-const SETTLED = 10_000;
+const STABLE_RATE_AFTER_MS = 10_000;
 
-/** Failures that the live view has room for. */
+/** Maximum number of findings in the live view. */
 const MAX_FAILURES = 8;
 /** The width reserved for a failure's count and fastest seed. */
 const ROOM_FOR_SEED = 22;
 
-/** `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3 failures, 2 findings · 1 min 23 s left`. */
+/**
+ * Formats the progress line: `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3
+ * failures, 2 findings · 1 min 23 s left`.
+ */
 export function progressLine(run: CampaignRun, where: string): string {
   return progress(run, where).join(SEPARATOR);
 }
@@ -35,7 +38,7 @@ function progress(run: CampaignRun, where: string): string[] {
   const { runs } = tally.total;
   const rate = (runs - run.resumed) / (run.elapsedNow / 1e3);
   // Early estimates are unreliable: runs vary in length, and the threads have only just started.
-  const left = run.elapsedNow < SETTLED ? undefined : timeLeft(run, rate);
+  const left = run.elapsedNow < STABLE_RATE_AFTER_MS ? undefined : timeLeft(run, rate);
   return [
     ...(cells.size > 1 && !run.isEndless
       ? [`${grouped(testsDone)} of ${counted(cells.size, 'test')} done`]
@@ -48,59 +51,59 @@ function progress(run: CampaignRun, where: string): string[] {
   ];
 }
 
-/** The lines of the live view: a progress bar, the progress figures and the failures. */
+/** Returns the lines of the live view: a progress bar, the progress figures and the findings. */
 export function liveView(run: CampaignRun, where: string, { paint, width }: Style): string[] {
   const { tally, total, campaign } = run;
   const { time } = campaign.stop;
   const byTime = time === undefined ? 0 : (run.elapsed * MILLISECOND) / time;
   const byRuns = Number.isFinite(total) ? tally.total.runs / total : run.testsDone / run.cells.size;
-  const done = Math.min(1, Math.max(byRuns, byTime));
+  const fraction = Math.min(1, Math.max(byRuns, byTime));
   const length = Math.max(0, width - ' 100 %'.length);
-  const full = Math.floor(done * length);
-  const bar = `${'█'.repeat(full)}${'░'.repeat(length - full)}`;
+  const filled = Math.floor(fraction * length);
+  const bar = `${'█'.repeat(filled)}${'░'.repeat(length - filled)}`;
   const failures = tally.findings.all.filter(({ status }) => status !== 'known');
-  const named = failures.slice(0, MAX_FAILURES).map((failure) => findingName(failure, width));
+  const names = failures.slice(0, MAX_FAILURES).map((failure) => findingName(failure, width));
   // If the line is too narrow, drop the seed and keep the finding's name.
-  const showsSeeds = Math.max(...named.map(widthOf)) + ROOM_FOR_SEED <= width;
-  const rows = named.map((name, i) => {
+  const showsSeeds = Math.max(...names.map(widthOf)) + ROOM_FOR_SEED <= width;
+  const rows = names.map((name, i) => {
     const { count, fastest } = failures[i]!;
     return [`  ${grouped(count)}`, ...(showsSeeds ? [`seed ${fastest.seed}`] : []), name];
   });
-  const more = failures.length - rows.length;
+  const omitted = failures.length - rows.length;
   return [
     Number.isFinite(total) || time !== undefined || run.testsDone > 0
-      ? `${bar} ${Math.floor(done * 100)} %`
+      ? `${bar} ${Math.floor(fraction * 100)} %`
       : bar,
-    ...packed(progress(run, where), width),
+    ...packLines(progress(run, where), width),
     ...(rows.length === 0
       ? []
       : table(rows)
           .split('\n')
           .map((line) => paint.red(cut(line, width)))),
-    ...(more > 0 ? [`  and ${more} more`] : []),
+    ...(omitted > 0 ? [`  and ${omitted} more`] : []),
   ];
 }
 
-/** `45.2 runs/s`, or `4.4 runs/min` if a run takes longer than a second. */
+/** Formats a rate: `45.2 runs/s`, or `4.4 runs/min` if a run takes longer than a second. */
 export function rateText(perSecond: number): string {
   if (perSecond < 1) return `${(60 * perSecond).toFixed(1)} runs/min`;
   return `${perSecond >= 100 ? grouped(Math.round(perSecond)) : perSecond.toFixed(1)} runs/s`;
 }
 
-/** `3 failures, 2 findings`, or `3 failures, 2 findings, 1 new`. */
+/** Formats the failure counts: `3 failures, 2 findings`, or `3 failures, 2 findings, 1 new`. */
 export function failuresText({ total, findings: { all } }: Pick<Tally, 'total' | 'findings'>): string {
   const failed = total.runs - total.valid;
   if (failed === 0) return 'no failure';
-  const fresh = all.filter(({ status }) => status === 'new').length;
-  return `${counted(failed, 'failure')}, ${counted(all.length, 'finding')}${fresh < all.length ? `, ${grouped(fresh)} new` : ''}`;
+  const newCount = all.filter(({ status }) => status === 'new').length;
+  return `${counted(failed, 'failure')}, ${counted(all.length, 'finding')}${newCount < all.length ? `, ${grouped(newCount)} new` : ''}`;
 }
 
 /** Packs parts into as few lines as fit the width. A part is wrapped only if it is longer than a line. */
-function packed(parts: readonly string[], width: number): string[] {
+function packLines(parts: readonly string[], width: number): string[] {
   const lines: string[] = [];
   for (const part of parts) {
-    const longer = lines.length === 0 ? part : `${lines.at(-1)}${SEPARATOR}${part}`;
-    if (lines.length > 0 && widthOf(longer) <= width) lines[lines.length - 1] = longer;
+    const joined = lines.length === 0 ? part : `${lines.at(-1)}${SEPARATOR}${part}`;
+    if (lines.length > 0 && widthOf(joined) <= width) lines[lines.length - 1] = joined;
     else lines.push(...wrap(part, width).split('\n'));
   }
   return lines;

@@ -12,14 +12,14 @@ import type { RunLine } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
-/** Maximum numbers of cells and blind spots listed in the terminal. */
+/** Maximum numbers of cells (the campaign's tests) and of blind spots listed in the terminal. */
 const MAX_CELLS = 80;
 const MAX_BLIND_SPOTS = 20;
 
 /** A campaign and its results. */
 export interface CampaignResult {
   readonly campaign: Campaign;
-  /** By cell id. */
+  /** The campaign's tests, keyed by cell ID. */
   readonly cells: ReadonlyMap<string, Cell>;
   readonly tally: Tally;
 }
@@ -35,7 +35,7 @@ export function asExpected(
   return counts.runs > 0 && counts.valid === counts.runs;
 }
 
-/** A line for each test, then the findings, then the blind spots. */
+/** Formats a campaign's report: a line for each test, then the findings, then the blind spots. */
 export function campaignReport(
   result: CampaignResult,
   findings: FindingReport,
@@ -54,44 +54,64 @@ function cellTable(
 ): string {
   const rows = [...cells].map(([id, cell]) => {
     const counts = tally.cells.get(id)!;
-    const good = asExpected(cell.resolved.spec, counts, campaign);
+    const isExpected = asExpected(cell.resolved.spec, counts, campaign);
     const isDrawn = cell.draw !== undefined;
-    return { resolved: cell.resolved, counts, good, isDrawn, open: isUndecided(cell, counts, interrupted) };
+    return {
+      resolved: cell.resolved,
+      counts,
+      good: isExpected,
+      isDrawn,
+      open: isUndecided(cell, counts, interrupted),
+    };
   });
   // An interrupted test counts as failed only if one of its runs failed.
-  const bad = rows.filter(({ good, counts }) => !good && (!interrupted || counts.valid < counts.runs));
-  const shown = rows.length <= MAX_CELLS ? rows : bad.slice(0, MAX_CELLS);
+  const unexpected = rows.filter(
+    ({ good: isExpected, counts }) => !isExpected && (!interrupted || counts.valid < counts.runs),
+  );
+  const shown = rows.length <= MAX_CELLS ? rows : unexpected.slice(0, MAX_CELLS);
   // Show the model column only if some test differs from the model that its system assumes.
-  const byModel = rows.some(
+  const showsModel = rows.some(
     ({ resolved }) =>
       resolved.kind === 'system' && formatModel(resolved.spec.model) !== formatModel(resolved.system.assumes),
   );
-  const lines = shown.map(({ resolved, counts, good, isDrawn, open }) => [
-    open ? paint.dim('-') : good ? paint.green('✓') : paint.red.bold('✗'),
+  const lines = shown.map(({ resolved, counts, good: isExpected, isDrawn, open }) => [
+    open ? paint.dim('-') : isExpected ? paint.green('✓') : paint.red.bold('✗'),
     nameText(resolved.spec.system),
     nameText(resolved.spec.bugs.join(', ')) || paint.dim('none'),
     cut(isDrawn ? variantName(resolved) : shortWorkload(resolved), width / 3),
     isDrawn ? 'drawn by seed' : cut(shortNemeses(resolved), width / 3),
-    ...(byModel ? [formatModel(resolved.spec.model)] : []),
+    ...(showsModel ? [formatModel(resolved.spec.model)] : []),
     grouped(counts.runs),
-    found(counts, good || open, { paint, width }),
+    foundColumn(counts, isExpected || open, { paint, width }),
   ]);
-  const names = ['', 'system', 'bug', 'workload', 'nemesis', ...(byModel ? ['model'] : []), 'runs', 'found'];
+  const columnNames = [
+    '',
+    'system',
+    'bug',
+    'workload',
+    'nemesis',
+    ...(showsModel ? ['model'] : []),
+    'runs',
+    'found',
+  ];
   // Omit constant columns, but keep the workload if no other column identifies the test.
   const varies = (i: number) => lines.some((line) => line[i] !== lines[0]![i]);
-  const isSetting = (i: number) => i > 0 && i < names.length - 2;
-  const isNamed = names.some((_, i) => isSetting(i) && varies(i));
+  const isSetting = (i: number) => i > 0 && i < columnNames.length - 2;
+  const hasVaryingColumn = columnNames.some((_, i) => isSetting(i) && varies(i));
   const isShown = (i: number) =>
-    !isSetting(i) || varies(i) || shown.length < rows.length || (!isNamed && names[i] === 'workload');
-  const all = [names.map((name) => paint.dim(name)), ...lines].map((line) =>
+    !isSetting(i) ||
+    varies(i) ||
+    shown.length < rows.length ||
+    (!hasVaryingColumn && columnNames[i] === 'workload');
+  const tableRows = [columnNames.map((name) => paint.dim(name)), ...lines].map((line) =>
     line.filter((_, i) => isShown(i)),
   );
-  const left = rows.length - shown.length;
-  const rest = left > 0 ? `\n${paint.dim(`and ${counted(left, 'test')} more`)}` : '';
-  return `${lines.length === 0 ? '' : table(all)}${rest}`;
+  const omitted = rows.length - shown.length;
+  const rest = omitted > 0 ? `\n${paint.dim(`and ${counted(omitted, 'test')} more`)}` : '';
+  return `${lines.length === 0 ? '' : table(tableRows)}${rest}`;
 }
 
-/** `register`, or `register, reads=confirmed` for a variant of the system. */
+/** Names a test by its workload and system variant: `register`, or `register, reads=confirmed`. */
 function variantName(resolved: ResolvedSpec): string {
   const { workload, systemParameters } = resolved.spec;
   const variants = resolved.kind === 'system' ? (resolved.system.variants ?? []) : [];
@@ -106,12 +126,13 @@ function isUndecided({ seeds }: Cell, { runs, valid }: CellCounts, interrupted: 
   return runs === 0 || (interrupted && valid === runs && runs < seedCount(seeds));
 }
 
-function found({ runs, kinds }: CellCounts, good: boolean, { paint, width }: Style): string {
+/** Formats the `foundColumn` column: the kinds of anomaly, most frequent first. */
+function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, width }: Style): string {
   if (runs === 0) return paint.dim('not run');
-  if (kinds.size === 0) return good ? paint.dim('nothing') : paint.red('nothing');
+  if (kinds.size === 0) return isExpected ? paint.dim('nothing') : paint.red('nothing');
   const text = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => (n > 1 ? `${n} ${kind}` : kind));
   const short = cut(text.join(', '), width / 2);
-  return good ? short : paint.red(short);
+  return isExpected ? short : paint.red(short);
 }
 
 function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
@@ -119,17 +140,18 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
   const unreached = [...tally.cells.values()]
     .flatMap((cell) => cell.blindSpots.all.filter(({ isUnreached }) => isUnreached))
     .map((spot) => (cells.size === 1 ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` }));
-  const all = [...unreached, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
+  const spots = [...unreached, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
   const accepted = [...tally.cells.values()].flatMap((cell) => cell.blindSpots.accepted);
   const byName = new Map(accepted.map((spot) => [`${spot.name} ${spot.reason}`, spot]));
   const remarks = remarkLines({ accepted: [...byName.values()], limits: tally.blindSpots.limits }).map(
     (line) => wrap(paint.dim(line), width),
   );
-  if (all.length === 0) return remarks.join('\n');
-  const lines = all
+  if (spots.length === 0) return remarks.join('\n');
+  const lines = spots
     .slice(0, MAX_BLIND_SPOTS)
     .map((spot) => blindSpotLine(spot, (run) => `${nameOf(run)} seed ${run.seed}`));
-  const more = all.length > lines.length ? [`and ${all.length - lines.length} more; --json lists all`] : [];
+  const more =
+    spots.length > lines.length ? [`and ${spots.length - lines.length} more; --json lists all`] : [];
   return [
     ...[BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)),
     ...remarks,

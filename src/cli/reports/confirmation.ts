@@ -6,14 +6,17 @@ import type { RunResult } from '../../run/pool/run-task.ts';
 export interface Confirmation {
   readonly runs: number;
   readonly failed: number;
-  /** Runs without a verdict. */
+  /** Number of runs without a verdict. */
   readonly open: number;
   /** How often the program failed before the change, if that is known. */
   readonly before: FailureRate | undefined;
 }
 
-/** The significance level: passes prove little if the unchanged program would pass them with a higher probability. */
-const MAX_CHANCE = 0.05;
+/**
+ * The significance level. Passes prove little if the old, buggy program would pass as many runs with a higher
+ * probability than this.
+ */
+const SIGNIFICANCE_LEVEL = 0.05;
 
 export function confirmationOf(results: readonly RunResult[], before: FailureRate | undefined): Confirmation {
   const finished = results.filter(({ state }) => state !== 'stopped');
@@ -22,27 +25,27 @@ export function confirmationOf(results: readonly RunResult[], before: FailureRat
   return { runs: finished.length, failed: count(false), open: count('unknown'), before };
 }
 
-/** `no violation in 101 runs; the old program failed in 38 of 100`. */
+/** Formats a result, such as `no violation in 101 runs; the old program failed in 38 of 100`. */
 export function confirmationText({ runs, failed, open, before }: Confirmation): string {
-  const now =
+  const currentText =
     failed === 0 ? `no violation in ${counted(runs, 'run')}` : `failed in ${share(failed, runs)} runs`;
-  const without = open === 0 ? '' : ` (${grouped(open)} without a verdict)`;
-  const then =
+  const undecidedText = open === 0 ? '' : ` (${grouped(open)} without a verdict)`;
+  const previousText =
     before === undefined
       ? 'how often the old program failed is unknown'
       : `the old program failed in ${share(before.failed, before.runs)}`;
-  return `${now}${without}; ${then}`;
+  return `${currentText}${undecidedText}; ${previousText}`;
 }
 
-/** A warning if the old program failed too rarely for these passes to be significant. Otherwise undefined. */
+/** Returns a warning if the old program failed too rarely for these passes to be significant. */
 export function doubtOf({ runs, failed, before }: Confirmation): string | undefined {
   if (failed > 0 || before === undefined) return undefined;
   const rate = before.failed / before.runs;
-  const chance = (1 - rate) ** runs;
-  if (chance <= MAX_CHANCE) return undefined;
+  const passProbability = (1 - rate) ** runs;
+  if (passProbability <= SIGNIFICANCE_LEVEL) return undefined;
   if (rate === 0) return 'the old program hardly ever failed, so the pass proves little';
-  const enough = Math.ceil(Math.log(MAX_CHANCE) / Math.log(1 - rate));
-  return `the old program would pass ${grouped(runs)} runs in ${Math.round(chance * 100)} of 100 cases, so the pass proves little; use --runs ${enough} for stronger evidence`;
+  const runsNeeded = Math.ceil(Math.log(SIGNIFICANCE_LEVEL) / Math.log(1 - rate));
+  return `the old program would pass ${grouped(runs)} runs in ${Math.round(passProbability * 100)} of 100 cases, so the pass proves little; use --runs ${runsNeeded} for stronger evidence`;
 }
 
 function share(failed: number, runs: number): string {

@@ -9,7 +9,7 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** Maximum number of pages written automatically. `momus replay --report` writes others. */
+/** Maximum number of pages written automatically. `momus replay --report` writes the page of any other run. */
 const MAX_PAGES = 5;
 /** Delay before an interactive user is notified that a page is being written, in ms. */
 const NOTICE_DELAY = 3_000;
@@ -22,7 +22,7 @@ export interface Failure {
 
 export interface PageOptions {
   readonly json?: boolean | undefined;
-  /** Whether the whole run was printed already, with any stored trail. */
+  /** Whether the whole run was already printed, including its stored trail (the path of a lost value through the system). */
   readonly isWhole?: boolean | undefined;
   /** Whether the caller prints the paths itself. */
   readonly isQuiet?: boolean | undefined;
@@ -30,7 +30,7 @@ export interface PageOptions {
   readonly most?: number | undefined;
 }
 
-/** The stored runs among these that have a violation. */
+/** Returns the stored runs that have a violation. */
 export function failuresOf(results: readonly RunResult[]): Failure[] {
   return results.flatMap((result) =>
     result.state === 'judged' && result.outcome.valid === false && result.run !== undefined
@@ -40,8 +40,8 @@ export function failuresOf(results: readonly RunResult[]): Failure[] {
 }
 
 /**
- * Writes a page in the run's directory for the first run of each kind of failure. Prints its path, and the trail of any
- * lost value. An error while writing a page does not change the verdict.
+ * For the first run of each kind of failure, writes an HTML page in the run's directory and prints its path. If the run
+ * lost a value, also prints the value's trail. An error while writing a page does not change the verdict.
  */
 export async function writeFailurePages(
   failures: readonly Failure[],
@@ -50,22 +50,22 @@ export async function writeFailurePages(
   terminal: Terminal,
 ): Promise<void> {
   const { momus, paint, paintErr } = terminal;
-  const first = new Map([...failures].reverse().map(({ run, kind }) => [kind, run]));
-  for (const run of [...first.values()].reverse().slice(0, most)) {
+  const firstRunByKind = new Map([...failures].reverse().map(({ run, kind }) => [kind, run]));
+  for (const run of [...firstRunByKind.values()].reverse().slice(0, most)) {
     const folder = store.folderOf(run);
     const file = join(folder, REPORT_FILE);
     const notice = setTimeout(() => {
       if (terminal.watched)
         terminal.err(`${run} is being replayed to write its report (--no-report skips this)`);
     }, NOTICE_DELAY);
-    const isShown = isWhole === true && trailIn(folder) !== undefined;
+    const isTrailShown = isWhole === true && trailIn(folder) !== undefined;
     const problem = await writePage({ file, momus, runs: [{ folder, follows: true }] });
     clearTimeout(notice);
-    const trail = json || isShown || isQuiet ? undefined : trailIn(folder);
+    const trail = json || isTrailShown || isQuiet ? undefined : trailIn(folder);
     if (trail !== undefined) terminal.out(`\n${trailText(trail, terminal)}\n`);
     if (problem !== undefined) {
-      const again = `${ofRun('replay', { momus, run, store: store.named })} --report`;
-      terminal.err(paintErr.yellow(`no report of ${run}: ${problem}; ${again} tries again`));
+      const retryCommand = `${ofRun('replay', { momus, run, store: store.named })} --report`;
+      terminal.err(paintErr.yellow(`no report of ${run}: ${problem}; ${retryCommand} tries again`));
     } else if (json) terminal.err(`report  ${file}`);
     else if (!isQuiet) terminal.out(`  ${paint.dim('report')}  ${file}`);
   }

@@ -3,26 +3,29 @@ import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-cas
 import type { Finding } from '../../run/campaign/findings/findings.ts';
 import { type FindingReport, factsOf, findingName, isFailing } from './finding-list.ts';
 
-const LONGEST_NAME = 200;
+const MAX_NAME_LENGTH = 200;
 
-/** A campaign for JUnit, SARIF and GitHub. */
+/** The facts about a campaign that JUnit, SARIF and GitHub reports need. */
 export interface ReportedCampaign {
   readonly name: string;
   /** The file to which alerts are attached: the campaign file, the system's module, or the known-findings file. */
   readonly file: string;
   readonly seconds: number;
   readonly isInterrupted: boolean;
-  /** The number of strict tests with an invariant or goal that none of their runs reached. */
+  /** The number of strict tests that have an invariant or goal which no run reached. */
   readonly unreached: number;
 }
 
-/** One case for the campaign itself, one for each finding, and one for each known finding that was not seen. */
+/**
+ * Converts a campaign to a test suite: one case for the campaign itself, one per finding, and one per known finding that
+ * was not seen.
+ */
 export function findingSuite(
   report: FindingReport,
   { name, file, seconds, isInterrupted, unreached }: ReportedCampaign,
 ): Suite {
   const { findings, unseen, runs, hasKnown } = report;
-  const plain = { file, kind: '', explanation: '', seconds: 0 };
+  const defaults = { file, kind: '', explanation: '', seconds: 0 };
   const ending: Pick<SuiteCase, 'state' | 'found'> & Partial<SuiteCase> =
     isInterrupted || unreached === 0
       ? { state: isInterrupted ? 'stopped' : 'passed', found: counted(runs, 'run') }
@@ -33,10 +36,10 @@ export function findingSuite(
         };
   const caseOf = (finding: Finding): SuiteCase => {
     const { id, status, summary, count, valid, kinds } = finding;
-    const found = findingName(finding, LONGEST_NAME);
+    const found = findingName(finding, MAX_NAME_LENGTH);
     const isAccepted = !isFailing(finding, hasKnown);
     return {
-      ...plain,
+      ...defaults,
       state: isAccepted ? 'known' : STATES[String(valid)]!,
       found: `${hasKnown || status === 'documented' ? `${status}: ` : ''}${found}`,
       kind: valid === false ? kinds[0]! : String(valid),
@@ -49,11 +52,11 @@ export function findingSuite(
     name,
     noun: 'check',
     cases: [
-      { ...plain, ...ending, seconds },
+      { ...defaults, ...ending, seconds },
       ...findings.map(caseOf),
       ...unseen.map(
         ({ id, finding = id }): SuiteCase => ({
-          ...plain,
+          ...defaults,
           state: 'passed',
           found: `not seen: ${finding}`,
           kind: 'known-finding',

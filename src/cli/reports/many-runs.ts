@@ -9,22 +9,25 @@ import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
 import type { CrashedRun, JudgedRun, RunResult } from '../../run/pool/run-task.ts';
 
-/** Maximum number of failures listed. The store's index has all of them. */
+/** Maximum number of failures listed. The store's index has all failures. */
 const MAX_LISTED = 10;
 
-/** Descriptions of each of many runs. */
+/** Functions that describe the runs of one test. */
 export interface RunDescriptions {
   record(run: JudgedRun): RunRecord;
-  /** The command that repeats it. */
+  /** Returns the command that replays a run. */
   replay(run: RunResult): string;
-  /** The test of the run, in words. */
+  /** Describes the test of a run in words. */
   tested(run: RunResult): string;
 }
 
-/** The report of many runs: the first violation in full, the first crash, the totals, and a replay command for each failure. */
+/**
+ * Formats the report of many runs: the first violation in full, the first crash, the totals, and a replay command for
+ * each failure.
+ */
 export function manyRuns(
   results: readonly RunResult[],
-  asked: number,
+  requested: number,
   { record, replay }: RunDescriptions,
   style: Style,
 ): string {
@@ -34,7 +37,7 @@ export function manyRuns(
   const first =
     judged.find((run) => run.outcome.valid === false) ??
     judged.find((run) => run.outcome.valid === 'unknown');
-  const parts = [totals(finished, judged, asked, style)];
+  const parts = [totals(finished, judged, requested, style)];
   const crashed = finished.find(({ state }) => state === 'crashed') as CrashedRun | undefined;
   if (crashed !== undefined) parts.unshift(whyCrashed(crashed, style));
   if (first !== undefined)
@@ -50,7 +53,7 @@ function whyCrashed({ seed, error }: CrashedRun, { paint }: Style): string {
   return `${paint.bold(`seed ${seed}`)}  ${paint.red('✗ no verdict')}\n${lines.join('')}`;
 }
 
-/** Labels a run by its seed, noting if its faults are not the ones that the seed draws. */
+/** Labels a run by its seed, and notes if its faults differ from the faults that the seed generates. */
 function seedOf({ seed, outcome }: JudgedRun): string {
   if (outcome.spec.script !== undefined) return `seed ${seed} with changed faults`;
   return outcome.spec.steering === undefined ? `seed ${seed}` : `seed ${seed}, steered`;
@@ -60,35 +63,40 @@ function passed(result: RunResult): boolean {
   return result.state === 'judged' && result.outcome.valid === true;
 }
 
-/** `3 of 100 runs invalid, 97 valid · 298,013 operations, 1,201 faults`. */
+/** Formats the totals: `100 runs: ✗ 3 invalid, ✓ 97 valid · 298,013 operations, 1,201 faults`. */
 function totals(
   results: readonly RunResult[],
   judged: readonly JudgedRun[],
-  asked: number,
+  requested: number,
   { paint }: Style,
 ): string {
-  if (results.length === 0) return paint.yellow(stoppedAfter(0, asked, 'run'));
+  if (results.length === 0) return paint.yellow(stoppedAfter(0, requested, 'run'));
   const invalid = judged.filter(({ outcome }) => outcome.valid === false).length;
   const unknown = judged.filter(({ outcome }) => outcome.valid === 'unknown').length;
   const crashed = results.filter(({ state }) => state === 'crashed').length;
-  const sum = (what: string) => judged.reduce((all, { outcome }) => all + (outcome.counts[what] ?? 0), 0);
+  const sum = (counter: string) =>
+    judged.reduce((total, { outcome }) => total + (outcome.counts[counter] ?? 0), 0);
   const tallies = [
     invalid > 0 ? paint.red.bold(`✗ ${invalid} invalid`) : '',
     crashed > 0 ? paint.red.bold(`✗ ${crashed} crashed`) : '',
     unknown > 0 ? paint.yellow(`? ${unknown} unknown`) : '',
     paint.green(`✓ ${judged.length - invalid - unknown} valid`),
   ].filter((tally) => tally !== '');
-  const of = results.length < asked ? stoppedAfter(results.length, asked, 'run') : counted(asked, 'run');
+  const runsText =
+    results.length < requested ? stoppedAfter(results.length, requested, 'run') : counted(requested, 'run');
   const fallbacks = sum('snapshotFallbacks');
   const work = [
     counted(sum('operations'), 'operation'),
     counted(sum('faults'), 'fault'),
     ...(fallbacks > 0 ? [counted(fallbacks, 'failed snapshot')] : []),
   ].join(', ');
-  return `${of}: ${tallies.join(', ')}${paint.dim(` · ${work}`)}`;
+  return `${runsText}: ${tallies.join(', ')}${paint.dim(` · ${work}`)}`;
 }
 
-/** The blind spots of the runs of one test, each with the first seed that has it, then accepted ones and limits; empty if there are none. */
+/**
+ * Formats the blind spots of one test's runs, each with the first seed that has it. Accepted blind spots and limits
+ * follow. Returns an empty string if there is nothing to list.
+ */
 export function blindSpotList(results: readonly RunResult[], { paint, width }: Style): string {
   const spots = new BlindSpots<Seed>();
   for (const result of results)
@@ -109,8 +117,8 @@ function failureTable(
     .slice(0, MAX_LISTED)
     .map((run) => [`  ${run.seed}`, whatFailed(run, width), replay(run)]);
   const header = ['  seed', 'found', 'replay'].map((name) => paint.dim(name));
-  const more = failures.length - rows.length;
-  const rest = more > 0 ? `\n  ${paint.dim(`and ${more} more, in index.jsonl of the store`)}` : '';
+  const omitted = failures.length - rows.length;
+  const rest = omitted > 0 ? `\n  ${paint.dim(`and ${omitted} more, in index.jsonl of the store`)}` : '';
   return `${table([header, ...rows])}${rest}`;
 }
 

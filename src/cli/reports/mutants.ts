@@ -6,7 +6,7 @@ import type { Style } from '../../report/style.ts';
 import type { MutantResult } from '../../run/mutate/mutate.ts';
 
 /** Maximum displayed length of a reason. `--json` has the full text. */
-const LONGEST_REASON = 500;
+const MAX_REASON_LENGTH = 500;
 
 type Status = MutantResult['status'];
 
@@ -17,7 +17,7 @@ const LABELS: Readonly<Record<Status, string>> = {
   'not-applicable': '- not applicable',
 };
 
-/** A sabotage in words. */
+/** Describes a sabotage in words. */
 export function describeSabotage({ kind, target }: Sabotage): string {
   const isAll = target === ALL_HOSTS;
   const restarts = isAll ? 'every host restarts' : `${target} restarts`;
@@ -33,7 +33,7 @@ export function describeSabotage({ kind, target }: Sabotage): string {
   return descriptions[kind];
 }
 
-/** The lines for one mutant. `command` repeats its run. */
+/** Formats the lines for one mutant. `command` replays its run. */
 export function mutantLines(
   result: MutantResult,
   command: string | undefined,
@@ -46,18 +46,22 @@ export function mutantLines(
     inconclusive: paint.yellow,
     'not-applicable': paint.dim,
   }[status];
-  const [label, what, why] = [
+  const [label, description, reasonText] = [
     colour(LABELS[status]),
     printable(describeSabotage(sabotage)),
-    cutMiddle(printable(reason), LONGEST_REASON),
+    cutMiddle(printable(reason), MAX_REASON_LENGTH),
   ];
   if (status === 'noticed' || status === 'not-applicable')
-    return wrap(`${label}: ${what} ${paint.dim(`(${why})`)}`, width, '  ');
-  const again = command === undefined ? [] : [`      ${paint.dim(printable(command))}`];
-  return [wrap(`${label}: ${what}`, width, '  '), wrap(why, width, '      '), ...again].join('\n');
+    return wrap(`${label}: ${description} ${paint.dim(`(${reasonText})`)}`, width, '  ');
+  const commandLines = command === undefined ? [] : [`      ${paint.dim(printable(command))}`];
+  return [
+    wrap(`${label}: ${description}`, width, '  '),
+    wrap(reasonText, width, '      '),
+    ...commandLines,
+  ].join('\n');
 }
 
-/** `7 mutants: 4 noticed, 1 survived, 2 not applicable`, and a warning if none shows that the test can fail. */
+/** Formats the totals, such as `7 mutants: 4 noticed, 1 survived, 2 not applicable`. Adds a warning if no mutant was noticed. */
 export function mutantTotals(results: readonly MutantResult[], { paint, width }: Style): string {
   const totals = (Object.keys(LABELS) as Status[]).flatMap((status) => {
     const { length } = results.filter((result) => result.status === status);
@@ -67,9 +71,9 @@ export function mutantTotals(results: readonly MutantResult[], { paint, width }:
     results.length === 0
       ? 'no mutants: the test starts no program and records no operation'
       : `${counted(results.length, 'mutant')}: ${totals.join(', ')}`;
-  const isShown = results.some(({ status }) => status === 'noticed');
+  const isAnyNoticed = results.some(({ status }) => status === 'noticed');
   return wrap(
-    isShown ? line : `${line}; ${paint.yellow('nothing shows that this test can fail')}`,
+    isAnyNoticed ? line : `${line}; ${paint.yellow('nothing shows that this test can fail')}`,
     width,
     '  ',
   );

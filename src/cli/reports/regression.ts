@@ -13,7 +13,7 @@ import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
 import { confirmationOf, confirmationText } from './confirmation.ts';
 
 /** The expected result of a saved test: it passes, or it still fails with one of the anomaly kinds in `by`, if given. */
-export type Wanted =
+export type Expectation =
   | { readonly passes: true }
   | { readonly passes: false; readonly by: readonly string[] | undefined };
 
@@ -21,12 +21,12 @@ export type Wanted =
 export interface TriedTest {
   /** The result with the test's own seed. Undefined if the run never started. */
   readonly result: RunResult | undefined;
-  /** The results under other seeds, if the test used to fail and now passes with its own. */
+  /** The results under other seeds. Present if the test used to fail and now passes with its saved seed. */
   readonly others?: {
     readonly results: readonly RunResult[];
     /** The number of runs requested. There are fewer results if the user stopped them. */
     readonly asked: number;
-    /** Whether a second run with its own seed was the same. */
+    /** Whether a second run with the saved seed was identical. */
     readonly repeats: boolean;
     /** How often the old program failed. */
     readonly before: FailureRate | undefined;
@@ -39,15 +39,15 @@ interface Wording {
   readonly style: Style;
 }
 
-/** The kind of failure of a test that should fail and passes. */
+/** The failure kind of a test that passes although it is expected to fail. */
 export const NO_LONGER_FAILS = 'no-longer-fails';
 
 /** Maximum number of anomaly kinds in a line. */
 const MAX_KINDS = 3;
 
-/** The result of a saved test compared with the expected one. */
-export function caseOf(file: string, tried: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {
-  const compared = compare(file, tried, wanted, wording);
+/** Compares the result of a saved test with the expected result. */
+export function caseOf(file: string, tried: TriedTest, expected: Expectation, wording: Wording): SuiteCase {
+  const compared = compare(file, tried, expected, wording);
   const spots = new BlindSpots<null>();
   const judged = [tried.result, ...(tried.others?.results ?? [])].filter((run) => run?.state === 'judged');
   if (judged.some(({ outcome }) => outcome.valid === false)) return compared;
@@ -60,31 +60,37 @@ export function caseOf(file: string, tried: TriedTest, wanted: Wanted, wording: 
   };
 }
 
-function compare(file: string, { result, others }: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {
-  const own = caseOfRun(file, result, wanted, wording);
-  if (others === undefined) return own;
+function compare(
+  file: string,
+  { result, others }: TriedTest,
+  expected: Expectation,
+  wording: Wording,
+): SuiteCase {
+  const savedSeedCase = caseOfRun(file, result, expected, wording);
+  if (others === undefined) return savedSeedCase;
   if (!others.repeats) {
     const found = 'not deterministic: two runs with its own seed differ';
-    return { ...own, state: 'unknown', found, kind: 'not-deterministic', explanation: found };
+    return { ...savedSeedCase, state: 'unknown', found, kind: 'not-deterministic', explanation: found };
   }
   const found = confirmationOf([result!, ...others.results], others.before);
   const text = confirmationText(found);
-  const decisive = worstOf(others.results, wanted);
+  const decisive = worstOf(others.results, expected);
   const ended = others.results.length;
   if (decisive === undefined && ended < others.asked) {
     const stopped = `passes with its own seed and ${grouped(ended)} of ${counted(others.asked, 'other')}, then it was stopped`;
-    return { ...own, state: 'stopped', found: stopped, kind: '', explanation: '' };
+    return { ...savedSeedCase, state: 'stopped', found: stopped, kind: '', explanation: '' };
   }
-  if (decisive === undefined) return { ...own, found: wanted.passes ? text : `${own.found}: ${text}` };
-  const other = caseOfRun(file, decisive, wanted, wording);
-  return { ...other, found: `${other.found} under other seeds: ${text}` };
+  if (decisive === undefined)
+    return { ...savedSeedCase, found: expected.passes ? text : `${savedSeedCase.found}: ${text}` };
+  const otherSeedCase = caseOfRun(file, decisive, expected, wording);
+  return { ...otherSeedCase, found: `${otherSeedCase.found} under other seeds: ${text}` };
 }
 
-/** The most informative of the runs under other seeds, or undefined if all passed. */
-function worstOf(results: readonly RunResult[], wanted: Wanted): RunResult | undefined {
+/** Picks the most informative of the runs under other seeds. Returns undefined if all passed. */
+function worstOf(results: readonly RunResult[], expected: Expectation): RunResult | undefined {
   const judged = results.filter((result) => result.state === 'judged');
   const invalid = judged.filter(({ outcome }) => outcome.valid === false);
-  const by = wanted.passes ? undefined : wanted.by;
+  const by = expected.passes ? undefined : expected.by;
   const isKnown = ({ outcome }: JudgedRun) => anomalyKinds(outcome).some((kind) => by?.includes(kind));
   return (
     invalid.find(isKnown) ??
@@ -97,7 +103,7 @@ function worstOf(results: readonly RunResult[], wanted: Wanted): RunResult | und
 function caseOfRun(
   file: string,
   result: RunResult | undefined,
-  wanted: Wanted,
+  expected: Expectation,
   { recordOf, style }: Wording,
 ): SuiteCase {
   if (result === undefined || result.state === 'stopped')
@@ -117,44 +123,45 @@ function caseOfRun(
     return { explanation: judgedRun(record, style), look: pointers(record) };
   };
   if (outcome.valid === 'unknown') {
-    const found = `unknown: ${unknowns(outcome)}`;
+    const found = `unknown: ${undecidedCheckers(outcome)}`;
     return { file, state: 'unknown', found, kind: 'unknown', ...explained(), seconds };
   }
-  const all = anomalyKinds(outcome);
-  const some = all.slice(0, MAX_KINDS).join(', ');
-  const good = (found: string): SuiteCase => {
+  const kinds = anomalyKinds(outcome);
+  const kindsText = kinds.slice(0, MAX_KINDS).join(', ');
+  const passedCase = (found: string): SuiteCase => {
     return { file, state: 'passed', found, kind: '', explanation: '', seconds };
   };
   if (outcome.valid) {
-    if (wanted.passes) return good('valid');
+    if (expected.passes) return passedCase('valid');
     const found = 'no longer fails';
     return { file, state: 'failed', found, kind: NO_LONGER_FAILS, explanation: '', seconds };
   }
-  const [kind = 'invalid'] = all;
-  if (wanted.passes) return { file, state: 'failed', found: some, kind, ...explained(), seconds };
-  const { by } = wanted;
-  if (by === undefined || by.some((known) => all.includes(known))) return good(`still fails: ${some}`);
-  const found = `fails differently: ${some} instead of ${by.slice(0, MAX_KINDS).join(', ')}`;
+  const [kind = 'invalid'] = kinds;
+  if (expected.passes) return { file, state: 'failed', found: kindsText, kind, ...explained(), seconds };
+  const { by } = expected;
+  if (by === undefined || by.some((expectedKind) => kinds.includes(expectedKind)))
+    return passedCase(`still fails: ${kindsText}`);
+  const found = `fails differently: ${kindsText} instead of ${by.slice(0, MAX_KINDS).join(', ')}`;
   return { file, state: 'failed', found, kind, ...explained(), seconds };
 }
 
-/** The case for a file that cannot be run. `mistake` starts with the error's location. */
-export function refusedCase(file: string, mistake: string): SuiteCase {
-  const [first] = mistake.split('\n');
+/** Creates the case for a file that cannot be run. `message` starts with the error's location. */
+export function refusedCase(file: string, message: string): SuiteCase {
+  const [first] = message.split('\n');
   const shown = printable(file);
-  const place = /^:(\d+):(\d+): /.exec(first!.startsWith(shown) ? first!.slice(shown.length) : '');
-  const where = place === null ? {} : { line: Number(place[1]), column: Number(place[2]) };
+  const match = /^:(\d+):(\d+): /.exec(first!.startsWith(shown) ? first!.slice(shown.length) : '');
+  const position = match === null ? {} : { line: Number(match[1]), column: Number(match[2]) };
   return {
     file,
     state: 'refused',
     found: 'broken spec file',
     kind: 'broken-spec',
-    explanation: mistake,
+    explanation: message,
     seconds: 0,
-    ...where,
+    ...position,
   };
 }
 
-function unknowns({ verdicts }: Outcome): string {
+function undecidedCheckers({ verdicts }: Outcome): string {
   return verdicts.flatMap(({ valid, checker }) => (valid === 'unknown' ? [checker] : [])).join(', ');
 }

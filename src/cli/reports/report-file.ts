@@ -1,15 +1,15 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 
-/** The path for a report: the value of `--report`, or `otherwise` if it has none. */
-export function reportFile(flag: string | true, otherwise: string): string {
-  if (flag === true) return otherwise;
-  // `--report history.jsonl` must not write over a history.
+/** Returns the path for a report: the value of `--report`, or `defaultFile` if the flag has no value. */
+export function reportFile(flag: string | true, defaultFile: string): string {
+  if (flag === true) return defaultFile;
+  // Require an HTML name, so that `--report history.jsonl` cannot overwrite a history.
   if (!/\.html?$/i.test(flag))
     throw new UsageError(`--report: ${flag} is not an HTML file; give it a name that ends in .html`);
   return flag;
 }
 
-/** Runs an action that writes a file for `flag`. Turns any error into a `UsageError` that names both. */
+/** Runs an action that writes a file for `flag`. Turns any error into a `UsageError` that names the flag and the file. */
 export function writing(flag: string, file: string, action: () => void): void {
   try {
     action();

@@ -10,7 +10,7 @@ import type { RunDescriptions } from './many-runs.ts';
 
 /**
  * Creates the descriptions for runs that have just finished. `explored` is the number of runs of an `--explore` search,
- * and `crashLimit` the limit of a crash-point search.
+ * and `crashLimit` is the limit of a crash-point search.
  */
 export function descriptionsOf(
   resolved: ResolvedSpec,
@@ -20,26 +20,28 @@ export function descriptionsOf(
   crashLimit?: number,
 ): RunDescriptions {
   const { momus } = terminal;
-  const search =
+  const searchCommand =
     explored === undefined
       ? undefined
       : [momus, ...testArguments(resolved), '--explore', '--runs', explored].join(' ');
   const replay: RunDescriptions['replay'] = (run) => {
     if (crashLimit === undefined || run.run !== undefined) return replayOf(run, resolved, store, terminal);
-    const words = testArguments({ ...resolved, spec: { ...resolved.spec, seed: run.seed } });
-    // Crash points take the place of the nemeses.
-    const nemesis = words.indexOf('--nemesis');
-    if (resolved.kind === 'system') words.splice(nemesis, 2);
-    return [momus, ...words, `--crash-points=${crashLimit}`].join(' ');
+    const args = testArguments({ ...resolved, spec: { ...resolved.spec, seed: run.seed } });
+    // Drop `--nemesis`, because crash points replace the nemeses.
+    const nemesis = args.indexOf('--nemesis');
+    if (resolved.kind === 'system') args.splice(nemesis, 2);
+    return [momus, ...args, `--crash-points=${crashLimit}`].join(' ');
   };
   return {
     replay,
     tested: ({ seed }) => testedOf({ ...resolved.spec, seed }),
     record(result) {
-      // A steered run that passed is not stored and its seed alone gives a different run, so only the search replays it.
-      const again = search !== undefined && isChanged(result.outcome.spec) ? search : replay(result);
-      const place = result.run === undefined ? { replay: again } : store.place(result.run);
-      return recordOf(result.outcome, result.judged, { momus, ...place });
+      // A steered run that passed is not stored, and its seed alone gives a different run. Only repeating the whole search
+      // replays it.
+      const replayCommand =
+        searchCommand !== undefined && isChanged(result.outcome.spec) ? searchCommand : replay(result);
+      const location = result.run === undefined ? { replay: replayCommand } : store.place(result.run);
+      return recordOf(result.outcome, result.judged, { momus, ...location });
     },
   };
 }

@@ -25,7 +25,7 @@ export function printJson(
   }
 }
 
-/** Prints which servers ran, each once. */
+/** Prints the servers that ran, without duplicates. */
 export function showServers(results: readonly RunResult[], { out, paint, width }: Terminal): void {
   const text = serversText(
     results.map((result) => (result.state === 'judged' ? result.outcome.servers : {})),
@@ -33,13 +33,16 @@ export function showServers(results: readonly RunResult[], { out, paint, width }
   if (text !== undefined) out(paint.dim(wrap(text, width, '  ')));
 }
 
-/** The message that says how many runs finished before the user stopped the rest. */
-export function endOfStopped(results: readonly RunResult[], asked: number): string {
-  return stoppedAfter(results.filter(({ state }) => state !== 'stopped').length, asked, 'run');
+/** Formats the message that says how many runs finished before the user stopped the rest. */
+export function endOfStopped(results: readonly RunResult[], requested: number): string {
+  return stoppedAfter(results.filter(({ state }) => state !== 'stopped').length, requested, 'run');
 }
 
-/** Throws a usage or disk error once if no run got a verdict. If some did, the error must not hide their verdicts. */
-export function refuseUsage(results: readonly RunResult[]): void {
+/**
+ * If no run got a verdict, throws the first usage or disk error. Otherwise throws nothing, so that the error does not
+ * hide the verdicts.
+ */
+export function throwIfOnlyUsageErrors(results: readonly RunResult[]): void {
   if (results.some(({ state }) => state === 'judged')) return;
   for (const result of results)
     if (result.state === 'crashed' && (result.blame === 'user' || result.blame === 'disk'))
@@ -59,7 +62,7 @@ export function noteRates(results: readonly RunResult[], store: Store): void {
   }
 }
 
-/** Warns of runs that could not be stored, with the reason for the first. Their verdicts stand. */
+/** Warns of runs that could not be stored, with the reason for the first. Their verdicts still count. */
 export function warnOfLostRecords(results: readonly RunResult[], terminal: Terminal): void {
   const lost = results.flatMap((result) =>
     result.state === 'judged' && result.notKept ? [result.notKept] : [],
@@ -69,8 +72,8 @@ export function warnOfLostRecords(results: readonly RunResult[], terminal: Termi
   terminal.err(terminal.paintErr.yellow(`${count} could not be stored, but the verdict stands: ${lost[0]}`));
 }
 
-/** The exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. */
-export function worst(results: readonly RunResult[]): number {
+/** Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. */
+export function worstExitCode(results: readonly RunResult[]): number {
   const valid = together(
     results.flatMap((result) => (result.state === 'judged' ? [result.outcome.valid] : [])),
   );

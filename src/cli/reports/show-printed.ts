@@ -6,22 +6,26 @@ import type { JudgedRun } from '../../run/pool/run-task.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /**
- * Prints up to `most` lines of a function test's program output. `rest` is the command that shows all of it. For real-time
- * runs, it prints the last lines of each host's log. Returns whether there was any output.
+ * Prints up to `maxLines` lines of a function test's program output. `fullOutputCommand` shows all of it. For a
+ * real-time run, also prints the last lines of each host's log. Returns whether there was any output.
  */
 export function showPrinted(
   { printed, outcome }: JudgedRun,
-  most: number,
-  rest: string,
+  maxLines: number,
+  fullOutputCommand: string,
   { err, paintErr, width }: Terminal,
 ): boolean {
-  const isReal = !isSimulated(outcome.spec.world);
+  const isRealTime = !isSimulated(outcome.spec.world);
   const { [TESTER]: _, ...hosts } = outcome.output ?? {};
   const parts = [
     ...(printed === undefined
       ? []
-      : [printedText(printed, most, isReal ? 'they are not kept' : rest, { paint: paintErr })]),
-    ...(isReal ? lastOutput(hosts, { width }, '  ') : []),
+      : [
+          printedText(printed, maxLines, isRealTime ? 'they are not kept' : fullOutputCommand, {
+            paint: paintErr,
+          }),
+        ]),
+    ...(isRealTime ? lastOutput(hosts, { width }, '  ') : []),
   ];
   if (parts.length > 0) err(parts.join('\n'));
   return parts.length > 0;

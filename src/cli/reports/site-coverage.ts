@@ -7,10 +7,10 @@ import type { Style } from '../../report/style.ts';
 import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
 import type { SiteCoverage } from '../../run/campaign/site-tables.ts';
 
-/** The number of untried sites that the terminal lists. */
+/** Maximum number of untried fault sites that the terminal lists. */
 const MAX_UNTRIED = 5;
 
-/** A paragraph for each program whose fault sites the campaign has covered. */
+/** Formats a paragraph on the coverage of fault sites for each program of the campaign. */
 export function siteCoverageReport(run: CampaignRun, style: Style): string[] {
   const byFile = new Map<string, readonly [string, SiteCoverage]>();
   for (const { resolved } of run.cells.values()) {
@@ -22,12 +22,12 @@ export function siteCoverageReport(run: CampaignRun, style: Style): string[] {
 
 function paragraph(system: string, coverage: SiteCoverage, elapsed: number, { paint, width }: Style): string {
   const { reached, crashed, trials, untried, lastNew, file } = coverage;
-  const quiet = Math.floor((elapsed - lastNew) / 1_000) * 1_000;
+  const sinceLastNew = Math.floor((elapsed - lastNew) / 1_000) * 1_000;
   const headline =
     `${nameText(system)}: crashed at ${grouped(crashed)} of ${counted(reached, 'site')}, ${counted(trials, 'trial')} in all` +
-    (quiet === 0 ? '' : `; no new site for ${spokenTime(quiet * MILLISECOND)}`);
+    (sinceLastNew === 0 ? '' : `; no new site for ${spokenTime(sinceLastNew * MILLISECOND)}`);
   const listed = untried.slice(0, MAX_UNTRIED).map((name) => cut(`  no crash yet: ${nameText(name)}`, width));
-  const more = untried.length - listed.length;
-  const rest = more > 0 ? [`  and ${grouped(more)} more in ${nameText(relative('.', file))}`] : [];
+  const omitted = untried.length - listed.length;
+  const rest = omitted > 0 ? [`  and ${grouped(omitted)} more in ${nameText(relative('.', file))}`] : [];
   return [wrap(headline, width), ...[...listed, ...rest].map((line) => paint.dim(line))].join('\n');
 }

@@ -21,7 +21,7 @@ export function writeReports(suite: Suite, flags: ReportFlags, terminal: Termina
   const summary = process.env.GITHUB_STEP_SUMMARY;
   if (summary)
     writing('GITHUB_STEP_SUMMARY', summary, () => {
-      // The step may have written there before.
+      // The step may have written to the file before, so subtract its size from the limit.
       const size = statSync(summary, { throwIfNoEntry: false })?.size ?? 0;
       appendFileSync(summary, stepSummary(suite, LARGEST_SUMMARY - size));
     });

@@ -9,12 +9,12 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { ensureInside } from './inside.ts';
 import { campaignPage } from './pages/campaign.ts';
-import { type ListedRun, overviewPage, RUNS_ON_A_PAGE, type Unread } from './pages/overview.ts';
+import { type ListedRun, overviewPage, RUNS_ON_A_PAGE, type UnreadableCampaign } from './pages/overview.ts';
 import { runPage } from './pages/run.ts';
-import { type CampaignSight, WatchedCampaign } from './watched-campaign.ts';
+import { type CampaignState, WatchedCampaign } from './watched-campaign.ts';
 
 /** Maps URLs to the pages of a store. It never writes to the store. */
-export class Answers {
+export class StorePages {
   private readonly store: Store;
   private readonly momus: string;
   private readonly watched = new Map<string, WatchedCampaign>();
@@ -25,15 +25,15 @@ export class Answers {
     this.momus = momus;
   }
 
-  /** The page at a URL, or undefined if there is none. Throws a `UsageError` if the store cannot be read. */
+  /** Renders the page at a URL, or returns undefined if there is no such page. Throws a `UsageError` if the store cannot be read. */
   async page({ pathname, searchParams }: URL): Promise<string | undefined> {
-    const [kind = '', name = '', part, ...more] = pathname.slice(1).split('/').map(decoded);
-    if (more.length > 0) return undefined;
+    const [kind = '', name = '', part, ...extraSegments] = pathname.slice(1).split('/').map(decoded);
+    if (extraSegments.length > 0) return undefined;
     const { folder } = this.store;
     if (kind === '') return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
     // Accept only names from the store's own listings, which prevents path traversal.
     if (kind === 'campaigns' && part === undefined && this.campaigns().includes(name))
-      return campaignPage(folder, this.look(name));
+      return campaignPage(folder, this.campaignState(name));
     if (kind !== 'runs' || !this.store.ids().includes(name)) return undefined;
     ensureInside(folder, this.store.folderOf(name));
     if (part === undefined) return runPage(folder, name, await storedRecord(this.store, name, this.momus));
@@ -43,25 +43,26 @@ export class Answers {
   private overview(page: number): string {
     const ids = this.store.ids();
     const runs = ids.slice((page - 1) * RUNS_ON_A_PAGE, page * RUNS_ON_A_PAGE);
-    const campaigns = page > 1 ? [] : this.campaigns().map((name) => this.sight(name));
-    const latest = (one: CampaignSight | Unread) => ('last' in one ? (one.last ?? 0) : 0);
+    const campaigns = page > 1 ? [] : this.campaigns().map((name) => this.stateOrError(name));
+    const latest = (campaign: CampaignState | UnreadableCampaign) =>
+      'last' in campaign ? (campaign.last ?? 0) : 0;
     return overviewPage(
       this.store.folder,
       campaigns.sort((a, b) => latest(b) - latest(a)),
-      { runs: runs.map((id) => this.listed(id)), total: ids.length, page },
+      { runs: runs.map((id) => this.summarize(id)), total: ids.length, page },
     );
   }
 
-  private listed(id: string): ListedRun {
+  private summarize(id: string): ListedRun {
     const folder = this.store.folderOf(id);
-    const known = { id, stored: statsAt(folder)?.mtimeMs ?? 0 };
+    const base = { id, stored: statsAt(folder)?.mtimeMs ?? 0 };
     try {
       ensureInside(this.store.folder, folder);
       const { valid, anomalies } = openRun(folder);
-      return { ...known, valid, anomalies, hasReport: hasFile(join(folder, REPORT_FILE)) };
+      return { ...base, valid, anomalies, hasReport: hasFile(join(folder, REPORT_FILE)) };
     } catch (error) {
       return {
-        ...known,
+        ...base,
         valid: 'unknown',
         anomalies: [],
         hasReport: false,
@@ -70,7 +71,7 @@ export class Answers {
     }
   }
 
-  /** Rebuilds a report from the run data in its file, so that scripts in that file are never served. */
+  /** Rebuilds a report from the run data in its file, so that scripts in an untrusted file are never served. */
   private report(id: string): string | undefined {
     const file = join(this.store.folderOf(id), REPORT_FILE);
     const runs = runsIn(textIn(file) ?? '');
@@ -82,16 +83,16 @@ export class Answers {
     return statsAt(folder)?.isDirectory() ? readdirSync(folder) : [];
   }
 
-  /** A campaign's state, or its error, so that an unreadable campaign does not hide the others. */
-  private sight(name: string): CampaignSight | Unread {
+  /** Returns a campaign's state, or its error, so that an unreadable campaign does not hide the other campaigns. */
+  private stateOrError(name: string): CampaignState | UnreadableCampaign {
     try {
-      return this.look(name);
+      return this.campaignState(name);
     } catch (error) {
       return { name, problem: (error as Error).message };
     }
   }
 
-  private look(name: string): CampaignSight {
+  private campaignState(name: string): CampaignState {
     let watched = this.watched.get(name);
     if (watched === undefined) {
       ensureInside(this.store.folder, join(this.store.folder, 'campaigns', name));
@@ -101,7 +102,7 @@ export class Answers {
   }
 }
 
-/** Decodes a path segment. A malformed one is returned unchanged. */
+/** Decodes a path segment. A malformed segment is returned unchanged. */
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part);

@@ -3,15 +3,15 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Store } from '../../store/store.ts';
-import { Answers } from './answers.ts';
+import { StorePages } from './answers.ts';
 import { problemPage } from './pages/problem.ts';
-import { isInvited } from './visitors.ts';
+import { isLocalRequest } from './visitors.ts';
 
 /** The address that the server listens on, which no other machine can reach. */
 const LOOPBACK = '127.0.0.1';
 
-/** The default port. It is fixed so that bookmarks and open tabs keep working. If it is taken, a free one is used. */
-export const USUAL_PORT = 4747;
+/** The default port. It is fixed so that bookmarks and open tabs keep working. If it is taken, a free port is used. */
+export const DEFAULT_PORT = 4747;
 
 /** Headers that stop other sites from embedding or reading these pages, and disable content-type sniffing. */
 const HEADERS = {
@@ -31,11 +31,13 @@ export interface Served {
 
 /**
  * Serves a store to browsers on this machine. `momus` is the command that the user runs Momus with. `port` defaults to
- * 4747, or else any free one. Throws a `UsageError` if an explicit port is taken.
+ * 4747, or else any free port. Throws a `UsageError` if an explicit port is taken.
  */
 export async function serveStore(store: Store, momus: string, port?: number): Promise<Served> {
-  const answers = new Answers(store, momus);
-  const server = createServer((request, response) => void answer(request, response, answers, store.folder));
+  const pages = new StorePages(store, momus);
+  const server = createServer(
+    (request, response) => void handleRequest(request, response, pages, store.folder),
+  );
   await listen(server, port);
   return {
     url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`,
@@ -49,7 +51,7 @@ export async function serveStore(store: Store, momus: string, port?: number): Pr
 
 async function listen(server: Server, port: number | undefined): Promise<void> {
   try {
-    server.listen(port ?? USUAL_PORT, LOOPBACK);
+    server.listen(port ?? DEFAULT_PORT, LOOPBACK);
     await once(server, 'listening');
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
@@ -65,23 +67,23 @@ async function listen(server: Server, port: number | undefined): Promise<void> {
   }
 }
 
-async function answer(
+async function handleRequest(
   { method, url, headers }: IncomingMessage,
   response: ServerResponse,
-  answers: Answers,
+  pages: StorePages,
   store: string,
 ): Promise<void> {
   const respond = (status: number, page: string) => {
     response.writeHead(status, HEADERS).end(method === 'HEAD' ? undefined : page);
   };
-  if (!isInvited(headers))
+  if (!isLocalRequest(headers))
     return void response
       .writeHead(403, { ...HEADERS, 'content-type': 'text/plain' })
       .end('only requests from this machine are allowed\n');
   if (method !== 'GET' && method !== 'HEAD')
     return respond(405, problemPage(store, 'This server is read-only', ''));
   try {
-    const page = await answers.page(new URL(url!, `http://${LOOPBACK}`));
+    const page = await pages.page(new URL(url!, `http://${LOOPBACK}`));
     if (page === undefined)
       respond(404, problemPage(store, 'Not found', 'The store has no run or campaign with that name.'));
     else respond(200, page);

@@ -6,17 +6,17 @@ import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts
 import { Tally } from '../../run/campaign/tally.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 
-/** The state of a campaign at a moment. */
-export interface CampaignSight {
+/** A snapshot of a campaign's state. */
+export interface CampaignState {
   readonly record: CampaignRecord;
-  /** Its tests by their ids. */
+  /** The campaign's tests, keyed by cell ID. */
   readonly specs: ReadonlyMap<string, TestSpec>;
   readonly tally: Tally;
   /** The elapsed real time in ms, excluding interruptions. */
   readonly took: number;
-  /** When the last run came in, ms since 1970; undefined before the first. */
+  /** When the last run finished, in ms since the epoch; undefined before the first run. */
   readonly last: number | undefined;
-  /** Whether a process is running the campaign, or was killed while it did. */
+  /** Whether a process is running the campaign, or was killed while running it. */
   readonly isOpen: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface CampaignSight {
 export class WatchedCampaign {
   private readonly folder: CampaignFolder;
   private begun: number | undefined;
-  private read = 0;
+  private readOffset = 0;
   private took = 0;
   private specs: ReadonlyMap<string, TestSpec> = new Map();
   private tally = new Tally(this.specs);
@@ -33,14 +33,14 @@ export class WatchedCampaign {
     this.folder = new CampaignFolder(store, name);
   }
 
-  look(): CampaignSight {
+  look(): CampaignState {
     const begun = this.folder.begun();
     const record = this.folder.record();
     if (record === undefined) throw new UsageError(`${this.folder.path} holds no campaign`);
-    // The record is written when a campaign begins, resumes, has reduced a run, or is over.
+    // Start over if the record was rewritten. That happens when a campaign begins, resumes, has reduced a run, or ends.
     if (begun !== this.begun) {
       this.begun = begun;
-      this.read = 0;
+      this.readOffset = 0;
       this.took = 0;
       this.specs = new Map(Object.entries(record.cells as Readonly<Record<string, TestSpec>>));
       this.tally = new Tally(
@@ -51,7 +51,7 @@ export class WatchedCampaign {
       for (const [id, reduction] of Object.entries(record.reductions ?? {}))
         this.tally.findings.addReduction(id, reduction as Reduction);
     }
-    this.read = this.folder.follow(this.read, (line) =>
+    this.readOffset = this.folder.follow(this.readOffset, (line) =>
       this.count(line as RunLine & { readonly at: number }),
     );
     const { specs, tally, took } = this;

@@ -1,18 +1,18 @@
 import { wrap } from '../../report/layout.ts';
 
 /** Below this width, two-column help leaves too little room for the descriptions. */
-const NARROW = 80;
+const MIN_TWO_COLUMN_WIDTH = 80;
 
 /** Reflows help for a narrow terminal: a description that does not fit moves below its name, so no word is broken. */
 export function fitted(text: string, width: number): string {
-  if (width >= NARROW) return text;
+  if (width >= MIN_TWO_COLUMN_WIDTH) return text;
   return text
     .split('\n')
     .map((line) => {
       if (line.length <= width) return line;
-      const [, indent = '', name = '', about = ''] = /^( *)(.*?)(?: {2,}(\S.*))?$/.exec(line)!;
+      const [, indent = '', name = '', description = ''] = /^( *)(.*?)(?: {2,}(\S.*))?$/.exec(line)!;
       const first = wrap(name, width, indent);
-      return about === '' ? first : `${first}\n${wrap(about, width, `${indent}    `)}`;
+      return description === '' ? first : `${first}\n${wrap(description, width, `${indent}    `)}`;
     })
     .join('\n');
 }

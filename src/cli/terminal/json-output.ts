@@ -1,6 +1,6 @@
 import { versionOf } from '../../../histories/stored-version.ts';
 
-/** An object as `--json` prints it, with the version of the format. */
+/** Formats an object for `--json`, and adds the version of the output format. */
 export function jsonOutput(data: object, indent?: number): string {
   return JSON.stringify({ ...data, ...versionOf('output') }, null, indent);
 }

@@ -4,13 +4,13 @@ import type { Style } from '../../report/style.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The redraw interval on a terminal, and the interval between progress lines without one, in ms. */
-const DRAW_EVERY = 250;
-const LINE_EVERY = 10_000;
+const REDRAW_INTERVAL_MS = 250;
+const LINE_INTERVAL_MS = 10_000;
 
 export interface LiveView {
-  /** Lines to draw, none wider than the style allows. */
+  /** Returns the lines to draw. No line may be wider than `style.width`. */
   readonly lines: (style: Style) => string[];
-  /** The view as a single line, for logs. */
+  /** Returns the view as a single line, for logs. */
   readonly line: () => string;
 }
 
@@ -21,9 +21,9 @@ export interface LiveView {
 export async function withLiveView<T>(
   view: LiveView,
   terminal: Terminal,
-  body: (say: (line: string) => void) => Promise<T>,
+  body: (printAbove: (line: string) => void) => Promise<T>,
 ): Promise<T> {
-  if (!terminal.watched) return withLines(view, terminal, body);
+  if (!terminal.watched) return withPeriodicLines(view, terminal, body);
   const { stderr } = process;
   const columns = () => stderr.columns ?? 80;
   let drawn: readonly string[] = [];
@@ -31,7 +31,7 @@ export async function withLiveView<T>(
     // If the window has become narrower since the last draw, a line may wrap to several rows.
     const height = drawn.reduce((sum, line) => sum + Math.max(1, Math.ceil(widthOf(line) / columns())), 0);
     moveCursor(stderr, 0, -height);
-    // Ctrl-C echoes ^C, which moves the cursor.
+    // Return to the first column, because Ctrl-C echoes ^C, which moves the cursor.
     cursorTo(stderr, 0);
     clearScreenDown(stderr);
     drawn = [];
@@ -46,7 +46,7 @@ export async function withLiveView<T>(
     terminal.err(drawn.join('\n'));
     stderr.uncork();
   };
-  const timer = setInterval(() => draw(), DRAW_EVERY);
+  const timer = setInterval(() => draw(), REDRAW_INTERVAL_MS);
   try {
     return await body(draw);
   } finally {
@@ -55,12 +55,12 @@ export async function withLiveView<T>(
   }
 }
 
-async function withLines<T>(
+async function withPeriodicLines<T>(
   { line }: LiveView,
   terminal: Terminal,
-  body: (say: (line: string) => void) => Promise<T>,
+  body: (printAbove: (line: string) => void) => Promise<T>,
 ): Promise<T> {
-  const timer = setInterval(() => terminal.err(line()), LINE_EVERY);
+  const timer = setInterval(() => terminal.err(line()), LINE_INTERVAL_MS);
   try {
     return await body((text) => terminal.err(text));
   } finally {

@@ -6,34 +6,36 @@ import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
 /**
- * Reports errors and exits in user modules outside any run, so that they are not mistaken for verdicts. Otherwise an
- * uncaught exception would exit with 1 (a violation), and `process.exit(0)` with 0 (valid).
+ * Handles uncaught exceptions and `process.exit` calls from user modules outside any run, so that they are not mistaken
+ * for verdicts. Otherwise an uncaught exception would exit with code 1 (a violation), and `process.exit(0)` with code 0
+ * (valid).
  */
-export function reportWhatHappensOutsideRuns(terminal: Terminal): void {
-  const end = process.exit.bind(process);
-  const refuse = (text: string, place: Frame | undefined): never => {
-    const where = place === undefined ? '' : `${placeText(place.file, place.line, place.column)}: `;
-    terminal.err(`${terminal.paintErr.red('momus:')} ${where}${text}, outside of any run`);
-    return end(place === undefined ? EXIT.crash : EXIT.usage);
+export function handleErrorsOutsideRuns(terminal: Terminal): void {
+  const realExit = process.exit.bind(process);
+  const reportAndExit = (text: string, frame: Frame | undefined): never => {
+    const location = frame === undefined ? '' : `${placeText(frame.file, frame.line, frame.column)}: `;
+    terminal.err(`${terminal.paintErr.red('momus:')} ${location}${text}, outside of any run`);
+    return realExit(frame === undefined ? EXIT.crash : EXIT.usage);
   };
   process.exit = (code) => {
-    const place = ownFrame(new Error().stack, '');
-    if (place === undefined) return end(code);
-    return refuse(`process.exit(${code ?? ''}) was called`, place);
+    const frame = userFrame(new Error().stack, '');
+    if (frame === undefined) return realExit(code);
+    return reportAndExit(`process.exit(${code ?? ''}) was called`, frame);
   };
   // This also receives unhandled rejections.
   process.on('uncaughtException', (error: unknown) => {
     if (error instanceof InvariantError) {
       terminal.err(`${terminal.paintErr.red('momus:')} ${error.message}`);
-      end(EXIT.crash);
+      realExit(EXIT.crash);
     }
-    const { error: what } = thrownBy(error);
-    const place = error instanceof Error ? ownFrame(error.stack, error.message) : undefined;
-    if (place === undefined && error instanceof Error) terminal.err(error.stack ?? '');
-    refuse(`${what} was thrown`, place);
+    const { error: description } = thrownBy(error);
+    const frame = error instanceof Error ? userFrame(error.stack, error.message) : undefined;
+    if (frame === undefined && error instanceof Error) terminal.err(error.stack ?? '');
+    reportAndExit(`${description} was thrown`, frame);
   });
 }
 
-function ownFrame(stack = '', message: string): Frame | undefined {
+/** Returns the innermost stack frame in the user's code. */
+function userFrame(stack = '', message: string): Frame | undefined {
   return framesOf(stack, message).find(({ of }) => of === 'user');
 }

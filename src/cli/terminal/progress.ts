@@ -3,19 +3,19 @@ import type { Terminal } from './terminal.ts';
 import { roughly } from './time-left.ts';
 
 /** The redraw interval of the bar, and the interval between progress lines without a terminal, in ms. */
-const BAR_EVERY = 100;
-const LINE_EVERY = 10_000;
+const REDRAW_INTERVAL_MS = 100;
+const LINE_INTERVAL_MS = 10_000;
 
 /** Prints something while progress is shown, without mixing it into the progress line. */
 export type PrintAbove = (print: () => void) => void;
 
 /** Shows progress while `body` runs: a bar on an interactive terminal, and otherwise a periodic line. */
 export async function withProgress<T>(
-  what: { readonly total: number; readonly unit: string; readonly done: () => number },
+  progress: { readonly total: number; readonly unit: string; readonly done: () => number },
   terminal: Terminal,
-  body: (above: PrintAbove) => Promise<T>,
+  body: (printAbove: PrintAbove) => Promise<T>,
 ): Promise<T> {
-  const end = terminal.watched ? await showBar(what) : printLines(what, terminal);
+  const end = terminal.watched ? await showBar(progress) : printLines(progress, terminal);
   try {
     return await body(terminal.watched ? aboveBar : (print) => print());
   } finally {
@@ -32,41 +32,41 @@ function aboveBar(print: () => void): void {
 
 type Progress = Parameters<typeof withProgress>[0];
 
-/** Makes a function that estimates the remaining time from the pace so far. `total` may change meanwhile. */
-function timeLeft(what: Progress): () => string {
+/** Creates a function that estimates the remaining time from the rate so far. `total` may change meanwhile. */
+function timeLeft(progress: Progress): () => string {
   const began = performance.now();
   return () => {
-    const done = what.done();
-    if (done === 0 || done >= what.total) return '';
-    return `, about ${roughly(((performance.now() - began) / done) * (what.total - done))} left`;
+    const done = progress.done();
+    if (done === 0 || done >= progress.total) return '';
+    return `, about ${roughly(((performance.now() - began) / done) * (progress.total - done))} left`;
   };
 }
 
-async function showBar(what: Progress): Promise<() => void> {
-  const { unit, done } = what;
-  const left = timeLeft(what);
+async function showBar(progress: Progress): Promise<() => void> {
+  const { unit, done } = progress;
+  const left = timeLeft(progress);
   const { Presets, SingleBar } = await import('cli-progress');
   const format = ` {bar} {value} of {total} ${unit} · {duration_formatted}{left}`;
   const bar = new SingleBar({ format, clearOnComplete: true, hideCursor: true }, Presets.shades_classic);
-  bar.start(what.total, 0, { left: '' });
+  bar.start(progress.total, 0, { left: '' });
   const timer = setInterval(() => {
-    bar.setTotal(what.total);
+    bar.setTotal(progress.total);
     bar.update(done(), { left: left() });
-  }, BAR_EVERY);
+  }, REDRAW_INTERVAL_MS);
   return () => {
     clearInterval(timer);
     bar.stop();
   };
 }
 
-function printLines(what: Progress, terminal: Terminal): () => void {
-  const { unit, done } = what;
-  const left = timeLeft(what);
+function printLines(progress: Progress, terminal: Terminal): () => void {
+  const { unit, done } = progress;
+  const left = timeLeft(progress);
   let printed = 0;
   const timer = setInterval(() => {
     if (done() === printed) return;
     printed = done();
-    terminal.err(`${printed} of ${what.total} ${unit}${left()}`);
-  }, LINE_EVERY);
+    terminal.err(`${printed} of ${progress.total} ${unit}${left()}`);
+  }, LINE_INTERVAL_MS);
   return () => clearInterval(timer);
 }

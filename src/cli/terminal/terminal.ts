@@ -3,8 +3,8 @@ import { Chalk, type ChalkInstance, supportsColor, supportsColorStderr } from 'c
 import { quoted } from '../../core/spec/quoted.ts';
 import { harmless, harmlessPainted, workflowCommand } from '../../report/harmless.ts';
 
-const NARROWEST = 40;
-const WIDEST = 100;
+const MIN_WIDTH = 40;
+const MAX_WIDTH = 100;
 
 /** A command's output streams and their formatting. */
 export interface Terminal {
@@ -33,17 +33,18 @@ export interface Terminal {
 export function guarded(terminal: Terminal): Terminal {
   return {
     ...terminal,
-    out: (text, as) => terminal.out(as === 'command' ? workflowCommand(text) : shown(text, terminal.paint)),
-    err: (text) => terminal.err(shown(text, terminal.paintErr)),
+    out: (text, as) =>
+      terminal.out(as === 'command' ? workflowCommand(text) : escapeControls(text, terminal.paint)),
+    err: (text) => terminal.err(escapeControls(text, terminal.paintErr)),
   };
 }
 
-/** Escapes a text. If colours are off, every escape sequence is untrusted. */
-function shown(text: string, { level }: ChalkInstance): string {
+/** Escapes control sequences in text. Colour sequences are kept only if colours are on. */
+function escapeControls(text: string, { level }: ChalkInstance): string {
   return level === 0 ? harmless(text) : harmlessPainted(text);
 }
 
-/** The terminal of this process. Colours follow NO_COLOR, FORCE_COLOR and whether there is a terminal at all. */
+/** Creates the terminal of this process. Colours depend on NO_COLOR, FORCE_COLOR and whether the stream is a TTY. */
 export function processTerminal(): Terminal {
   const { stdout, stderr } = process;
   for (const stream of [stdout, stderr]) {
@@ -58,7 +59,7 @@ export function processTerminal(): Terminal {
     err: (text) => stderr.write(`${text}\n`),
     paint: new Chalk({ level: colours(supportsColor) }),
     paintErr: new Chalk({ level: colours(supportsColorStderr) }),
-    width: Math.max(NARROWEST, Math.min(WIDEST, stdout.columns ?? WIDEST)),
+    width: Math.max(MIN_WIDTH, Math.min(MAX_WIDTH, stdout.columns ?? MAX_WIDTH)),
     columns: stdout.isTTY ? stdout.columns : Number.POSITIVE_INFINITY,
     watched: stderr.isTTY === true && process.env.CI === undefined,
     momus: calledAs(),

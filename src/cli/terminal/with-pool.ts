@@ -11,7 +11,7 @@ export function withPool<T>(
   body: () => Promise<T>,
   stop = () => pool.stop(),
 ): Promise<{ readonly result: T; readonly interrupted: boolean }> {
-  return withLiveView({ lines: () => [progress()], line: progress }, terminal, (say) =>
-    interruptible(stop, { ...terminal, err: say }, body),
+  return withLiveView({ lines: () => [progress()], line: progress }, terminal, (printAbove) =>
+    interruptible(stop, { ...terminal, err: printAbove }, body),
   ).finally(() => pool.close());
 }

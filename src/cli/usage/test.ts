@@ -26,7 +26,7 @@ export function testCommand(program: Command, terminal: Terminal, finish: Finish
     .argument('[system]', 'the system under test (see momus list systems), or a test file')
     .addHelpText('after', EXAMPLES)
     .action(async (system: string | undefined, flags: TestFlags) => {
-      // The process for a file of tests starts while the command is loaded.
+      // Start the process that loads the test file now, so that it boots while the command's modules load.
       if (system !== undefined && SOURCE_FILE.test(system))
         (await import('../../run/user-files/declared-tests.ts')).prepareFor(system);
       const { test } = await import('../commands/test/test.ts');

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Computer } from '../../../src/cli/container/computer.ts';
 import { passedVariables } from '../../../src/cli/container/environment.ts';
 import { bindFlags } from '../../../src/cli/container/mounts.ts';
-import { inside, withDriveLetters } from '../../../src/cli/container/paths.ts';
+import { containerPath, withDriveLetters } from '../../../src/cli/container/paths.ts';
 import { adviceFor } from '../../../src/cli/container/runner.ts';
 import { innerArgs, pathsIn, sharedFor } from '../../../src/cli/in-container/command-line.ts';
 import { needsOf } from '../../../src/cli/in-container/needs.ts';
@@ -40,14 +40,14 @@ async function parsed(...argv: string[]): Promise<Command> {
 }
 
 test('paths of Windows lie under their drives in the container, and come back in its output', () => {
-  const there = inside('C:\\Users\\Ann Lee\\shop', 'win32');
+  const there = containerPath('C:\\Users\\Ann Lee\\shop', 'win32');
   expect(there).toBe('/momus/drives/c/Users/Ann Lee/shop');
-  expect(inside('\\\\?\\D:\\shop', 'win32')).toBe('/momus/drives/d/shop');
+  expect(containerPath('\\\\?\\D:\\shop', 'win32')).toBe('/momus/drives/d/shop');
   expect(withDriveLetters(`in ${there}/a.mjs:3 and file://${there}/b.mjs`)).toBe(
     'in C:/Users/Ann Lee/shop/a.mjs:3 and file:///C:/Users/Ann Lee/shop/b.mjs',
   );
-  expect(() => inside('\\\\wsl$\\Ubuntu\\home', 'win32')).toThrow('run Momus there');
-  expect(inside('/Users/ann/a\\b', 'darwin')).toBe('/Users/ann/a\\b');
+  expect(() => containerPath('\\\\wsl$\\Ubuntu\\home', 'win32')).toThrow('run Momus there');
+  expect(containerPath('/Users/ann/a\\b', 'darwin')).toBe('/Users/ann/a\\b');
 });
 
 test('only the paths of a command line are rewritten', async () => {
@@ -137,7 +137,7 @@ test('on Windows function tests need the container and are not loaded; algorithm
     reasons: [],
   });
   expect(await needs('replay', temporary('a.yaml'))).toMatchObject({
-    makesNodes: true,
+    runsLinuxWorld: true,
     packages: ['postgresql'],
   });
   expect(await needs('campaign', temporary('nightly.yaml'))).toMatchObject({

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { programsIn, USUAL_PROGRAMS } from '../../../src/cli/container/programs.ts';
-import { momusItself, projectAround } from '../../../src/cli/container/projects.ts';
+import { COMMON_PROGRAMS, programsIn } from '../../../src/cli/container/programs.ts';
+import { locateMomus, projectAround } from '../../../src/cli/container/projects.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { withFiles } from './stand-in-engine.ts';
 
@@ -22,7 +22,7 @@ test('a workspace belongs to the project above it, and each of its node_modules 
   });
   expect(projectAround(join(root, 'packages', 'api'))).toMatchObject({
     root,
-    places: [join(root, 'node_modules'), join(root, 'packages', 'api', 'node_modules')],
+    moduleDirectories: [join(root, 'node_modules'), join(root, 'packages', 'api', 'node_modules')],
     local: [temporary('momus.tgz')],
   });
   expect(projectAround(join(root, 'other'))?.root).toBe(join(root, 'other'));
@@ -61,9 +61,9 @@ test('Momus comes with the project that has installed it, or else is a project o
     'shop/node_modules/momus/package.json': WITH_PG,
     'lib/node_modules/momus/package.json': WITH_PG,
   });
-  expect(momusItself(join(root, 'shop', 'node_modules', 'momus')).project.root).toBe(join(root, 'shop'));
+  expect(locateMomus(join(root, 'shop', 'node_modules', 'momus')).project.root).toBe(join(root, 'shop'));
   const global = join(root, 'lib', 'node_modules', 'momus');
-  expect(momusItself(global).project).toMatchObject({
+  expect(locateMomus(global).project).toMatchObject({
     root: global,
     install: expect.arrayContaining(['--omit=dev']),
   });
@@ -82,7 +82,7 @@ test('real programs are found in a test and in what it imports, but not in comme
     tool: '#!/usr/bin/env python3\n',
     cli: '#!/usr/bin/env node\n',
   });
-  expect(programsIn(join(root, 'a.test.ts'), USUAL_PROGRAMS)).toEqual([
+  expect(programsIn(join(root, 'a.test.ts'), COMMON_PROGRAMS)).toEqual([
     { name: './client', package: undefined },
     { name: './tool', package: 'python3' },
     { name: 'container images', package: undefined },

@@ -9,12 +9,12 @@ import { HistoryTooLarge } from '../../../../histories/history-file-error.ts';
 import { readHistory } from '../../../../histories/read.ts';
 import { findingOf, tracesOf } from '../../../report/record/judged.ts';
 import { describeError, isUsage } from '../../../run/perform/describe-error.ts';
-import type { CheckNews, CheckTask } from './check-task.ts';
-import { choice, refuseCompletionsAlone, refuseReadsAlone } from './chosen-checkers.ts';
+import type { CheckMessage, CheckTask } from './check-task.ts';
+import { checkerChooser, requireInvocations, requireRecognizedWrites } from './chosen-checkers.ts';
 import { withHints } from './hints.ts';
 import { tuplesOf } from './tuples.ts';
 
-type Send = (news: CheckNews) => void;
+type Send = (news: CheckMessage) => void;
 
 /** Reads and checks a history, and sends a message after each step. Never rejects: errors are sent, too. */
 export async function checkHistory(task: CheckTask, send: Send): Promise<void> {
@@ -28,32 +28,36 @@ export async function checkHistory(task: CheckTask, send: Send): Promise<void> {
 
 async function judgeFile({ file, path, format, flags, budget, from }: CheckTask, send: Send): Promise<void> {
   // Reject invalid flags before reading a possibly large file.
-  const chosen = choice(flags);
-  const apart = flags.concurrentProcesses === true;
-  const processes = apart ? 'any' : 'sequential';
-  const read = await readHistory(path, { format, processes, tuples: tuplesOf(flags), name: file });
-  const history = apart ? withCallsApart(read.history, file) : read.history;
-  const { checkers, takenFor } = chosen(history, file);
-  refuseCompletionsAlone(checkers, history, file);
-  refuseReadsAlone(checkers, history, file);
-  const all = [...checkers, vacuity()];
+  const chooseCheckers = checkerChooser(flags);
+  const splitsCalls = flags.concurrentProcesses === true;
+  const processes = splitsCalls ? 'any' : 'sequential';
+  const parsed = await readHistory(path, { format, processes, tuples: tuplesOf(flags), name: file });
+  const history = splitsCalls ? withCallsApart(parsed.history, file) : parsed.history;
+  const { checkers, takenFor } = chooseCheckers(history, file);
+  requireInvocations(checkers, history, file);
+  requireRecognizedWrites(checkers, history, file);
+  const allCheckers = [...checkers, vacuity()];
   send({
     news: 'read',
     events: history.length,
-    warnings: read.warnings.map(({ message }) => message),
+    warnings: parsed.warnings.map(({ message }) => message),
     takenFor,
-    checkers: all.map(({ name }) => name),
-    left: all.length - from,
+    checkers: allCheckers.map(({ name }) => name),
+    left: allCheckers.length - from,
     traces: tracesOf(history),
   });
-  for (const checker of all.slice(from)) {
+  for (const checker of allCheckers.slice(from)) {
     const verdict = withHints(strongestFirst(runChecker(checker, history, { budget })), history, flags);
-    send({ news: 'judged', verdict: asNumbered(verdict, history), finding: findingOf(verdict, history) });
+    send({
+      news: 'judged',
+      verdict: withFileNumbering(verdict, history),
+      finding: findingOf(verdict, history),
+    });
   }
 }
 
 /** Converts a verdict's event references to the numbers used in the file. */
-function asNumbered(verdict: Verdict, history: History): Verdict {
+function withFileNumbering(verdict: Verdict, history: History): Verdict {
   const anomalies = verdict.anomalies.map((anomaly) => renumbered(anomaly, (i) => history.number(i)));
   return { ...verdict, anomalies };
 }

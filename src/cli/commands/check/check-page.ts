@@ -24,8 +24,8 @@ export function checkPage(
 ): CheckPage {
   const { report = true, concurrentProcesses = false, json } = flags;
   const tuples = tuplesOf(flags);
-  const beside = history === name ? history.replace(/(\.[a-z]+){1,2}$/, '') : 'history';
-  const file = reportFile(report, `${beside}.html`);
+  const baseName = history === name ? history.replace(/(\.[a-z]+){1,2}$/, '') : 'history';
+  const file = reportFile(report, `${baseName}.html`);
   return async ({ events, takenFor, verdicts }) => {
     const facts = [
       ['events', counted(events, 'event')],

@@ -3,33 +3,33 @@ import type { HistoryFormat } from '../../../../histories/format.ts';
 import type { Finding, Traces } from '../../../report/record/judged.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
 
-/** A history file for a thread to judge. Plain data. */
+/** A request to check a history file. It is plain data, because it is sent to a worker thread. */
 export interface CheckTask {
-  /** Name that the user gave it. */
+  /** The file name as the user gave it. */
   readonly file: string;
   /** The path to read. For standard input, this is a temporary copy. */
   readonly path: string;
   readonly format: HistoryFormat | undefined;
   readonly flags: CheckFlags;
   readonly budget: Budget;
-  /** How many of the checkers have a verdict already. */
+  /** Index of the first checker to run. The checkers before it already have a verdict. */
   readonly from: number;
 }
 
-/** A message from the thread after each step, so that finished checks survive if the thread dies. Plain data. */
-export type CheckNews =
+/** A message that the thread sends after each step, so that finished checks survive if the thread dies. */
+export type CheckMessage =
   | {
       readonly news: 'read';
       readonly events: number;
       readonly warnings: readonly string[];
       readonly takenFor: string | undefined;
-      /** Names of the checkers, in their order. */
+      /** Names of all checkers, in the order in which they run. */
       readonly checkers: readonly string[];
-      /** How many of them have no verdict yet. */
+      /** Number of checkers that have no verdict yet. */
       readonly left: number;
       readonly traces: Traces;
     }
   | { readonly news: 'judged'; readonly verdict: Verdict; readonly finding: Finding | undefined }
-  /** The file is larger than memory, so there is no verdict. */
+  /** The file does not fit in memory, so there is no verdict. */
   | { readonly news: 'too-large'; readonly message: string }
   | { readonly news: 'failed'; readonly message: string; readonly usage: boolean };

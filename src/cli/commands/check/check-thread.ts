@@ -3,4 +3,4 @@ import { beginTask } from '../../../run/pool/begin-task.ts';
 import { checkHistory } from './check-history.ts';
 
 // The worker thread of `momus check`. It can run out of memory without ending the process.
-await checkHistory(beginTask(), (news) => parentPort!.postMessage(news));
+await checkHistory(beginTask(), (message) => parentPort!.postMessage(message));

@@ -53,15 +53,15 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
     else terminal.err(terminal.paintErr.yellow(`? unknown: ${judged.reason}`));
     return EXIT.unknown;
   }
-  const { events, warnings, takenFor, verdicts, judged: found } = judged;
+  const { events, warnings, takenFor, verdicts, judged: result } = judged;
   for (const warning of warnings) terminal.err(terminal.paintErr.yellow(printable(warning)));
   if (flags.json) {
-    terminal.out(jsonOutput({ file, ...found, verdicts }));
+    terminal.out(jsonOutput({ file, ...result, verdicts }));
   } else {
-    const taken = takenFor === undefined ? '' : `, detected as ${takenFor}`;
-    terminal.out(terminal.paint.dim(`${printable(file)}: ${counted(events, 'event')}${taken}\n`));
-    terminal.out(judgement(found, terminal));
+    const detected = takenFor === undefined ? '' : `, detected as ${takenFor}`;
+    terminal.out(terminal.paint.dim(`${printable(file)}: ${counted(events, 'event')}${detected}\n`));
+    terminal.out(judgement(result, terminal));
   }
   await writePage(judged);
-  return exitCode(found.valid);
+  return exitCode(result.valid);
 }

@@ -25,25 +25,25 @@ import { own } from '../../../core/world/own.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
 
-/** The checkers for a history. If the flags name none, `takenFor` describes the inferred kind of object. */
+/** The checkers for a history. If they were inferred, `takenFor` describes the detected kind of object, such as a register. */
 export interface Chosen {
   readonly checkers: readonly Checker[];
   readonly takenFor?: string;
 }
 
 /** Selects the checkers once the history has been read. */
-export type Choice = (history: History, file: string) => Chosen;
+export type CheckerChooser = (history: History, file: string) => Chosen;
 
 const LINEARIZABLE = 'linearizable';
 const CONSISTENCY = [...CONSISTENCY_MODELS, ...Object.keys(MODEL_ALIASES)];
 
 /** The transaction checkers that take a consistency model. */
-const BY_MODEL: Readonly<
+const TRANSACTION_CHECKERS: Readonly<
   Record<string, (options: InitialValues & { readonly model?: ConsistencyModel }) => Checker>
 > = { 'list-append': listAppend, 'rw-register': rwRegister, sql: sqlTransactions };
 
 /** Parses the flags that select checkers. Throws a `UsageError` for invalid values and conflicting flags. */
-export function choice({ checker, model, initial, initialKeys }: CheckFlags): Choice {
+export function checkerChooser({ checker, model, initial, initialKeys }: CheckFlags): CheckerChooser {
   const name =
     checker === undefined ? undefined : choose(checker.toLowerCase(), Object.keys(CATALOGUE), '--checker');
   const initialValues: InitialValues = {
@@ -51,58 +51,58 @@ export function choice({ checker, model, initial, initialKeys }: CheckFlags): Ch
     ...(initialKeys === undefined ? {} : { initialKeys: readKeys(initialKeys) }),
   };
   if (model !== undefined) {
-    const asked = checkerForModel(name, model, initialValues);
-    const maySwitch = name === undefined && !isModelOfObjects(model);
+    const requested = checkerForModel(name, model, initialValues);
+    const maySwitchToSql = name === undefined && !isObjectModel(model);
     return (history) => {
-      const micros = maySwitch ? vocabularyOf(history).micros : undefined;
+      const micros = maySwitchToSql ? vocabularyOf(history).micros : undefined;
       const isSql = SQL_MICROS.some((f) => micros?.has(f));
-      return { checkers: [isSql ? checkerForModel('sql', model, initialValues) : asked] };
+      return { checkers: [isSql ? checkerForModel('sql', model, initialValues) : requested] };
     };
   }
-  if (name === LINEARIZABLE) return (history, file) => linearizableOf(history, file, initialValues);
+  if (name === LINEARIZABLE) return (history, file) => inferLinearizable(history, file, initialValues);
   const hasInitial = Object.keys(initialValues).length > 0;
   if (name === undefined)
-    return (history, file) => suitedOf(history, file, hasInitial ? initialValues : undefined);
-  const asked = hasInitial ? own(WITH_INITIAL, name)?.(initialValues) : CATALOGUE[name]!.create();
-  if (asked === undefined) throw unsupported(`--checker ${name}`, initialValues);
-  return () => ({ checkers: [asked] });
+    return (history, file) => inferCheckers(history, file, hasInitial ? initialValues : undefined);
+  const requested = hasInitial ? own(WITH_INITIAL, name)?.(initialValues) : CATALOGUE[name]!.create();
+  if (requested === undefined) throw unsupportedInitialValues(`--checker ${name}`, initialValues);
+  return () => ({ checkers: [requested] });
 }
 
-/** The error for initial values that a checker would ignore. */
-function unsupported(what: string, { initial, initialKeys }: InitialValues): UsageError {
+/** Creates the error for initial values that a checker would ignore. */
+function unsupportedInitialValues(subject: string, { initial, initialKeys }: InitialValues): UsageError {
   if (initialKeys !== undefined)
     return new UsageError(
-      `--initial-keys: applies to transactions on registers, and ${what} does not take it; --initial gives one value for all registers or counters`,
+      `--initial-keys: applies to transactions on registers, and ${subject} does not take it; --initial gives one value for all registers or counters`,
     );
   return new UsageError(
-    `--initial: ${what} cannot start with ${printable(JSON.stringify(initial))}; registers take any initial value, counters and semaphores a number, --model bank the balances`,
+    `--initial: ${subject} cannot start with ${printable(JSON.stringify(initial))}; registers take any initial value, counters and semaphores a number, --model bank the balances`,
   );
 }
 
 function linearizableWith(model: ModelName, initialValues: InitialValues): Checker {
   const checker = linearizableFrom(model, initialValues);
-  if (checker === undefined) throw unsupported(inWords(model), initialValues);
+  if (checker === undefined) throw unsupportedInitialValues(inWords(model), initialValues);
   return checker;
 }
 
 /** Creates the checker for `--model`: linearizability for a data type (`queue`), or a transaction checker (`snapshot-isolation`). */
 function checkerForModel(checker: string | undefined, model: string, initialValues: InitialValues): Checker {
-  const transactions = checker === undefined ? undefined : BY_MODEL[checker];
+  const transactions = checker === undefined ? undefined : TRANSACTION_CHECKERS[checker];
   if (transactions !== undefined) {
     if (Object.keys(initialValues).length > 0 && !(checker! in WITH_INITIAL))
-      throw unsupported(`--checker ${checker}`, initialValues);
+      throw unsupportedInitialValues(`--checker ${checker}`, initialValues);
     return transactions({ ...initialValues, model: consistencyModel(choose(model, CONSISTENCY, '--model')) });
   }
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
-      `--checker ${checker} takes no --model; ${list([LINEARIZABLE, ...Object.keys(BY_MODEL)])} do`,
+      `--checker ${checker} takes no --model; ${list([LINEARIZABLE, ...Object.keys(TRANSACTION_CHECKERS)])} do`,
     );
-  if (isModelOfObjects(model)) return linearizableWith(model, initialValues);
-  const all = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];
-  return serializable({ ...initialValues, model: consistencyModel(choose(model, all, '--model')) });
+  if (isObjectModel(model)) return linearizableWith(model, initialValues);
+  const modelNames = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];
+  return serializable({ ...initialValues, model: consistencyModel(choose(model, modelNames, '--model')) });
 }
 
-function isModelOfObjects(model: string | undefined): model is ModelName {
+function isObjectModel(model: string | undefined): model is ModelName {
   return MODEL_NAMES.some((name) => name === model);
 }
 
@@ -110,58 +110,62 @@ function consistencyModel(name: string): ConsistencyModel {
   return MODEL_ALIASES[name] ?? (name as ConsistencyModel);
 }
 
-function linearizableOf(history: History, file: string, initialValues: InitialValues): Chosen {
+/** Creates the linearizability checker for the object type that the history's functions suggest. */
+function inferLinearizable(history: History, file: string, initialValues: InitialValues): Chosen {
   const model = suitedModel(vocabularyOf(history));
   if (model === undefined)
-    throw new UsageError(`${file}: specify the object type with --model; ${functionsOf(history)}`);
+    throw new UsageError(`${file}: specify the object type with --model; ${describeFunctions(history)}`);
   return { checkers: [linearizableWith(model, initialValues)], takenFor: inWords(model) };
 }
 
-function suitedOf(history: History, file: string, initial?: InitialValues): Chosen {
+/** Infers the checkers from the history's functions. Throws a `UsageError` if that is not possible. */
+function inferCheckers(history: History, file: string, initial?: InitialValues): Chosen {
   const suited = suitedTo(history);
   if (suited !== undefined) {
     const checkers = initial === undefined ? suited.checkers : suited.from?.(initial);
-    if (checkers === undefined) throw unsupported(`the detected type of ${file} (${suited.what})`, initial!);
+    if (checkers === undefined)
+      throw unsupportedInitialValues(`the detected type of ${file} (${suited.what})`, initial!);
     return { checkers: [...checkers, crashes()], takenFor: suited.what };
   }
   if (vocabularyOf(history).functions.size === 0)
     throw new UsageError(`${file}: this history has no client operations`);
   throw new UsageError(
-    `${file}: cannot infer a checker; specify --checker or --model; ${functionsOf(history)}`,
+    `${file}: cannot infer a checker; specify --checker or --model; ${describeFunctions(history)}`,
   );
 }
 
-/** Checkers that need no invocations. */
+/** Checkers that work on a history without invocations. */
 const WORKS_WITHOUT_INVOCATIONS = ['crashes', 'list-append', 'rw-register', 'serializable'];
 
 /** Throws a `UsageError` if the history has no invocations and a checker would therefore see no operations. */
-export function refuseCompletionsAlone(
+export function requireInvocations(
   checkers: readonly Checker[],
   { type, process }: History,
   file: string,
 ): void {
-  const blind = checkers.find(({ name }) => !WORKS_WITHOUT_INVOCATIONS.includes(name));
-  if (blind === undefined || !type.some((code, i) => code === OK && process[i] !== NEMESIS)) return;
+  const needsInvocations = checkers.find(({ name }) => !WORKS_WITHOUT_INVOCATIONS.includes(name));
+  if (needsInvocations === undefined || !type.some((code, i) => code === OK && process[i] !== NEMESIS))
+    return;
   if (type.some((code, i) => code === INVOKE && process[i] !== NEMESIS)) return;
   throw new UsageError(
-    `${file}: contains only completions, but ${blind.name} also needs invocations; only transactions can be checked without them`,
+    `${file}: contains only completions, but ${needsInvocations.name} also needs invocations; only transactions can be checked without them`,
   );
 }
 
 /** Throws a `UsageError` if a checker would see the history's reads but recognize none of its writes. */
-export function refuseReadsAlone(checkers: readonly Checker[], history: History, file: string): void {
+export function requireRecognizedWrites(checkers: readonly Checker[], history: History, file: string): void {
   const called = [...vocabularyOf(history).functions];
   for (const { name, looksAt = [] } of checkers) {
-    const seen = called.filter((f) => looksAt.includes(f));
-    if (looksAt.length < 2 || seen.length === called.length || seen.join() !== 'read') continue;
-    const changes = looksAt.filter((f) => f !== 'read').join(', ');
+    const recognized = called.filter((f) => looksAt.includes(f));
+    if (looksAt.length < 2 || recognized.length === called.length || recognized.join() !== 'read') continue;
+    const writeFunctions = looksAt.filter((f) => f !== 'read').join(', ');
     throw new UsageError(
-      `${file}: ${name} compares reads with ${changes}, but the history has no such operation; ${functionsOf(history)}`,
+      `${file}: ${name} compares reads with ${writeFunctions}, but the history has no such operation; ${describeFunctions(history)}`,
     );
   }
 }
 
-function functionsOf(history: History): string {
+function describeFunctions(history: History): string {
   return `its functions are ${printable([...vocabularyOf(history).functions].join(', '))}`;
 }
 

@@ -5,7 +5,7 @@ import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { newRunFolder, removeRunFolder } from '../../../worlds/traced/run-folder.ts';
 
 /** The command-line names for standard input. */
-const INPUT = ['-', '/dev/stdin', '/dev/fd/0'];
+const STDIN_NAMES = ['-', '/dev/stdin', '/dev/fd/0'];
 
 /** A temporary copy of a stream. It is also removed if a signal, such as Ctrl-C, ends the process. */
 export interface Copy {
@@ -18,16 +18,16 @@ export interface Copy {
  * once. Returns undefined for regular files and directories.
  */
 export async function copyOfStream(path: string): Promise<Copy | undefined> {
-  const isInput = INPUT.includes(path);
+  const isStdin = STDIN_NAMES.includes(path);
   const stats = statsAt(path);
-  if (!isInput && !stats?.isFIFO() && !stats?.isCharacterDevice()) return undefined;
+  if (!isStdin && !stats?.isFIFO() && !stats?.isCharacterDevice()) return undefined;
   const folder = newRunFolder();
   const copy = {
     path: join(folder, 'history'),
     remove: () => removeRunFolder(folder),
   };
   try {
-    await pipeline(isInput ? process.stdin : createReadStream(path), createWriteStream(copy.path));
+    await pipeline(isStdin ? process.stdin : createReadStream(path), createWriteStream(copy.path));
   } catch (error) {
     copy.remove();
     throw error;

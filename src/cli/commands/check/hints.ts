@@ -4,7 +4,7 @@ import type { History } from '../../../../histories/history.ts';
 import { INVOKE, type Key, NEMESIS, OK } from '../../../../histories/op.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
-import { choice } from './chosen-checkers.ts';
+import { checkerChooser } from './chosen-checkers.ts';
 
 /** Checkers that assume an initial value of null or 0, unless --initial says otherwise. */
 const REGISTER_CHECKERS = ['linearizable', 'rw-register', 'counter', 'long-fork'];
@@ -21,21 +21,22 @@ function hintOf({ checker, anomalies }: Verdict, history: History, flags: CheckF
     return 'if it is a semaphore, specify its number of permits: --model semaphore --initial 2';
   if (kinds.length === 0 || !REGISTER_CHECKERS.includes(checker)) return undefined;
   if (flags.initial !== undefined || flags.initialKeys !== undefined) return undefined;
-  const first = firstValues(history);
-  const [value] = first.values();
+  const initialValues = guessInitialValues(history);
+  const [value] = initialValues.values();
   if (value === undefined || (checker === 'counter' && value === 0)) return undefined;
   if (!isAccepted({ ...flags, initial: JSON.stringify(value) }, history)) return undefined;
-  const isUniform = [...first.values()].every((other) => identity(other) === identity(value));
+  const isUniform = [...initialValues.values()].every((other) => identity(other) === identity(value));
   const flag =
     isUniform || checker !== 'rw-register'
       ? `--initial '${JSON.stringify(value)}'`
-      : `--initial-keys '${JSON.stringify(Object.fromEntries(first))}'`;
+      : `--initial-keys '${JSON.stringify(Object.fromEntries(initialValues))}'`;
   return `if that value existed before the history began, declare it: ${flag}`;
 }
 
+/** Whether `momus check` would accept these flags for this history. */
 function isAccepted(flags: CheckFlags, history: History): boolean {
   try {
-    choice(flags)(history, '');
+    checkerChooser(flags)(history, '');
     return true;
   } catch (error) {
     if (error instanceof UsageError) return false;
@@ -43,40 +44,47 @@ function isAccepted(flags: CheckFlags, history: History): boolean {
   }
 }
 
-/** Likely initial values by key: those read before any write of that value began or any write to the key completed. */
-function firstValues(history: History): Map<Key | undefined, unknown> {
-  const begun = new Set<string>();
+/**
+ * Guesses the initial value of each key. A value counts as initial if it was read before any write of that value began
+ * and before any write to the key completed.
+ */
+function guessInitialValues(history: History): Map<Key | undefined, unknown> {
+  const begunWrites = new Set<string>();
   const writtenKeys = new Set<unknown>();
-  const first = new Map<Key | undefined, unknown>();
+  const initialValues = new Map<Key | undefined, unknown>();
   for (let i = 0; i < history.length; i++) {
     const micros = microsOf(history, i);
     const type = history.type[i];
     for (const [f, key, value] of micros) {
-      const name = JSON.stringify([key, value]);
-      if (f !== 'r' && type === INVOKE) begun.add(name);
+      const writeId = JSON.stringify([key, value]);
+      if (f !== 'r' && type === INVOKE) begunWrites.add(writeId);
       if (
         f === 'r' &&
         type === OK &&
         value !== null &&
         !writtenKeys.has(key) &&
-        !begun.has(name) &&
-        !first.has(key)
+        !begunWrites.has(writeId) &&
+        !initialValues.has(key)
       )
-        first.set(key, value);
+        initialValues.set(key, value);
     }
     if (type === OK) for (const [f, key] of micros) if (f !== 'r') writtenKeys.add(key);
   }
-  return first;
+  return initialValues;
 }
 
 type Micro = readonly [f: string, key: Key | undefined, value: unknown];
 
-/** Event `i` as a list of register reads (`r`) and writes (`w`). */
+/** Converts event `i` to a list of register reads (`r`) and writes (`w`). */
 function microsOf(history: History, i: number): readonly Micro[] {
   if (history.process[i] === NEMESIS) return [];
   const [f, key, value] = [history.fName(i), history.key(i), history.value(i)];
   if (Array.isArray(value) && value.length > 0 && value.every((micro) => Array.isArray(micro)))
-    return value.map(([name, of, held]) => [String(name).startsWith('r') ? 'r' : 'w', of, held]);
+    return value.map(([name, microKey, microValue]) => [
+      String(name).startsWith('r') ? 'r' : 'w',
+      microKey,
+      microValue,
+    ]);
   if (f === 'read') return [['r', key, value]];
   return f === 'cas' && Array.isArray(value) ? [['w', key, value[1]]] : [['w', key, value]];
 }

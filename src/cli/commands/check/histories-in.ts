@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 
 /** The file names that Jepsen and Momus use for a run's history, in order of preference. */
-const NAMES = [
+const HISTORY_FILES = [
   'history.edn',
   'history.edn.gz',
   'history.jsonl',
@@ -13,25 +13,27 @@ const NAMES = [
 ];
 
 /** The directory in which Jepsen stores per-key histories. */
-const KEYS = 'independent';
+const PER_KEY_DIRECTORY = 'independent';
 
 /**
- * The history files for a path: the file itself, or those in a Jepsen or Momus run directory. The whole run's history
- * is preferred, and the per-key histories are used only if it is missing.
+ * Returns the history files for a path, which is a file or a Jepsen or Momus run directory. In a directory, the history
+ * of the whole run is preferred; the per-key histories are used only if it is missing.
  */
 export function historiesIn(path: string): readonly string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [path];
-  const whole = historyOf(path);
-  if (whole !== undefined) return [whole];
-  const keys = join(path, KEYS);
-  const single = existsSync(keys) ? readdirSync(keys).sort() : [];
-  const histories = single.map((key) => historyOf(join(keys, key))).filter((file) => file !== undefined);
+  const wholeHistory = historyOf(path);
+  if (wholeHistory !== undefined) return [wholeHistory];
+  const keysDirectory = join(path, PER_KEY_DIRECTORY);
+  const keyNames = existsSync(keysDirectory) ? readdirSync(keysDirectory).sort() : [];
+  const histories = keyNames
+    .map((key) => historyOf(join(keysDirectory, key)))
+    .filter((file) => file !== undefined);
   if (histories.length > 0) return histories;
   throw new UsageError(
-    `${path}: contains neither ${NAMES[0]} nor ${NAMES.slice(2).join(', ')}; name the directory of one run, or a file`,
+    `${path}: contains neither ${HISTORY_FILES[0]} nor ${HISTORY_FILES.slice(2).join(', ')}; name the directory of one run, or a file`,
   );
 }
 
 function historyOf(folder: string): string | undefined {
-  return NAMES.map((name) => join(folder, name)).find((file) => existsSync(file));
+  return HISTORY_FILES.map((name) => join(folder, name)).find((file) => existsSync(file));
 }

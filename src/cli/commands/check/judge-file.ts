@@ -7,7 +7,7 @@ import {
   type ThreadResult,
   withoutVerdict,
 } from '../../../run/pool/run-in-thread.ts';
-import type { CheckNews, CheckTask } from './check-task.ts';
+import type { CheckMessage, CheckTask } from './check-task.ts';
 import { quickCheck } from './quick-check.ts';
 
 const THREAD = new URL('./check-thread.js', import.meta.url);
@@ -33,22 +33,22 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
   const verdicts: Verdict[] = [];
   const findings: (Finding | undefined)[] = [];
   for (;;) {
-    const { messages, end } = await checked({ ...task, from: verdicts.length });
-    const failed = messages.find((news) => news.news === 'failed');
+    const { messages, end } = await runCheckTask({ ...task, from: verdicts.length });
+    const failed = messages.find((message) => message.news === 'failed');
     if (failed !== undefined)
       throw failed.usage ? new UsageError(failed.message.split('\n')) : new Error(failed.message);
-    const tooLarge = messages.find((news) => news.news === 'too-large');
+    const tooLarge = messages.find((message) => message.news === 'too-large');
     if (tooLarge !== undefined) return { state: 'unread', reason: tooLarge.message };
-    const read = messages.find((news) => news.news === 'read');
+    const read = messages.find((message) => message.news === 'read');
     if (read === undefined) {
       if (end.how === 'died') throw end.error;
       const reason = `${task.file}: ran out of memory while reading it; ${memoryAdvice()}`;
       return { state: 'unread', reason };
     }
-    for (const news of messages) {
-      if (news.news !== 'judged') continue;
-      verdicts.push(news.verdict);
-      findings.push(news.finding);
+    for (const message of messages) {
+      if (message.news !== 'judged') continue;
+      verdicts.push(message.verdict);
+      findings.push(message.finding);
     }
     const { events, warnings, takenFor, checkers, traces } = read;
     const interrupted = checkers[verdicts.length];
@@ -61,15 +61,15 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
   }
 }
 
-async function checked(task: CheckTask): Promise<ThreadResult<CheckNews>> {
+async function runCheckTask(task: CheckTask): Promise<ThreadResult<CheckMessage>> {
   const messages = await quickCheck(task);
   return messages === undefined
-    ? runInThread<CheckNews>(THREAD, task, isComplete)
+    ? runInThread<CheckMessage>(THREAD, task, isComplete)
     : { messages, end: { how: 'done' } };
 }
 
 /** Whether the thread is done: every remaining checker has a verdict, or reading failed. */
-function isComplete(messages: readonly CheckNews[]): boolean {
+function isComplete(messages: readonly CheckMessage[]): boolean {
   const [first] = messages;
   return first !== undefined && (first.news !== 'read' || messages.length > first.left);
 }

@@ -13,15 +13,15 @@ import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import type { JudgedFile } from './judge-file.ts';
 
-/** Fresh verdicts on a stored history. If its test cannot be loaded, there are none and `obstacle` says why. */
+/** The result of checking a stored history again. If its test cannot be loaded, `verdicts` is empty and `obstacle` says why. */
 interface Rechecked {
   readonly verdicts: readonly Verdict[];
   readonly obstacle?: string;
 }
 
 /**
- * Checks a stored run as `momus test` did. Verdicts that need more than the history, such as those of checkers that a
- * function test called, come from the store. They are used only if the history has not changed since.
+ * Checks a stored run as `momus test` did. Some verdicts need more than the history, such as the verdicts of checkers
+ * that a function test called itself. These come from the store, and are used only if the history has not changed since.
  */
 export async function judgeStoredRun(folder: string, budget: Budget): Promise<JudgedFile> {
   const run = openRun(folder);
@@ -32,7 +32,7 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
     ? recheckFunctionTest(spec, history, run)
     : await recheckSystem(spec, history, run, budget);
   const verdicts = isIntact
-    ? merged(fresh, run.verdicts, isFunctionTest(spec))
+    ? mergeVerdicts(fresh, run.verdicts, isFunctionTest(spec))
     : [...fresh, ...unverified(run, fresh)];
   const valid = together(verdicts.map((verdict) => verdict.valid));
   const warnings = [
@@ -76,15 +76,18 @@ async function recheckSystem(
   }
 }
 
-/** Pairs each fresh verdict with a stored one of the same checker, preferably one that agrees. The rest are `unpaired`. */
-function paired(
+/**
+ * Pairs each fresh verdict with a stored verdict of the same checker, preferably one that agrees. Leftover stored
+ * verdicts are `unpaired`.
+ */
+function pairVerdicts(
   fresh: readonly Verdict[],
   stored: readonly Verdict[],
 ): { readonly pairs: readonly (readonly [Verdict, Verdict | undefined])[]; readonly unpaired: Verdict[] } {
   const unpaired = [...stored];
   const pairs = fresh.map((verdict) => {
-    const same = unpaired.filter(({ checker }) => checker === verdict.checker);
-    const old = same.findLast(({ valid }) => valid === verdict.valid) ?? same.at(-1);
+    const sameChecker = unpaired.filter(({ checker }) => checker === verdict.checker);
+    const old = sameChecker.findLast(({ valid }) => valid === verdict.valid) ?? sameChecker.at(-1);
     if (old !== undefined) unpaired.splice(unpaired.indexOf(old), 1);
     return [verdict, old] as const;
   });
@@ -92,12 +95,12 @@ function paired(
 }
 
 /**
- * Merges fresh and stored verdicts on the same history. If they agree, the stored one is kept, since it may have details
- * from the run's world. With `isPartial`, the history is only part of the evidence, so a fresh verdict counts only if it
- * turns a pass into a violation.
+ * Merges fresh and stored verdicts on the same history. If they agree, the stored verdict is kept, since it may have
+ * details from the run's world. With `isPartial`, the history is only part of the evidence, so a fresh verdict counts
+ * only if it turns a pass into a violation.
  */
-function merged(fresh: readonly Verdict[], stored: readonly Verdict[], isPartial: boolean): Verdict[] {
-  const { pairs, unpaired } = paired(fresh, stored);
+function mergeVerdicts(fresh: readonly Verdict[], stored: readonly Verdict[], isPartial: boolean): Verdict[] {
+  const { pairs, unpaired } = pairVerdicts(fresh, stored);
   const chosen = pairs.flatMap(([verdict, old]) => {
     const isNewViolation = verdict.valid === false && (old?.valid ?? true) === true;
     return (isPartial ? isNewViolation : verdict.valid !== old?.valid) ? verdict : (old ?? []);
@@ -105,9 +108,12 @@ function merged(fresh: readonly Verdict[], stored: readonly Verdict[], isPartial
   return isPartial ? [...unpaired, ...chosen] : [...chosen, ...unpaired];
 }
 
-/** An `unknown` verdict if the run did not finish, or if its history changed and stored verdicts cannot be recomputed. */
+/**
+ * Returns an `unknown` verdict if the run did not finish, or if its history has changed and some stored verdicts cannot
+ * be recomputed.
+ */
 function unverified(run: RecordedRun, fresh: readonly Verdict[]): Verdict[] {
-  const stale = [...new Set(paired(fresh, run.verdicts).unpaired.map(({ checker }) => checker))];
+  const stale = [...new Set(pairVerdicts(fresh, run.verdicts).unpaired.map(({ checker }) => checker))];
   if (run.record !== undefined && stale.length === 0 && fresh.length > 0) return [];
   const reason =
     run.record === undefined

@@ -23,7 +23,7 @@ export async function confirm(run: string, flags: ConfirmFlags, terminal: Termin
   const resolved = await openSpec(run, flags.store);
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(`${run}: already ran in real time; momus replay ${run} runs it again`);
-  // Create the pool before the replay, because that may re-execute the command as root.
+  // Create the pool before the slow replay, because creating it may re-execute the whole command as root.
   const pool = flags.script === undefined ? poolFor([{ world: STAGE }], undefined) : undefined;
   const failed = { resolved, ...(await runJudgedInThread(resolved)) };
   const { valid } = failed.outcome;
@@ -31,12 +31,12 @@ export async function confirm(run: string, flags: ConfirmFlags, terminal: Termin
     throw new UsageError(
       `${run}: ${valid === true ? 'is valid' : 'has no verdict'}, so there is nothing to confirm`,
     );
-  if (pool !== undefined) return stage(run, failed, { times, pool }, flags, terminal);
+  if (pool !== undefined) return confirmInRealTime(run, failed, { times, pool }, flags, terminal);
   const { writeScript } = await import('./write-script.ts');
   return writeScript(run, failed, times, flags, terminal);
 }
 
-async function stage(
+async function confirmInRealTime(
   run: string,
   { outcome, ...performed }: Failed,
   { times, pool }: { readonly times: number; readonly pool: RunPool },
@@ -45,11 +45,11 @@ async function stage(
 ): Promise<number> {
   const spec = stagedSpec(outcome.spec, performed);
   warnIfSlow(times, outcome.counts.nanos ?? 0, { run, store: new Store(flags.store).named }, terminal);
-  let now: StagedRuns | undefined;
-  const progress = () => progressOf(now, times);
+  let latestTally: StagedRuns | undefined;
+  const progress = () => progressOf(latestTally, times);
   const failure = likeFirst(outcome);
   const { result: staged, interrupted } = await withPool(pool, progress, terminal, () =>
-    stageRuns(spec, failure, times, { pool, onRun: (tally) => void (now = tally) }),
+    stageRuns(spec, failure, times, { pool, onRun: (tally) => void (latestTally = tally) }),
   );
   reportStaged(run, staged, failure.kind, flags, terminal);
   if (interrupted) return EXIT.interrupted;
@@ -57,23 +57,23 @@ async function stage(
 }
 
 /** The user is warned if all runs together are expected to take at least this long. */
-const LONG = 5 * MINUTE;
+const WARNING_THRESHOLD = 5 * MINUTE;
 /** The approximate setup and teardown time of a real-time run. */
-const OVERHEAD = 3 * SECOND;
+const RUN_OVERHEAD = 3 * SECOND;
 
 function warnIfSlow(
   times: number,
   nanos: number,
-  place: { readonly run: string; readonly store: string | undefined },
+  location: { readonly run: string; readonly store: string | undefined },
   terminal: Terminal,
 ): void {
-  const all = times * (nanos + OVERHEAD);
-  if (all < LONG) return;
+  const total = times * (nanos + RUN_OVERHEAD);
+  if (total < WARNING_THRESHOLD) return;
   const { momus, paintErr, err } = terminal;
-  const about = formatDuration(Math.ceil(all / MINUTE) * MINUTE);
+  const estimate = formatDuration(Math.ceil(total / MINUTE) * MINUTE);
   err(
     paintErr.yellow(
-      `in real time this takes at least ${about}; ${ofRun('shrink', { momus, ...place })} finds a shorter run, which can be confirmed instead`,
+      `in real time this takes at least ${estimate}; ${ofRun('shrink', { momus, ...location })} finds a shorter run, which can be confirmed instead`,
     ),
   );
 }

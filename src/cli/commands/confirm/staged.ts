@@ -16,7 +16,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 /** A fresh replay of a run that failed in virtual time. */
 export type Failed = Awaited<ReturnType<typeof runJudgedInThread>> & { readonly resolved: ResolvedSpec };
 
-/** The progress line, such as `3 of 12 runs in real time, 2 showed the same violation`. */
+/** Formats the progress line, such as `3 of 12 runs in real time, 2 showed the same violation`. */
 export function progressOf(tally: StagedRuns | undefined, times: number): string {
   return `${tally?.runs ?? 0} of ${counted(times, 'run')} in real time, ${tally?.shown ?? 0} showed the same violation`;
 }
@@ -29,31 +29,34 @@ export function reportStaged(
   flags: ConfirmFlags,
   terminal: Terminal,
 ): void {
-  const kept = first && keep(first, new Store(flags.store), terminal);
+  const stored = first && storeRun(first, new Store(flags.store), terminal);
   if (flags.json) {
-    terminal.out(jsonOutput({ run, kind, ...counts, ...(kept && { first: kept }) }));
+    terminal.out(jsonOutput({ run, kind, ...counts, ...(stored && { first: stored }) }));
     return;
   }
   const { out, paint, width } = terminal;
-  const [answer, ...others] = sentencesOf(counts, kind, 'in real time');
-  out([paint.bold(wrap(answer!, width)), ...others.map((text) => wrap(text, width))].join('\n'));
-  if (kept === undefined) return;
-  out(`\n${judgedRun(kept, terminal)}\n`);
-  out(`  ${paint.dim('kept in')}  ${kept.folder}`);
+  const [headline, ...details] = sentencesOf(counts, kind, 'in real time');
+  out([paint.bold(wrap(headline!, width)), ...details.map((text) => wrap(text, width))].join('\n'));
+  if (stored === undefined) return;
+  out(`\n${judgedRun(stored, terminal)}\n`);
+  out(`  ${paint.dim('kept in')}  ${stored.folder}`);
 }
 
-/** Sentences that say how many runs reproduced the violation and what became of the rest. `which` describes the runs. */
+/**
+ * Returns sentences that say how many runs reproduced the violation and how the other runs ended. `qualifier` is, for
+ * example, `in real time`.
+ */
 export function sentencesOf(
   { runs, shown, others, open, problem }: StagedRuns,
   kind: string,
-  which: string,
+  qualifier: string,
 ): string[] {
-  const answer =
+  const headline =
     shown > 0
-      ? `${grouped(shown)} of ${counted(runs, 'run')} ${which} ${shown === 1 ? 'shows' : 'show'} the same violation (${kind}).`
-      : `Not seen in ${counted(runs, 'run')} ${which} (${kind}). This does not rule out the bug: its timing may be rare in real time.`;
+      ? `${grouped(shown)} of ${counted(runs, 'run')} ${qualifier} ${shown === 1 ? 'shows' : 'show'} the same violation (${kind}).`
+      : `Not seen in ${counted(runs, 'run')} ${qualifier} (${kind}). This does not rule out the bug: its timing may be rare in real time.`;
   return [
-    answer,
+    headline,
     ...(others === 0 ? [] : [`${counted(others, 'run')} failed in another way.`]),
     ...(open === 0
       ? []
@@ -62,7 +65,7 @@ export function sentencesOf(
 }
 
 /** Stores a real-time run as a new run, and returns its record. */
-function keep({ outcome, history }: JudgedRun, store: Store, { momus }: Terminal): RunRecord {
+function storeRun({ outcome, history }: JudgedRun, store: Store, { momus }: Terminal): RunRecord {
   store.prepare();
   const id = store.keep(outcome, history!);
   const judged = judgedOf(outcome.verdicts, historyOf({ history: history! }));

@@ -41,45 +41,46 @@ export async function writeScript(
     throw new UsageError(`--script: ${file} exists, and was not written by momus confirm; name another file`);
   const pool = poolOf(undefined);
   const stopping = new AbortController();
-  let now: ScriptRuns | undefined;
+  let latestTally: ScriptRuns | undefined;
   const progress = () =>
-    now === undefined
+    latestTally === undefined
       ? `looking for the smallest run: ${grouped(pool.runsDone)} tried`
-      : progressOf(now, times);
+      : progressOf(latestTally, times);
   const stop = async () => {
     stopping.abort();
     await pool.stop();
   };
   const perform = async (): Promise<ScriptRuns> => {
-    const small = await smallestOf(failed, pool);
+    const smallest = await smallestOf(failed, pool);
     if (stopping.signal.aborted) return { runs: 0, shown: 0, others: 0, open: 0 };
-    const text = plainScript(small, basename(file));
+    const text = plainScript(smallest, basename(file));
     const write = (rate: string) =>
       writing('--script', file, () => writeFileSync(file, text.replace(/(?<=happens)$/m, rate)));
     write('');
-    now = { runs: 0, shown: 0, others: 0, open: 0 };
-    const done = await runScript(file, times, small.nanos, {
+    latestTally = { runs: 0, shown: 0, others: 0, open: 0 };
+    const tally = await runScript(file, times, smallest.nanos, {
       signal: stopping.signal,
-      onRun: (tally) => void (now = tally),
+      onRun: (tally) => void (latestTally = tally),
     });
     // Put the failure rate in the script's header, so that readers know how often to try.
-    if (done.shown > 0) write(`, as in ${done.shown} of ${done.runs} runs on Node ${process.versions.node}`);
-    return done;
+    if (tally.shown > 0)
+      write(`, as in ${tally.shown} of ${tally.runs} runs on Node ${process.versions.node}`);
+    return tally;
   };
-  const { result: done, interrupted } = await withPool(pool, progress, terminal, perform, stop);
+  const { result: tally, interrupted } = await withPool(pool, progress, terminal, perform, stop);
   if (interrupted) return EXIT.interrupted;
 
   const { out, paint, width } = terminal;
-  const { printed, ...counts } = done;
+  const { printed, ...counts } = tally;
   const { kind } = likeFirst(failed.outcome);
   if (flags.json) out(jsonOutput({ run, kind, ...counts, script: file, printed }));
   else {
-    const [answer, ...others] = sentencesOf(done, kind, `of ${file}`);
-    out([paint.bold(wrap(answer!, width)), ...others].join('\n'));
+    const [headline, ...details] = sentencesOf(tally, kind, `of ${file}`);
+    out([paint.bold(wrap(headline!, width)), ...details].join('\n'));
     if (printed !== undefined) out(`\n${printed.trim()}`);
     out(`\n  ${paint.dim('written to')}  ${file}`);
   }
-  return done.shown > 0 ? EXIT.invalid : EXIT.unknown;
+  return tally.shown > 0 ? EXIT.invalid : EXIT.unknown;
 }
 
 /** Shrinks the run, so that the script contains only what the failure needs. */
@@ -92,11 +93,11 @@ async function smallestOf(
   // Fail before the slow search if the test cannot become a script.
   scriptableTest(resolved);
   const failure = likeFirst(outcome);
-  const isSmall = resolved.spec.script !== undefined;
+  const isAlreadyShrunk = resolved.spec.script !== undefined;
   const { faults = [] } = performed;
-  if (isSmall) return { test: resolved, failure, performed, nanos: outcome.counts.nanos ?? 0 };
+  if (isAlreadyShrunk) return { test: resolved, failure, performed, nanos: outcome.counts.nanos ?? 0 };
   const { spec } = await shrinkFunctionTest(outcome, faults, { pool, onStep: () => {} });
   const test = resolveSpec(spec, await registryWith(spec)) as Extract<ResolvedSpec, { kind: 'function' }>;
-  const { outcome: again, ...small } = await runJudgedInThread(test);
-  return { test, failure, performed: small, nanos: again.counts.nanos ?? 0 };
+  const { outcome: shrunkOutcome, ...smallest } = await runJudgedInThread(test);
+  return { test, failure, performed: smallest, nanos: shrunkOutcome.counts.nanos ?? 0 };
 }

@@ -4,7 +4,7 @@ import { table } from '../../../report/layout.ts';
 import { isUsage } from '../../../run/perform/describe-error.ts';
 import { registry } from '../../../run/registry.ts';
 import { type Finding, finding } from '../../../worlds/local/doctor.ts';
-import { removeOurs } from '../../container/clean.ts';
+import { removeImagesAndVolumes } from '../../container/clean.ts';
 import type { Computer } from '../../container/computer.ts';
 import { type Note, nodeImage, nodeImageName } from '../../container/image.ts';
 import { prepareContainer, settingsFor } from '../../container/prepare.ts';
@@ -17,7 +17,7 @@ import { packagesFor } from '../../in-container/needs.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** The findings of `momus doctor` inside the container that concern the linux world. */
+/** The results of `momus doctor` inside the container that are relevant to the linux world. */
 const LINUX_WORLD_FINDINGS = ['nodes and network', 'tools', 'clocks', 'disks'];
 
 /**
@@ -31,8 +31,8 @@ export async function examineContainer(
   computer: Computer,
 ): Promise<number> {
   const { systems } = registry;
-  const known = Object.keys(systems).filter((name) => worldsOf(systems[name]!).includes('linux'));
-  const packages = names.flatMap((name) => packagesFor(systems[choose(name, known, 'doctor')]!));
+  const linuxSystems = Object.keys(systems).filter((name) => worldsOf(systems[name]!).includes('linux'));
+  const packages = names.flatMap((name) => packagesFor(systems[choose(name, linuxSystems, 'doctor')]!));
   const runner = await findRunner(computer);
   if (flags.clean) return cleanUp(runner, flags, terminal);
   const note: Note = (text) => terminal.err(terminal.paintErr.dim(text));
@@ -40,16 +40,16 @@ export async function examineContainer(
     typeof runner === 'string'
       ? [finding('engine', runner, '')]
       : await examine(runner, computer, flags.install ? { packages, note } : undefined);
-  const ok = container.every((one) => one.ok || one.isOptional === true);
+  const ok = container.every((result) => result.ok || result.isOptional === true);
   if (flags.json) terminal.out(jsonOutput({ ok, container }));
   else {
     const { paint } = terminal;
-    const mark = (one: Finding) =>
-      one.ok ? paint.green('✓') : one.isOptional ? paint.dim('–') : paint.red('✗');
+    const mark = (result: Finding) =>
+      result.ok ? paint.green('✓') : result.isOptional ? paint.dim('–') : paint.red('✗');
     terminal.out(paint.bold('The container, for real servers and other languages; the simulator needs none'));
     terminal.out(
       table(
-        container.map((one) => [mark(one), one.what, one.detail]),
+        container.map((result) => [mark(result), result.what, result.detail]),
         '  ',
       ),
     );
@@ -65,10 +65,10 @@ async function examine(
   const { engine } = runner;
   const name = nodeImageName(settingsFor(computer));
   const node = install === undefined ? await engine.find(name) : await nodeImage(engine, name, install.note);
-  const found = [finding('engine', true, `${runner.name}, Linux on ${runner.arch}`)];
+  const engineFindings = [finding('engine', true, `${runner.name}, Linux on ${runner.arch}`)];
   if (node === undefined)
     return [
-      ...found,
+      ...engineFindings,
       {
         what: 'Node.js image',
         ok: false,
@@ -77,23 +77,32 @@ async function examine(
       },
     ];
   return [
-    ...found,
+    ...engineFindings,
     finding('Node.js image', true, name),
     finding('virtual time', await tracingSupport(runner, computer, name), 'its CPU supports tracing'),
-    ...(install === undefined ? [] : await examineNodes(runner, computer, install.packages, install.note)),
+    ...(install === undefined
+      ? []
+      : await examineLinuxWorld(runner, computer, install.packages, install.note)),
   ];
 }
 
 /** Creates the container and runs `momus doctor` inside it. */
-async function examineNodes(
+async function examineLinuxWorld(
   runner: Runner,
   computer: Computer,
   packages: readonly string[],
   note: Note,
 ): Promise<Finding[]> {
-  const wanted = { traces: false, makesNodes: true, packages, folders: [], shared: [], outputs: [] };
+  const requirements = {
+    traces: false,
+    runsLinuxWorld: true,
+    packages,
+    folders: [],
+    shared: [],
+    outputs: [],
+  };
   try {
-    const { container, program } = await prepareContainer(wanted, runner, computer, note);
+    const { container, program } = await prepareContainer(requirements, runner, computer, note);
     const { stdout, stderr } = await container.exec([], ['node', program, 'doctor', '--json', 'postgres'], {
       stdin: 'ignore',
     });
@@ -122,7 +131,7 @@ async function cleanUp(
   { out, paint }: Terminal,
 ): Promise<number> {
   if (typeof runner === 'string') throw new UsageError(`doctor --clean: ${runner}`);
-  const { cleaned, failures } = await removeOurs(runner.engine.client);
+  const { cleaned, failures } = await removeImagesAndVolumes(runner.engine.client);
   if (json) out(jsonOutput({ cleaned, failures }));
   else {
     for (const name of cleaned) out(`removed ${name}`);

@@ -41,11 +41,11 @@ export async function doctor(
   flags: DoctorFlags,
   terminal: Terminal,
 ): Promise<number> {
-  const wanted = names.length === 0 ? builtInSystems('linux') : await namedSystems(names, 'linux');
+  const systems = names.length === 0 ? builtInSystems('linux') : await namedSystems(names, 'linux');
   // Check an unprivileged user's capabilities in the same environment that tests would run in.
   if (!flags.install) becomeRoot();
   const examine = async () => {
-    const servers = wanted.map(async (system): Promise<Server> => {
+    const servers = systems.map(async (system): Promise<Server> => {
       const { binaries, npm, user } = requirementsOf(system);
       return {
         system: system.name,
@@ -70,28 +70,28 @@ export async function doctor(
     finding('virtual time', virtual, 'programs can be traced'),
     ...(await imageSupport()),
   ];
-  const dead = await deadRuns();
+  const deadLeases = await deadRuns();
   const absent = absentFromNpm(servers);
   const conda = condaCommand(missingPrograms(servers));
   const ok =
-    machine.every(({ ok: good, isOptional }) => good || isOptional === true) &&
+    machine.every(({ ok: isOk, isOptional }) => isOk || isOptional === true) &&
     missingPackages(servers).length === 0 &&
-    // `--install` cannot provide these programs, so they count only for a system that was named.
+    // `--install` cannot provide these programs, so they count as missing only if the user named their system.
     (conda === null || names.length === 0) &&
     servers.every(({ binaries }) => binaries.every(({ trouble }) => trouble === null)) &&
     absent.length === 0 &&
     !servers.some(({ npm }) => npm.some(isTooOld));
   if (flags.json) {
-    terminal.out(jsonOutput({ ok, machine, servers, dead }));
+    terminal.out(jsonOutput({ ok, machine, servers, dead: deadLeases }));
     return ok ? EXIT.valid : EXIT.invalid;
   }
   const { paint } = terminal;
-  const mark = (good: boolean) => (good ? paint.green('✓') : paint.red('✗'));
+  const mark = (isOk: boolean) => (isOk ? paint.green('✓') : paint.red('✗'));
   terminal.out(paint.bold('This machine'));
   terminal.out(
     table(
-      machine.map(({ what, ok: good, isOptional, detail }: Finding) => [
-        !good && isOptional ? paint.dim('–') : mark(good),
+      machine.map(({ what, ok: isOk, isOptional, detail }: Finding) => [
+        !isOk && isOptional ? paint.dim('–') : mark(isOk),
         what,
         detail,
       ]),
@@ -105,18 +105,18 @@ export async function doctor(
       '  ',
     ),
   );
-  const still = missingPackages(servers);
-  if (still.length > 0)
+  const packagesToInstall = missingPackages(servers);
+  if (packagesToInstall.length > 0)
     terminal.out(
-      `\n  ${terminal.momus} doctor --install${names.map((name) => ` ${name}`).join('')} installs ${still.join(', ')}`,
+      `\n  ${terminal.momus} doctor --install${names.map((name) => ` ${name}`).join('')} installs ${packagesToInstall.join(', ')}`,
     );
   if (conda !== null)
     terminal.out(`\n  ${conda} installs what Debian does not package; then add DIR/bin to the PATH`);
   if (absent.length > 0)
     terminal.out(`\n  ${npmInstall(absent)} installs ${absent.map(({ name }) => name).join(', ')}`);
-  if (dead.length > 0) {
+  if (deadLeases.length > 0) {
     terminal.out(`\n${paint.bold('Left behind by runs whose controller was killed')}`);
-    for (const lease of dead)
+    for (const lease of deadLeases)
       terminal.out(`  run ${lease.id}: ${remains(lease).join(', ') || 'its lease file'}`);
     terminal.out(`  ${terminal.momus} doctor --clean removes it`);
   }
@@ -140,7 +140,7 @@ async function installAll(servers: readonly Server[], signal: AbortSignal, { err
   });
 }
 
-function serverRows({ system, binaries, npm }: Server, mark: (good: boolean) => string): string[][] {
+function serverRows({ system, binaries, npm }: Server, mark: (isOk: boolean) => string): string[][] {
   const rows = [
     ...binaries.map(({ binary, path, version, trouble }) => [
       mark(path !== null && trouble === null),
@@ -149,23 +149,25 @@ function serverRows({ system, binaries, npm }: Server, mark: (good: boolean) => 
       trouble ?? path ?? describePackage(binary),
     ]),
     ...npm.map((found) => {
-      const { name, version: tried, oldest } = found.package;
+      const { name, version: testedVersion, oldest } = found.package;
       const isOld = isTooOld(found);
       return [
         mark(found.version !== null && !isOld),
         name,
         found.version ?? 'missing',
-        isOld ? `needs ${oldest} or newer: ${npmInstall([found.package])}` : `npm package ${name}@${tried}`,
+        isOld
+          ? `needs ${oldest} or newer: ${npmInstall([found.package])}`
+          : `npm package ${name}@${testedVersion}`,
       ];
     }),
   ];
   return rows.map(([sign, ...rest], i) => [sign!, i === 0 ? system : '', ...rest]);
 }
 
-/** The missing npm packages, without duplicates. */
+/** Lists the missing npm packages, without duplicates. */
 function absentFromNpm(servers: readonly Server[]): NpmPackage[] {
   const absent = servers.flatMap(({ npm }) => npm).filter(({ version }) => version === null);
-  return [...new Map(absent.map((one) => [one.package.name, one.package])).values()];
+  return [...new Map(absent.map((found) => [found.package.name, found.package])).values()];
 }
 
 function missingPackages(servers: readonly Server[]): string[] {

@@ -32,15 +32,15 @@ export async function examineHosts(
   flags: DoctorFlags,
   terminal: Terminal,
 ): Promise<number> {
-  const requires = await requiredBy(names);
+  const required = await requiredBy(names);
   const remotes = (flags.host ?? []).map(remoteAt);
-  const other = remotes.find(({ isMachine }) => isMachine !== true);
-  if (other !== undefined && (flags.install || names.length > 0))
-    throw new UsageError(`doctor: servers can only be installed over ssh, not on ${other.url}`);
+  const nonSshRemote = remotes.find(({ isMachine }) => isMachine !== true);
+  if (nonSshRemote !== undefined && (flags.install || names.length > 0))
+    throw new UsageError(`doctor: servers can only be installed over ssh, not on ${nonSshRemote.url}`);
   const hosts: Examined[] = [];
   for (const remote of remotes) {
-    if (flags.install) await connected(remote, flags, (host) => installMissing(host, requires, terminal));
-    hosts.push(await connected(remote, flags, (host) => examine(host, requires)));
+    if (flags.install) await withHost(remote, flags, (host) => installMissing(host, required, terminal));
+    hosts.push(await withHost(remote, flags, (host) => examine(host, required)));
   }
   const ok = hosts.every(({ programs }) => programs.every(({ isMissing }) => !isMissing));
   if (flags.json) terminal.out(jsonOutput({ ok, hosts }));
@@ -52,29 +52,31 @@ export async function examineHosts(
 }
 
 async function requiredBy(names: readonly string[]): Promise<ServerBinary[]> {
-  const all = (await namedSystems(names, 'running')).flatMap((system) => requirementsOf(system).binaries);
-  return [...new Map(all.map((one) => [one.binary, one])).values()];
+  const binaries = (await namedSystems(names, 'running')).flatMap(
+    (system) => requirementsOf(system).binaries,
+  );
+  return [...new Map(binaries.map((program) => [program.binary, program])).values()];
 }
 
-async function connected<T>(
+async function withHost<T>(
   remote: Remote,
   { production = false }: DoctorFlags,
-  act: (host: RemoteHost) => Promise<T>,
+  use: (host: RemoteHost) => Promise<T>,
 ): Promise<T> {
   const run = newRemoteRun();
   const host = await RemoteHost.open('doctor', remote, {
     ...run,
     mayBeProduction: production || run.mayBeProduction,
   });
-  return act(host).finally(() => host.session.close());
+  return use(host).finally(() => host.session.close());
 }
 
 async function installMissing(
   host: RemoteHost,
-  requires: readonly ServerBinary[],
+  required: readonly ServerBinary[],
   { err }: Terminal,
 ): Promise<void> {
-  const { missing } = await findPrograms(host.session, [...requires, ...Object.values(TOOLS)]);
+  const { missing } = await findPrograms(host.session, [...required, ...Object.values(TOOLS)]);
   const packages = debianPackages(missing);
   if (packages.length === 0) return;
   err(`${host.remote.url}: installing ${packages.join(', ')}`);
@@ -84,36 +86,37 @@ async function installMissing(
 
 async function examine(
   { remote, session, traits }: RemoteHost,
-  requires: readonly ServerBinary[],
+  required: readonly ServerBinary[],
 ): Promise<Examined> {
-  const { missing } = await findPrograms(session, requires);
-  const asked = (Object.keys(CAPABILITIES) as Capability[]).filter(
-    (means) => (means !== 'service' && means !== 'kill') || typeof remote.service.kill === 'string',
+  const { missing } = await findPrograms(session, required);
+  const relevant = (Object.keys(CAPABILITIES) as Capability[]).filter(
+    (capability) =>
+      (capability !== 'service' && capability !== 'kill') || typeof remote.service.kill === 'string',
   );
   return {
     host: remote.url,
-    faults: Object.fromEntries(asked.map((means) => [means, traits.lacks[means] ?? null])),
-    programs: requires.map((one) => ({
-      binary: one.binary,
-      package: one.package,
-      ...(one.source !== undefined && { source: one.source }),
-      isMissing: missing.includes(one),
+    faults: Object.fromEntries(relevant.map((capability) => [capability, traits.lacks[capability] ?? null])),
+    programs: required.map((program) => ({
+      binary: program.binary,
+      package: program.package,
+      ...(program.source !== undefined && { source: program.source }),
+      isMissing: missing.includes(program),
     })),
   };
 }
 
 function describe({ host, faults, programs }: Examined, { paint }: Terminal): string {
-  const good = paint.green('✓');
+  const okMark = paint.green('✓');
   const rows = [
-    ...Object.entries(faults).map(([means, why]) => [
-      why === null ? good : paint.dim('–'),
-      CAPABILITIES[means as Capability],
-      why ?? '',
+    ...Object.entries(faults).map(([capability, reason]) => [
+      reason === null ? okMark : paint.dim('–'),
+      CAPABILITIES[capability as Capability],
+      reason ?? '',
     ]),
-    ...programs.map((one) =>
-      one.isMissing
-        ? [paint.red('✗'), one.binary, `missing: ${describePackage(one)}`]
-        : [good, one.binary, ''],
+    ...programs.map((program) =>
+      program.isMissing
+        ? [paint.red('✗'), program.binary, `missing: ${describePackage(program)}`]
+        : [okMark, program.binary, ''],
     ),
   ];
   return `${paint.bold(host)}\n${table(rows, '  ')}`;

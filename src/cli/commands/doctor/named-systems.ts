@@ -6,18 +6,19 @@ import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
 import { choose } from '../../flags/choose.ts';
 
-/** The built-in systems that can run in a world. */
+/** Lists the built-in systems that can run in a world. */
 export function builtInSystems(world: WorldKind): System[] {
   return Object.values(registry.systems).filter((system) => worldsOf(system).includes(world));
 }
 
 /** Resolves the arguments of `momus doctor`: names of built-in systems for this world, and paths of the user's modules. */
 export async function namedSystems(names: readonly string[], world: WorldKind): Promise<System[]> {
-  const known = builtInSystems(world).map(({ name }) => name);
+  const builtInNames = builtInSystems(world).map(({ name }) => name);
   const systems: System[] = [];
   for (const name of new Set(names)) {
-    const system = (await registryWith({ system: isPath(name) ? name : choose(name, known, 'doctor') }))
-      .systems[name];
+    const system = (
+      await registryWith({ system: isPath(name) ? name : choose(name, builtInNames, 'doctor') })
+    ).systems[name];
     if (system === undefined)
       throw new UsageError(`${name}: has function tests; name a module that exports a system`);
     systems.push(system);

@@ -32,14 +32,14 @@ export function listRuns(store: Store, json: boolean, terminal: Terminal): numbe
     run,
     valid === true ? 'valid' : (problem ?? (nameText(anomalies.join(', ')) || 'unknown')),
   ]);
-  const listed = table(rows);
-  const isWide = listed.split('\n').some((line) => widthOf(line) > terminal.columns);
+  const tableText = table(rows);
+  const isWide = tableText.split('\n').some((line) => widthOf(line) > terminal.columns);
   // In a narrow terminal, print the findings on a line below the run.
   const lines = isWide
-    ? rows.map(([mark, run, found]) => `${mark}  ${run}\n     ${found}`).join('\n')
-    : listed;
+    ? rows.map(([mark, run, result]) => `${mark}  ${run}\n     ${result}`).join('\n')
+    : tableText;
   terminal.out(rows.length === 0 ? `no run is stored in ${store.runs}` : lines);
-  const more = runs.length - shown.length;
-  if (more > 0) terminal.out(paint.dim(`and ${counted(more, 'older run')}; --json lists all`));
+  const omitted = runs.length - shown.length;
+  if (omitted > 0) terminal.out(paint.dim(`and ${counted(omitted, 'older run')}; --json lists all`));
   return EXIT.valid;
 }

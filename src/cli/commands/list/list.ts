@@ -25,7 +25,7 @@ const LISTS: Readonly<Record<string, (system: string | undefined) => Entry[]>> =
     Object.values(registry.workloads).map(({ name, about, parameters }) => ({
       name,
       about,
-      details: [`supported by ${servers(name).join(', ')}`, ...parameterLines(parameters)],
+      details: [`supported by ${systemsServing(name).join(', ')}`, ...parameterLines(parameters)],
     })),
   nemeses: () =>
     Object.values(registry.nemeses).map(({ name, about, parameters }) => ({
@@ -39,30 +39,32 @@ const LISTS: Readonly<Record<string, (system: string | undefined) => Entry[]>> =
 /** The list of stored runs. All other lists describe Momus itself. */
 const RUNS = 'runs';
 
-/** Lists whose entries `momus explain` explains, with the placeholder in that command. */
-const MORE: Readonly<Record<string, string>> = { systems: 'SYSTEM', bugs: 'BUG' };
+/** Maps the lists whose entries `momus explain` can explain to the placeholder in the printed hint. */
+const EXPLAIN_PLACEHOLDERS: Readonly<Record<string, string>> = { systems: 'SYSTEM', bugs: 'BUG' };
 
 /** `momus list`: prints a list. Returns the exit code. */
 export async function list(
-  what: string | undefined,
+  topic: string | undefined,
   system: string | undefined,
   { json = false, store }: ListFlags,
   terminal: Terminal,
 ): Promise<number> {
-  if (what === RUNS) return listRuns(new Store(store), json, terminal);
-  if (what !== undefined && isPath(what)) return listFile(what, json, terminal);
-  if (what === undefined)
+  if (topic === RUNS) return listRuns(new Store(store), json, terminal);
+  if (topic !== undefined && isPath(topic)) return listFile(topic, json, terminal);
+  if (topic === undefined)
     throw new UsageError(`specify what to list: ${[...Object.keys(LISTS), RUNS].join(', ')}`);
-  const entries = LISTS[choose(what, [...Object.keys(LISTS), RUNS], 'list')]!;
-  if (system !== undefined && what !== 'bugs')
-    throw new UsageError(`only bugs are listed by system; write momus list ${what}`);
+  const entries = LISTS[choose(topic, [...Object.keys(LISTS), RUNS], 'list')]!;
+  if (system !== undefined && topic !== 'bugs')
+    throw new UsageError(`only bugs are listed by system; write momus list ${topic}`);
   terminal.out(json ? JSON.stringify(entries(system), null, 2) : entryList(entries(system), terminal));
-  if (!json && what in MORE)
-    terminal.out(`\n${terminal.paint.dim(`${terminal.momus} explain ${MORE[what]} shows more`)}`);
+  if (!json && topic in EXPLAIN_PLACEHOLDERS)
+    terminal.out(
+      `\n${terminal.paint.dim(`${terminal.momus} explain ${EXPLAIN_PLACEHOLDERS[topic]} shows more`)}`,
+    );
   return EXIT.valid;
 }
 
-/** The tests of a file, or the system that it exports. */
+/** Lists the tests of a file, or the system that it exports. */
 async function listFile(path: string, json: boolean, terminal: Terminal): Promise<number> {
   const { systems, functionTests } = await registryWith({ system: path });
   const tests = functionTests[path]?.tests ?? [];
@@ -79,7 +81,7 @@ async function listFile(path: string, json: boolean, terminal: Terminal): Promis
   return EXIT.valid;
 }
 
-/** Every system, in the order of the lectures. */
+/** Returns all systems, grouped by their `lecture` and in the order of `LECTURES`. */
 function byLecture(): System[] {
   return LECTURES.flatMap((lecture) =>
     Object.values(registry.systems).filter((system) => system.lecture === lecture),
@@ -88,26 +90,26 @@ function byLecture(): System[] {
 
 function systemEntry({ name, about, lecture, serves, bugs, guarantees }: System): Entry {
   const bugCount = counted(Object.keys(bugs).length, 'bug');
-  const inTime = promisesInTime(guarantees.liveness).map(({ property, within }) =>
+  const liveness = promisesInTime(guarantees.liveness).map(({ property, within }) =>
     within === 0 ? property : `${property} within ${formatDuration(within)}`,
   );
-  const promises = [...guarantees.safety, ...inTime].join(', ');
+  const guaranteeText = [...guarantees.safety, ...liveness].join(', ');
   return {
     name,
     about,
     group: lecture,
     details: [
       `workloads ${Object.keys(serves).join(', ')} · ${bugCount}`,
-      ...(promises === '' ? [] : [`guarantees ${promises}`]),
+      ...(guaranteeText === '' ? [] : [`guarantees ${guaranteeText}`]),
     ],
   };
 }
 
-function bugEntries(only: string | undefined): Entry[] {
+function bugEntries(systemName: string | undefined): Entry[] {
   const names = Object.keys(registry.systems);
-  if (only !== undefined) choose(only, names, 'list bugs');
+  if (systemName !== undefined) choose(systemName, names, 'list bugs');
   return Object.values(registry.systems)
-    .filter(({ name }) => only === undefined || name === only)
+    .filter(({ name }) => systemName === undefined || name === systemName)
     .flatMap(({ name: system, bugs }) =>
       Object.entries(bugs).map(([bug, { about, workload, nemeses }]) => ({
         name: `${system} ${bug}`,
@@ -117,13 +119,13 @@ function bugEntries(only: string | undefined): Entry[] {
     );
 }
 
-function servers(workload: string): string[] {
+function systemsServing(workload: string): string[] {
   return Object.values(registry.systems)
     .filter(({ serves }) => Object.hasOwn(serves, workload))
     .map(({ name }) => name);
 }
 
-/** One line per parameter, such as `interval=2s: healthy time before each fault`, with the values of a choice. */
+/** Formats one line per parameter, such as `interval=2s: healthy time before each fault`. An enum's line also lists its values. */
 function parameterLines(parameters: Parameters): string[] {
   return Object.entries(parameters).map(([name, parameter]) => {
     const choices = 'of' in parameter ? ` (${parameter.of.join(', ')})` : '';

@@ -6,14 +6,17 @@ import { EXIT } from '../../exit-codes.ts';
 import type { McpFlags } from '../../flags/flags.ts';
 import { TOOLS } from './tools.ts';
 
-/** Maximum length of a response, since it stays in the agent's context. The end is kept: it has the verdict and next steps. */
+/**
+ * Maximum length of a response, since it stays in the agent's context. Longer output is cut in the middle, to keep the
+ * verdict at its end.
+ */
 const MAX_TEXT = 30_000;
 
 const INSTRUCTIONS = `Momus tests programs under injected faults in virtual time, and reproduces every failure from its seed.
 Write a test as node_modules/momus/skills/momus/SKILL.md says, run it with "test", read what failed with "show", look into it with "log", show with "confirm" that it happens in real time, and prove a fix with "replay".
 Only "valid" is a pass; "unknown" says what is missing.`;
 
-const MEANINGS: Readonly<Record<number, string>> = Object.fromEntries(
+const EXIT_CODE_NAMES: Readonly<Record<number, string>> = Object.fromEntries(
   Object.entries(EXIT).map(([name, code]) => [code, name]),
 );
 
@@ -26,8 +29,8 @@ export async function serveTools({ store }: McpFlags): Promise<number> {
       server.registerTool(
         name,
         { description, inputSchema: input, annotations: { readOnlyHint: isReadOnly, openWorldHint: false } },
-        (given, { mcpReq }) =>
-          perform(commandLine(given, store), AbortSignal.any([mcpReq.signal, calls.signal])),
+        (args, { mcpReq }) =>
+          runCommand(commandLine(args, store), AbortSignal.any([mcpReq.signal, calls.signal])),
       );
     return server;
   });
@@ -36,7 +39,7 @@ export async function serveTools({ store }: McpFlags): Promise<number> {
   return EXIT.valid;
 }
 
-async function perform(commandLine: readonly string[], cancelSignal: AbortSignal) {
+async function runCommand(commandLine: readonly string[], cancelSignal: AbortSignal) {
   const { all, exitCode } = await execa(process.execPath, [process.argv[1]!, ...commandLine], {
     all: true,
     stdin: 'ignore',
@@ -45,13 +48,13 @@ async function perform(commandLine: readonly string[], cancelSignal: AbortSignal
     env: { NO_COLOR: '1' },
   });
   const code = exitCode ?? EXIT.interrupted;
-  const text = `${shortened(all)}\n\nexit code ${code}: ${MEANINGS[code] ?? 'unexpected'}`;
+  const text = `${shortened(all)}\n\nexit code ${code}: ${EXIT_CODE_NAMES[code] ?? 'unexpected'}`;
   return { content: [{ type: 'text' as const, text }], isError: code >= EXIT.usage };
 }
 
 function shortened(text: string): string {
   if (text.length <= MAX_TEXT) return text;
-  const left = text.length - MAX_TEXT;
+  const omitted = text.length - MAX_TEXT;
   const half = MAX_TEXT / 2;
-  return `${text.slice(0, half)}\n... ${left.toLocaleString('en')} characters omitted; request less output ...\n${text.slice(-half)}`;
+  return `${text.slice(0, half)}\n... ${omitted.toLocaleString('en')} characters omitted; request less output ...\n${text.slice(-half)}`;
 }

@@ -12,22 +12,22 @@ export interface CommandTool<Input = unknown> {
 const run = z.string().describe('id of a stored run, as returned by other tools');
 const moment = z.string().regex(/^\d/).describe('virtual time since the run began, with its unit: 21.3s');
 
-/** Builds a command line from the flags that are set, then `--`, then the arguments, which may look like flags. */
-function line(
+/** Builds a command line. The positional arguments follow `--`, because they may look like flags. */
+function buildArgs(
   command: string,
   flags: Readonly<Record<string, string | number | boolean | undefined>>,
-  ...names: readonly (string | undefined)[]
+  ...positionals: readonly (string | undefined)[]
 ): string[] {
-  const given = Object.entries(flags).flatMap(([flag, value]) => {
+  const flagArgs = Object.entries(flags).flatMap(([flag, value]) => {
     if (value === undefined || value === false) return [];
     return [value === true ? `--${flag}` : `--${flag}=${value}`];
   });
-  return [command, ...given, '--', ...names.filter((name) => name !== undefined)];
+  return [command, ...flagArgs, '--', ...positionals.filter((name) => name !== undefined)];
 }
 
 /** Lets the compiler infer a tool's input type from its schema. */
-function tool<Input>(described: CommandTool<Input>): CommandTool {
-  return described as unknown as CommandTool;
+function tool<Input>(definition: CommandTool<Input>): CommandTool {
+  return definition as unknown as CommandTool;
 }
 
 export const TOOLS: Readonly<Record<string, CommandTool>> = {
@@ -48,7 +48,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
     }),
     isReadOnly: false,
     commandLine({ test, name, runs, seed, flags }, store) {
-      const [command, ...rest] = line('test', { test: name, runs, seed, store }, test);
+      const [command, ...rest] = buildArgs('test', { test: name, runs, seed, store }, test);
       return [command!, ...flags, ...rest];
     },
   }),
@@ -67,7 +67,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
     }),
     isReadOnly: false,
     commandLine: ({ campaign, budget, seed, known }, store) =>
-      line('campaign', { budget, seed, known, store }, campaign),
+      buildArgs('campaign', { budget, seed, known, store }, campaign),
   }),
   show: tool({
     description: 'Shows the result of a stored run: what failed, why, and what to do next.',
@@ -76,7 +76,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
       json: z.boolean().optional().describe('return the complete run record as JSON'),
     }),
     isReadOnly: true,
-    commandLine: ({ run, json }, store) => line('show', { json, store }, run),
+    commandLine: ({ run, json }, store) => buildArgs('show', { json, store }, run),
   }),
   log: tool({
     description:
@@ -89,7 +89,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
     }),
     isReadOnly: false,
     commandLine: ({ run, from, to, node }, store) =>
-      line('replay', { log: true, from, to, node, store }, run),
+      buildArgs('replay', { log: true, from, to, node, store }, run),
   }),
   confirm: tool({
     description:
@@ -105,21 +105,21 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
         ),
     }),
     isReadOnly: false,
-    commandLine: ({ run, times, script }, store) => line('confirm', { times, script, store }, run),
+    commandLine: ({ run, times, script }, store) => buildArgs('confirm', { times, script, store }, run),
   }),
   replay: tool({
     description:
       'After a change to the program: runs a failed run again, and if it passes now, the same test under other seeds. Only "valid" proves the fix.',
     input: z.object({ run, runs: z.int().positive().optional().describe('how many other seeds') }),
     isReadOnly: false,
-    commandLine: ({ run, runs }, store) => line('replay', { runs, store }, run),
+    commandLine: ({ run, runs }, store) => buildArgs('replay', { runs, store }, run),
   }),
   why: tool({
     description:
       'Finds the moment at which the failure of a run became inevitable, and the fault or message that made it so. Takes up to 30 times as long as the run.',
     input: z.object({ run }),
     isReadOnly: false,
-    commandLine: ({ run }, store) => line('why', { store }, run),
+    commandLine: ({ run }, store) => buildArgs('why', { store }, run),
   }),
   at: tool({
     description:
@@ -136,13 +136,13 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
     }),
     isReadOnly: true,
     commandLine: ({ run, moment, host, command, expression }, store) =>
-      line('at', { host, eval: expression, store }, run, moment, ...command),
+      buildArgs('at', { host, eval: expression, store }, run, moment, ...command),
   }),
   shrink: tool({
     description: 'Finds the smallest test that fails as a run did: the fewest faults, operations and hosts.',
     input: z.object({ run }),
     isReadOnly: false,
-    commandLine: ({ run }, store) => line('shrink', { store }, run),
+    commandLine: ({ run }, store) => buildArgs('shrink', { store }, run),
   }),
   check: tool({
     description:
@@ -152,18 +152,18 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
       checker: z.string().optional().describe('default: inferred from the history'),
     }),
     isReadOnly: true,
-    commandLine: ({ file, checker }) => line('check', { checker }, file),
+    commandLine: ({ file, checker }) => buildArgs('check', { checker }, file),
   }),
   explain: tool({
     description: 'Explains a system, a seeded bug, a consistency model or an anomaly, by its name.',
     input: z.object({ name: z.string().describe('raft, snapshot-isolation, G-single, ./my.test.mjs ...') }),
     isReadOnly: true,
-    commandLine: ({ name }) => line('explain', {}, name),
+    commandLine: ({ name }) => buildArgs('explain', {}, name),
   }),
   runs: tool({
     description: 'Lists the stored runs.',
     input: z.object({}),
     isReadOnly: true,
-    commandLine: (_, store) => line('list', { store }, 'runs'),
+    commandLine: (_, store) => buildArgs('list', { store }, 'runs'),
   }),
 };

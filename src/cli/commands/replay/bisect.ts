@@ -12,14 +12,14 @@ import { openSpec } from './open-spec.ts';
 const SKIP = 125;
 
 /**
- * `momus replay --bisect`: tests whether this commit has the bug, with the exit codes of `git bisect run`: 0 if not, 1 if
- * so, and 125 (skip) if the verdict is unknown, the run crashes, or the system fails to load or respond. The recorded
- * history is not compared, since it differs between commits.
+ * `momus replay --bisect`: tests whether this commit has the bug, with the exit codes of `git bisect run`. The code is 0
+ * without the bug and 1 with it. It is 125 (skip) if the verdict is unknown, the run crashes, or the system fails to
+ * load or respond. The recorded history is not compared, since it differs between commits.
  */
 export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
   try {
     const { spec } = await openSpec(run, flags.store);
-    // Run in a thread, so that a commit with an infinite loop in an actor is skipped too.
+    // Run in a worker thread, so that a commit with an infinite loop in an actor can be stopped and skipped.
     const pool = new RunPool({ threads: 1 });
     const runs = { spec, seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false } as const;
     const [result] = await pool.runInOneThread(runs).finally(() => pool.close());
@@ -32,8 +32,8 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
 
 /** Prints whether the run has the bug, and returns the exit code. */
 function verdictOf(run: string, result: RunResult | undefined, { out }: Terminal): number {
-  const skip = (why: string): number => {
-    out(`? ${run}: skipped: ${why}`);
+  const skip = (reason: string): number => {
+    out(`? ${run}: skipped: ${reason}`);
     return SKIP;
   };
   if (result?.state === 'crashed') return skip(`crashed: ${result.error}`);

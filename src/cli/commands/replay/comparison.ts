@@ -26,21 +26,21 @@ export function comparisonText(
   if (compared.same && compared.events === 0)
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares the full trace`;
   if (compared.same) {
-    const cutShort = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
+    const cutShortText = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;
-    const same = `the same run: ${grouped(compared.events)} events${hash}`;
-    return `  ${paint.green('✓')} ${compared.cutShort ? cutShort : same}`;
+    const sameText = `the same run: ${grouped(compared.events)} events${hash}`;
+    return `  ${paint.green('✓')} ${compared.cutShort ? cutShortText : sameText}`;
   }
   const { index, recorded = 'has ended', replayed = 'has ended' } = compared.difference;
-  const [before, now] = cutToDifference(recorded, replayed, width - 14);
-  const used = circumstancesOf(replay);
-  const why = repeats
-    ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, used, resolved.kind === 'function' || resolved.servers)}`
+  const [before, after] = cutToDifference(recorded, replayed, width - 14);
+  const circumstances = circumstancesOf(replay);
+  const explanation = repeats
+    ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, circumstances, resolved.kind === 'function' || resolved.servers)}`
     : `${paint.red.bold('✗ not deterministic')}: two runs of the program as it is now differ as well; ${momus} test --spec ${quoted(specFile)} --verify-determinism shows where`;
   return [
-    `  ${why}`,
+    `  ${explanation}`,
     `    the histories diverge at event ${grouped(index)}`,
     `    ${paint.dim('recorded')}  ${before}`,
-    `    ${paint.dim('replayed')}  ${now}`,
+    `    ${paint.dim('replayed')}  ${after}`,
   ].join('\n');
 }

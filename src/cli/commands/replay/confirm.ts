@@ -13,18 +13,18 @@ import { poolOf } from '../../flags/threads.ts';
 import { type Confirmation, confirmationOf, confirmationText, doubtOf } from '../../reports/confirmation.ts';
 import { blindSpotList, manyRuns } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
-import { worst } from '../../reports/run-results.ts';
+import { worstExitCode } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** How many other runs `--runs` asks for; 0 for none. */
+/** Returns the number of extra runs that `--runs` requests, which may be 0. */
 export function otherRunsAsked(runs: string | undefined, { spec }: ResolvedSpec): number {
   if (runs === undefined) return runsToConfirm(spec);
   return runs === '0' ? 0 : readCount(runs, '--runs');
 }
 
-/** Limits on the extra runs: at most `most`, and only as many as fit into `time` (ms), if given. */
+/** Limits on the extra runs: `most` is their maximum number, and `time` an optional budget in ms. */
 export interface ExtraRuns {
   readonly most: number;
   readonly time?: number | undefined;
@@ -34,7 +34,7 @@ const DEFAULT_BUDGET = '2m';
 /** Maximum number of runs under a time budget, because all results stay in memory. */
 const MAX_WITHIN_BUDGET = 10_000;
 
-/** The extra runs that `--runs` and `--budget` ask for. */
+/** Returns the limits that `--runs` and `--budget` set on the extra runs. */
 export function extraRunsAsked(
   { runs, budget }: { readonly runs?: string | undefined; readonly budget?: string | undefined },
   resolved: ResolvedSpec,
@@ -48,7 +48,7 @@ export async function performConfirming(
   { spec }: ResolvedSpec,
   { faults }: PastFailure,
   { most, time }: ExtraRuns,
-  kept: Pick<SeedRuns, 'store' | 'keep'>,
+  storage: Pick<SeedRuns, 'store' | 'keep'>,
   terminal: Terminal,
 ): Promise<{ readonly results: RunResult[]; readonly planned: number; readonly interrupted: boolean }> {
   const pool = poolOf(undefined);
@@ -58,7 +58,7 @@ export async function performConfirming(
     progress.total = runs;
   };
   const perform = () =>
-    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs), limit, pool, kept, onPlan);
+    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs), limit, pool, storage, onPlan);
   const { result, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
@@ -88,30 +88,30 @@ export async function confirmFix(
   }: { readonly extra: ExtraRuns; readonly store: Store; readonly terminal: Terminal },
 ): Promise<ConfirmedFix> {
   store.prepare();
-  const kept = { store: store.folder, keep: 'failures' } as const;
+  const storage = { store: store.folder, keep: 'failures' } as const;
   const {
     results,
     planned: runs,
     interrupted,
-  } = await performConfirming(resolved, past, extra, kept, terminal);
+  } = await performConfirming(resolved, past, extra, storage, terminal);
   const { paint, width } = terminal;
-  const found = confirmationOf(results, past.rate);
-  // The replay itself has passed.
-  const confirmation = { ...found, runs: found.runs + 1 };
+  const extraRuns = confirmationOf(results, past.rate);
+  // Count the replay itself, which has passed.
+  const confirmation = { ...extraRuns, runs: extraRuns.runs + 1 };
   const { failed, open } = confirmation;
-  const isStopped = found.runs < runs;
-  const which = isStopped
-    ? `its own seed and ${grouped(found.runs)} of ${counted(runs, 'other')}, then it was stopped`
-    : kindsOf(resolved, past, runs);
-  const doubt = doubtOf(confirmation);
+  const isStopped = extraRuns.runs < runs;
+  const runsText = isStopped
+    ? `its own seed and ${grouped(extraRuns.runs)} of ${counted(runs, 'other')}, then it was stopped`
+    : describeRuns(resolved, past, runs);
+  const warning = doubtOf(confirmation);
   const descriptions = descriptionsOf(resolved, store, terminal);
   const parts = [
     failed + open > 0 ? manyRuns(results, runs, descriptions, terminal) : blindSpotList(results, terminal),
-    `${markOf(confirmation, isStopped, terminal)} ${paint.bold(confirmationText(confirmation))}\n  ${paint.dim(which)}`,
-    doubt === undefined ? '' : wrap(paint.yellow(`! ${doubt}`), width),
+    `${markOf(confirmation, isStopped, terminal)} ${paint.bold(confirmationText(confirmation))}\n  ${paint.dim(runsText)}`,
+    warning === undefined ? '' : wrap(paint.yellow(`! ${warning}`), width),
   ];
   const text = parts.filter((part) => part !== '').join('\n\n');
-  return { confirmation, results, text, code: interrupted ? EXIT.interrupted : worst(results) };
+  return { confirmation, results, text, code: interrupted ? EXIT.interrupted : worstExitCode(results) };
 }
 
 function markOf({ failed, open }: Confirmation, isStopped: boolean, { paint }: Terminal): string {
@@ -120,10 +120,12 @@ function markOf({ failed, open }: Confirmation, isStopped: boolean, { paint }: T
   return open > 0 ? paint.yellow('?') : paint.green('✓');
 }
 
-/** Describes the runs that were made: how many with the recorded faults, how many with others. */
-function kindsOf({ spec }: ResolvedSpec, { faults }: PastFailure, runs: number): string {
-  const [first, second] = otherRuns(spec, faults, runs).map(({ seeds }) => seeds.length);
-  return second === undefined
+/** Describes the runs that were made: how many used the recorded faults, and how many used other faults. */
+function describeRuns({ spec }: ResolvedSpec, { faults }: PastFailure, runs: number): string {
+  const [withRecordedFaults, withOtherFaults] = otherRuns(spec, faults, runs).map(
+    ({ seeds }) => seeds.length,
+  );
+  return withOtherFaults === undefined
     ? `its own seed and ${counted(runs, 'other')}`
-    : `its own seed, ${first} with the recorded faults under other seeds, ${second} with other faults`;
+    : `its own seed, ${withRecordedFaults} with the recorded faults under other seeds, ${withOtherFaults} with other faults`;
 }

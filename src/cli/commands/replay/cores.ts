@@ -18,7 +18,7 @@ import { debuggerFlagIn } from './debugger-flags.ts';
 import type { InspectedReplay } from './inspect.ts';
 import { momentOf, nothingSelected, pathArgument, requireTraced } from './traced-run.ts';
 
-const MODULE = new URL('../../../run/native/dump-cores.js', import.meta.url).href;
+const DUMPER_MODULE = new URL('../../../run/native/dump-cores.js', import.meta.url).href;
 
 /** Sets up `--core` and `--stacks`, or returns undefined without them. Throws a `UsageError` if the run has no traced programs. */
 export async function coreDumper(
@@ -34,37 +34,37 @@ export async function coreDumper(
   requireTraced(flag, resolved, node);
   if (stacks) requireGdb();
   const at = await momentOf(flag, flags.at, resolved, recorded);
-  const beside = recorded
+  const defaultFolder = recorded
     ? join(dirname(recorded.specFile), 'cores')
     : `${basename(run).replace(/\.ya?ml$/, '')}.cores`;
   const temporary = core === undefined ? temporaryDirectory('momus-cores-') : undefined;
-  const folder = temporary?.path ?? resolve(core === true ? beside : core!);
+  const folder = temporary?.path ?? resolve(core === true ? defaultFolder : core!);
   const task: CoreTask = { at, folder, stacks: stacks ?? false, node, process: name };
   const cores = new Map<string, Core>();
   let running: readonly ProcessName[] | undefined;
   let error: string | undefined;
-  // With --json, stdout has only the JSON.
+  // With --json, stdout is reserved for the JSON.
   const print = flags.json ? terminal.err : terminal.out;
   return {
     listeners: {
-      halt: { at: 0, module: MODULE, task },
+      halt: { at: 0, module: DUMPER_MODULE, task },
       onRestart: () => cores.clear(),
       onMessage(message) {
-        const news = message as CoreNews;
-        if ('core' in news) cores.set(news.core.file, news.core);
-        else if ('running' in news) running = news.running;
-        else error ??= news.error;
+        const event = message as CoreNews;
+        if ('core' in event) cores.set(event.core.file, event.core);
+        else if ('running' in event) running = event.running;
+        else error ??= event.error;
       },
     },
     end() {
       try {
         if (error !== undefined) throw new UsageError(`${flag}: ${error}`);
         if (cores.size === 0) throw new UsageError(`${flag}: ${nothingSelected(task, at, running)}`);
-        for (const one of cores.values()) {
-          const death = one.death === undefined ? '' : `, ${one.death}`;
-          print(terminal.paint.bold(`${processText(one)} at ${inSeconds(one.at)}${death}`));
-          if (stacks) print(stacksOf(one).replace(/^(?=.)/gm, '  '));
-          if (core !== undefined) print(`  gdb ${pathArgument(one.executable)} ${pathArgument(one.file)}`);
+        for (const dump of cores.values()) {
+          const death = dump.death === undefined ? '' : `, ${dump.death}`;
+          print(terminal.paint.bold(`${processText(dump)} at ${inSeconds(dump.at)}${death}`));
+          if (stacks) print(stacksOf(dump).replace(/^(?=.)/gm, '  '));
+          if (core !== undefined) print(`  gdb ${pathArgument(dump.executable)} ${pathArgument(dump.file)}`);
         }
         print('');
       } finally {

@@ -3,16 +3,16 @@ import type { ReplayFlags } from '../../flags/flags.ts';
 
 const DEBUGGERS = ['inspect', 'gdb', 'core', 'stacks'] as const;
 
-const given = (flags: ReplayFlags) => DEBUGGERS.filter((name) => flags[name] !== undefined);
+const debuggersIn = (flags: ReplayFlags) => DEBUGGERS.filter((name) => flags[name] !== undefined);
 
-/** The first flag that looks inside the programs of a replay, such as `--core`. */
+/** Returns the first debugger flag that is set, such as `--core`. */
 export function debuggerFlagIn(flags: ReplayFlags): string | undefined {
-  return given(flags).map((name) => `--${name}`)[0];
+  return debuggersIn(flags).map((name) => `--${name}`)[0];
 }
 
-/** Throws a `UsageError` for debugger flags that exclude each other, or that lack the flag which they modify. */
+/** Throws a `UsageError` if debugger flags conflict, or if `--at` or `--process` is used without a debugger flag. */
 export function checkDebuggerFlags(flags: ReplayFlags): void {
-  const [first, second] = given(flags);
+  const [first, second] = debuggersIn(flags);
   if (second !== undefined && first !== 'core')
     throw new UsageError(`--${first}: cannot be combined with --${second}`);
   if (flags.at !== undefined && first === undefined)

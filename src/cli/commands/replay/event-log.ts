@@ -10,7 +10,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { debuggerFlagIn } from './debugger-flags.ts';
 
 /** The number of characters to buffer, because printing each line separately is slower than the simulation. */
-const BATCH = 1 << 16;
+const BATCH_CHARS = 1 << 16;
 
 /** Prints the events of a simulated run that match the flags. Call `end` after the run. */
 export interface EventLog {
@@ -34,8 +34,8 @@ export function eventLog(
       if (value !== undefined) throw new UsageError(`--${name}: selects a part of the log; add --log`);
     return undefined;
   }
-  // The hosts of a function test are known only once it runs.
-  const only =
+  // A function test's node is not validated, because its hosts are known only once it runs.
+  const selectedNode =
     node === undefined || resolved.kind === 'function' ? node : choose(node, nodesOf(resolved), '--node');
   const begin = from === undefined ? 0 : parseDuration(from, '--from');
   const end = to === undefined ? Number.POSITIVE_INFINITY : parseDuration(to, '--to');
@@ -52,12 +52,12 @@ export function eventLog(
   return {
     onHappening(happening) {
       if (happening.time < begin || happening.time > end) return;
-      if (only !== undefined && !concerns(happening, only)) return;
+      if (selectedNode !== undefined && !concerns(happening, selectedNode)) return;
       const line = json ? jsonOf(happening) : happeningLine(happening, style);
       lines.push(line);
       isEmpty = false;
       size += line.length;
-      if (size >= BATCH) flush();
+      if (size >= BATCH_CHARS) flush();
     },
     end() {
       flush();

@@ -9,7 +9,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import type { InspectedReplay } from './inspect.ts';
 import { momentOf, nothingSelected, pathArgument, requireTraced } from './traced-run.ts';
 
-const MODULE = new URL('../../../run/native/serve-gdb.js', import.meta.url).href;
+const SERVER_MODULE = new URL('../../../run/native/serve-gdb.js', import.meta.url).href;
 
 /** The usual port of gdb stubs, such as QEMU's. */
 const DEFAULT_PORT = 1234;
@@ -24,7 +24,7 @@ export async function gdbServer(
   const { gdb, node, process: name } = flags;
   if (gdb === undefined) return undefined;
   requireTraced('--gdb', resolved, node);
-  const port = portIn(gdb === true ? '' : gdb);
+  const port = parsePort(gdb === true ? '' : gdb);
   const at = await momentOf('--gdb', flags.at, resolved, recorded, 'begun');
   const violation =
     recorded?.valid === false ? await momentOf('--gdb', undefined, resolved, recorded) : undefined;
@@ -32,21 +32,22 @@ export async function gdbServer(
   let running: readonly ProcessName[] | undefined;
   let hasWaited = false;
   let error: string | undefined;
-  const onNews = (news: GdbNews) => {
-    if ('error' in news) error = news.error;
-    else if ('port' in news) {
+  const onGdbMessage = (message: GdbNews) => {
+    if ('error' in message) error = message.error;
+    else if ('port' in message) {
       hasWaited = true;
       terminal.err(
-        `${processText(news.process)} is paused at ${inSeconds(news.at)} until gdb attaches:\n  gdb ${pathArgument(news.executable)} -ex 'set sysroot /' -ex 'target remote 127.0.0.1:${news.port}'`,
+        `${processText(message.process)} is paused at ${inSeconds(message.at)} until gdb attaches:\n  gdb ${pathArgument(message.executable)} -ex 'set sysroot /' -ex 'target remote 127.0.0.1:${message.port}'`,
       );
-    } else if ('running' in news) running = news.running;
-    else error = `choose one process with --node or --process: ${news.ambiguous.map(processText).join(', ')}`;
+    } else if ('running' in message) running = message.running;
+    else
+      error = `choose one process with --node or --process: ${message.ambiguous.map(processText).join(', ')}`;
   };
   return {
     listeners: {
-      halt: { at, module: MODULE, task },
-      onMessage(news, reply) {
-        onNews(news as GdbNews);
+      halt: { at, module: SERVER_MODULE, task },
+      onMessage(message, reply) {
+        onGdbMessage(message as GdbNews);
         reply(null);
       },
     },
@@ -57,7 +58,7 @@ export async function gdbServer(
   };
 }
 
-function portIn(text: string): number {
+function parsePort(text: string): number {
   if (text === '') return DEFAULT_PORT;
   if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
   throw new UsageError(`--gdb: ${inQuotes(text)} is not a port; the server listens only on 127.0.0.1`);

@@ -19,7 +19,7 @@ const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9229 };
 /** A run that waits for a debugger. */
 export interface InspectedReplay {
   readonly listeners: Partial<PerformListeners>;
-  /** Replaces the error of a run that the debugger has ended. */
+  /** Returns the error to report instead of `error`, if the debugger ended the run. */
   explain?(error: unknown): unknown;
   /** After the run, explains why the debugger never stopped, if it did not. */
   end(): void | Promise<void>;
@@ -49,55 +49,55 @@ export async function inspector(
     node,
     stops: at !== undefined || node !== undefined,
   };
-  const missed = (what: string) => terminal.err(terminal.paintErr.yellow(what));
-  let last: InspectionNews | undefined;
+  const warn = (text: string) => terminal.err(terminal.paintErr.yellow(text));
+  let lastEvent: InspectionNews | undefined;
   let hasStopped = false;
   return {
-    listeners: inspecting(moment, inspection, (news) => {
-      last = news;
-      hasStopped ||= news === 'stopped';
-      if (news !== 'stopped') terminal.err(textOf(news, moment, resolved));
+    listeners: inspecting(moment, inspection, (event) => {
+      lastEvent = event;
+      hasStopped ||= event === 'stopped';
+      if (event !== 'stopped') terminal.err(textOf(event, moment, resolved));
     }),
     end() {
-      if (last === undefined)
-        missed(`the run ended before ${inSeconds(moment)}, so it did not wait for a debugger`);
-      else if (inspection.stops && last === 'attached' && !hasStopped)
-        missed(
+      if (lastEvent === undefined)
+        warn(`the run ended before ${inSeconds(moment)}, so it did not wait for a debugger`);
+      else if (inspection.stops && lastEvent === 'attached' && !hasStopped)
+        warn(
           `the run didn't stop: none of your code ran on ${node ?? 'any host'} from ${inSeconds(moment)} on`,
         );
     },
   };
 }
 
-/** Reads `[host:]port` or a host, as Node does. */
+/** Parses `[host:]port` or a bare host, as Node does. */
 export function addressIn(text: string): typeof DEFAULT_ADDRESS {
-  const found = /^()(\d+)$/.exec(text) ?? /^(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text);
-  const [, host = '', port = DEFAULT_ADDRESS.port] = found ?? [];
-  if (found === null || Number(port) > 65_535)
+  const match = /^()(\d+)$/.exec(text) ?? /^(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text);
+  const [, host = '', port = DEFAULT_ADDRESS.port] = match ?? [];
+  if (match === null || Number(port) > 65_535)
     throw new UsageError(`--inspect: ${inQuotes(text)} is not an address; write [host:]port, as in 9230`);
   return { host: host.replace(/^\[(.*)\]$/, '$1') || DEFAULT_ADDRESS.host, port: Number(port) };
 }
 
 function textOf(
-  news: Exclude<InspectionNews, 'stopped'>,
+  event: Exclude<InspectionNews, 'stopped'>,
   moment: Nanos,
   { kind, spec }: ResolvedSpec,
 ): string {
-  if (news === 'attached') return 'Debugger attached.';
-  if (news === 'detached') return 'Debugger detached; the run continues without it.';
-  const { listening } = news;
+  if (event === 'attached') return 'Debugger attached.';
+  if (event === 'detached') return 'Debugger detached; the run continues without it.';
+  const { listening } = event;
   const port = listening.slice(listening.lastIndexOf(':') + 1);
-  const real = kind === 'function' ? realPrograms(spec) : '';
+  const realNames = kind === 'function' ? realPrograms(spec) : '';
   return [
     `Debugger listening on ${listening}; until one attaches, the run is paused at ${inSeconds(moment)}`,
     `  Chrome    open chrome://inspect${port === String(DEFAULT_ADDRESS.port) ? '' : `, and add port ${port} under "Configure"`}`,
     `  VS Code   attach with { "type": "node", "request": "attach", "port": ${port} } in .vscode/launch.json`,
     `  WebStorm  run a configuration "Attach to Node.js/Chrome" with port ${port}`,
-    ...(real === '' ? [] : [`  ${real} can't be stepped through: real processes`]),
+    ...(realNames === '' ? [] : [`  ${realNames} can't be stepped through: real processes`]),
   ].join('\n');
 }
 
-/** A description of a function test's programs that are not simulated. Empty if there are none. */
+/** Names the programs of a function test that are not simulated. Returns an empty string if all are simulated. */
 function realPrograms({ world, traced }: ResolvedSpec['spec']): string {
   if (world !== 'sim') return 'programs on the hosts of this test';
   return Array.isArray(traced) ? traced.join(', ') : '';

@@ -10,7 +10,7 @@ import { replayOf } from './replay-of.ts';
 
 /** The result of a search for a recorded finding among similar runs. */
 export interface Nearby {
-  /** The command that replays a run with the same finding; null if no run had it. */
+  /** The command that replays a run with the same finding; null if no run had that finding. */
   readonly replay: string | null;
   readonly runs: number;
 }
@@ -21,7 +21,7 @@ interface Search {
   readonly terminal: Terminal;
 }
 
-/** Looks for the finding of a run that no longer replays: with its faults under other seeds, and with other faults. */
+/** Searches for the finding of a run that no longer replays. It tries the recorded faults under other seeds, and other faults. */
 export async function searchNearby(
   resolved: ResolvedSpec,
   past: PastFailure,
@@ -29,8 +29,8 @@ export async function searchNearby(
 ): Promise<Nearby> {
   const { extra, store, terminal } = search;
   store.prepare();
-  const kept = { store: store.folder, keep: 'failures' } as const;
-  const { results } = await performConfirming(resolved, past, extra, kept, terminal);
+  const storage = { store: store.folder, keep: 'failures' } as const;
+  const { results } = await performConfirming(resolved, past, extra, storage, terminal);
   return nearbyAmong(results, past, resolved, search);
 }
 
@@ -39,7 +39,7 @@ export function hasFinding(anomalies: readonly string[], past: Pick<PastFailure,
   return anomalies.some((kind) => past.anomalies.includes(kind));
 }
 
-/** Picks the first of the runs that has the recorded finding. */
+/** Picks the first run that has the recorded finding. */
 export function nearbyAmong(
   results: readonly RunResult[],
   past: PastFailure,

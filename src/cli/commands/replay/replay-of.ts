@@ -5,7 +5,7 @@ import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** The command that replays a run: by id if it was stored, and otherwise with all of its settings. */
+/** Returns the command that replays a run: by ID if the run was stored, and otherwise with all of its settings. */
 export function replayOf(
   { run, seed }: Pick<RunResult, 'run' | 'seed'>,
   resolved: ResolvedSpec,

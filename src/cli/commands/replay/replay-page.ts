@@ -34,9 +34,9 @@ export function replayPage(
 ): ReplayPage | undefined {
   if (report === undefined) return undefined;
   const folder = recorded === undefined ? undefined : dirname(recorded.specFile);
-  const beside =
+  const defaultFile =
     folder === undefined ? `${basename(run).replace(/\.ya?ml$/, '')}.html` : join(folder, REPORT_FILE);
-  const file = reportFile(report, beside);
+  const file = reportFile(report, defaultFile);
   const page = pageFor(resolved);
   return {
     onHappening: page.trace.onHappening,

@@ -74,7 +74,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   await inspected?.end();
   const judged = judgedOf(fresh.verdicts, history);
   const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint));
-  // A faithful replay keeps the fingerprint under which the run was stored.
+  // An identical replay keeps the fingerprint under which the run was stored.
   const outcome = compared?.same
     ? { ...fresh, fingerprint: compared.fingerprint ?? fresh.fingerprint }
     : fresh;
@@ -85,11 +85,11 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const passesNow =
     (recorded ?? past).anomalies.length > 0 && outcome.valid === true && compared?.same !== true;
   const repeats = passesNow || compared?.same === false ? await isDeterministic(resolved, outcome) : true;
-  // If the replay diverged, its page would be mistaken for the stored run's.
+  // Write no page if the replay diverged, because it would be mistaken for the stored run's page.
   const report = compared?.same === false ? undefined : page?.write(outcome, history);
   const { momus, out, paint } = terminal;
-  const place = recorded === undefined ? { replay: ofRun('replay', { momus, run }) } : store.place(run);
-  const record = recordOf(outcome, judged, { momus, ...place, ...(report && { report }) });
+  const location = recorded === undefined ? { replay: ofRun('replay', { momus, run }) } : store.place(run);
+  const record = recordOf(outcome, judged, { momus, ...location, ...(report && { report }) });
   if (!flags.json) {
     out(`${judgedRun(record, terminal)}\n\n${runFacts(record, terminal)}`);
     if (recorded !== undefined)
@@ -104,11 +104,12 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
   const isInspected =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;
-  const isLost =
+  const isFindingGone =
     compared?.same === false &&
     recorded!.anomalies.length > 0 &&
     !hasFinding(anomalyKinds(outcome), recorded!);
-  const failure = recorded !== undefined && (passesNow || isLost) ? await pastFailureOf(recorded) : past;
+  const failure =
+    recorded !== undefined && (passesNow || isFindingGone) ? await pastFailureOf(recorded) : past;
   const changes =
     compared?.same === false && recorded?.record
       ? changesBetween(
@@ -117,29 +118,30 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
           resolved.kind === 'function' || resolved.servers,
         )
       : undefined;
-  // Nothing can have been fixed if only the kernel or the CPU differs.
+  // If only the kernel or the CPU differs, a pass cannot be the result of a fix.
   const isOtherMachine = changes?.software.length === 0 && changes.machine.length > 0;
-  const maySearch = repeats && extra.most > 0 && !isInspected;
+  const mayRunMore = repeats && extra.most > 0 && !isInspected;
   const search = { extra, store, terminal };
   const fix =
-    passesNow && maySearch && !isOtherMachine ? await confirmFix(resolved, failure, search) : undefined;
+    passesNow && mayRunMore && !isOtherMachine ? await confirmFix(resolved, failure, search) : undefined;
   let nearby: Nearby | undefined;
   if (fix !== undefined && fix.confirmation.failed > 0)
     nearby = nearbyAmong(fix.results, failure, resolved, search);
-  else if (fix === undefined && isLost && maySearch) nearby = await searchNearby(resolved, failure, search);
+  else if (fix === undefined && isFindingGone && mayRunMore)
+    nearby = await searchNearby(resolved, failure, search);
   if (flags.json) {
-    const isPart = compared?.same === true && compared.cutShort;
-    const same = {
+    const isPrefixOnly = compared?.same === true && compared.cutShort;
+    const comparisonFields = {
       same: compared?.same ?? null,
       // If the run was cut short, only its recorded prefix was compared.
-      ...(isPart && { cutShort: true, events: compared.events }),
+      ...(isPrefixOnly && { cutShort: true, events: compared.events }),
       repeats,
       ...(compared?.same === false && compared),
       ...(changes && { changes: [...changes.software, ...changes.machine] }),
       nearby,
     };
     const { verdicts } = outcome;
-    out(jsonOutput({ run, ...same, confirmation: fix?.confirmation, ...record, verdicts }));
+    out(jsonOutput({ run, ...comparisonFields, confirmation: fix?.confirmation, ...record, verdicts }));
   } else if (fix !== undefined) out(`\n${fix.text}`);
   else if (passesNow && repeats && isInspected)
     out(`  ${paint.yellow('!')} one seed that passes proves little; ${record.commands.replay} tries others`);
@@ -155,7 +157,7 @@ async function isDeterministic(resolved: ResolvedSpec, outcome: Outcome): Promis
   return fingerprint((await performTest(resolved)).history) === outcome.fingerprint;
 }
 
-/** Replays a real-time run: a new run of the same spec, with the same faults drawn from the same seed. */
+/** Handles `momus replay` for a real-time run, which cannot be replayed: starts a new run with the same spec, seed and faults. */
 async function runAgain(
   resolved: ResolvedSpec,
   run: string,
@@ -174,10 +176,11 @@ async function runAgain(
     );
   const code = await runInDetail(resolved, { ...flags, runs: '1', report: true }, terminal);
   if (flags.json || recorded === undefined) return code;
-  const before = recorded.valid;
-  const was = before === undefined ? 'has no verdict' : `was ${VALIDITY[String(before)]}`;
-  const why = `the ${resolved.spec.world} world has real time and real randomness, so this is a new run of the same spec, not a replay`;
-  terminal.out(`  ${terminal.paint.dim(`${why}; ${run} ${was}`)}`);
+  const previousVerdict = recorded.valid;
+  const previousText =
+    previousVerdict === undefined ? 'has no verdict' : `was ${VALIDITY[String(previousVerdict)]}`;
+  const note = `the ${resolved.spec.world} world has real time and real randomness, so this is a new run of the same spec, not a replay`;
+  terminal.out(`  ${terminal.paint.dim(`${note}; ${run} ${previousText}`)}`);
   return code;
 }
 

@@ -8,7 +8,7 @@ import { judgedRun, readMoment } from '../../../run/past/moment.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { choose } from '../../flags/choose.ts';
 
-/** Throws a `UsageError` unless a native debugger can look into the run. */
+/** Throws a `UsageError` unless a native debugger can attach to the run's processes. */
 export function requireTraced(flag: string, resolved: ResolvedSpec, node: string | undefined): void {
   const { world, traced } = resolved.spec;
   if (world === 'sim' && (resolved.kind === 'system' || traced === undefined))
@@ -24,12 +24,12 @@ export function nothingSelected(
   running: readonly ProcessName[] | undefined,
 ): string {
   if (running === undefined) return `the run ended before ${inSeconds(at)}`;
-  const wanted = `no traced process${process === undefined ? '' : ` "${process}"`} runs${node === undefined ? '' : ` on ${node}`}`;
-  const others = running.length === 0 ? '' : `; running: ${running.map(processText).join(', ')}`;
-  return `${wanted} at ${inSeconds(at)}${others}`;
+  const problem = `no traced process${process === undefined ? '' : ` "${process}"`} runs${node === undefined ? '' : ` on ${node}`}`;
+  const runningText = running.length === 0 ? '' : `; running: ${running.map(processText).join(', ')}`;
+  return `${problem} at ${inSeconds(at)}${runningText}`;
 }
 
-/** Reads `--at`, whose default is the violation. See `readMoment`. */
+/** Parses `--at`, which defaults to the moment of the violation. See `readMoment`. */
 export async function momentOf(
   flag: string,
   at: string | undefined,
@@ -42,8 +42,8 @@ export async function momentOf(
   return readMoment(at ?? 'violation', '--at', () => judgedRun(resolved, recorded), violation);
 }
 
-/** A path as an argument of a shell command. */
+/** Formats a path as a shell argument. The path is relative if it is inside the current directory. */
 export function pathArgument(path: string): string {
-  const short = relative('.', path);
-  return quoted(short.startsWith('..') ? path : short);
+  const relativePath = relative('.', path);
+  return quoted(relativePath.startsWith('..') ? path : relativePath);
 }

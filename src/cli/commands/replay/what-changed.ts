@@ -6,42 +6,42 @@ import type { FileHashes, UsedProgram } from '../../../core/world/used-program.t
 import type { RunManifest } from '../../../store/run-folder.ts';
 import { COMMIT, VERSION } from '../../../version.ts';
 
-/** Everything outside its spec on which a run depends. */
+/** Everything that a run depends on besides its spec: versions, programs and files. */
 export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
   Pick<Outcome, 'platform' | 'servers' | 'programs' | 'files'>;
 
-/** Changed files that are named; the rest are counted. */
+/** Maximum number of changed files to name. Further files are only counted. */
 const MAX_FILES = 5;
 
 const LIBRARY = /\.so(\.[\d.]+)?$/;
-const MACHINE = ['kernel', 'processor', 'cpuid'];
+const MACHINE_FIELDS = ['kernel', 'processor', 'cpuid'];
 
 /** The differences between the recorded run's circumstances and a replay's. */
 export interface Changes {
-  /** In the project, in programs and libraries, in Node.js or in Momus. */
+  /** Changes in the project, in programs and libraries, in Node.js or in Momus. */
   readonly software: readonly string[];
-  /** In the kernel or the CPU. */
+  /** Changes in the kernel or the CPU. */
   readonly machine: readonly string[];
 }
 
-/** Compares the circumstances of two runs. `usesNode`: the run has Node.js programs, which depend on Node's version. */
+/** Compares the circumstances of two runs. `usesNode` means that the run has Node.js programs, which depend on Node's version. */
 export function changesBetween(before: Circumstances, now: Circumstances, usesNode: boolean): Changes {
   const programs = changedPrograms(before.programs ?? [], now.programs ?? []);
   const versions = changedVersions(
     { ...before.platform, ...(programs.length === 0 && before.servers) },
     { ...now.platform, ...now.servers },
   ).filter(([name]) => !programs.some(([program]) => program.name === name));
-  const ofVersions = (isMachine: boolean) =>
+  const versionChanges = (isMachine: boolean) =>
     versions
-      .filter(([name]) => MACHINE.includes(name) === isMachine)
-      .map(([name, was, is]) => `it was recorded with ${name} ${was}, and this is ${is}`);
-  const named = new Set(programs.map(([{ hash }]) => hash));
-  const files = before.files && now.files ? changedFiles(before.files, now.files, named) : [];
+      .filter(([name]) => MACHINE_FIELDS.includes(name) === isMachine)
+      .map(([name, previous, latest]) => `it was recorded with ${name} ${previous}, and this is ${latest}`);
+  const reported = new Set(programs.map(([{ hash }]) => hash));
+  const files = before.files && now.files ? changedFiles(before.files, now.files, reported) : [];
   const software = [
-    ...programs.map(([was, is]) => programChange(was, is)),
+    ...programs.map(([previous, latest]) => programChange(previous, latest)),
     ...files.slice(0, MAX_FILES),
     ...(files.length > MAX_FILES ? [`${counted(files.length - MAX_FILES, 'more file')} changed`] : []),
-    ...ofVersions(false),
+    ...versionChanges(false),
     ...(usesNode && majorOf(before.node) !== majorOf(now.node)
       ? [
           `it was recorded on Node ${before.node.slice(1)}, and this is ${now.node.slice(1)}: unmodified programs replay only on the same major version`,
@@ -51,7 +51,7 @@ export function changesBetween(before: Circumstances, now: Circumstances, usesNo
       ? [`Momus has changed: it was recorded by ${buildOf(before)}, and this is ${buildOf(now)}`]
       : []),
   ];
-  return { software, machine: ofVersions(true) };
+  return { software, machine: versionChanges(true) };
 }
 
 /** Names what differs from the recorded run, or says what was compared if nothing does. */
@@ -69,22 +69,27 @@ export function whatChanged(
     : `the cause is unknown: the recorded versions and the hashes of ${counted(count, 'file')} match`;
 }
 
-/** Describes the files whose hashes differ, the project's first. `named` has the old hashes of programs that are already reported. */
-function changedFiles(before: FileHashes, now: FileHashes, named: ReadonlySet<string>): string[] {
+/**
+ * Describes the files whose hashes differ, project files first. `reported` has the old hashes of programs that are
+ * already reported.
+ */
+function changedFiles(before: FileHashes, now: FileHashes, reported: ReadonlySet<string>): string[] {
   const rank = (path: string) => (path.startsWith(`${PROJECT}/`) ? 0 : LIBRARY.test(path) ? 1 : 2);
-  const shown = (path: string) => path.replace(`${PROJECT}/`, '').replace(/^\/_[^/]+\/_\/_\//, '');
+  const displayPath = (path: string) => path.replace(`${PROJECT}/`, '').replace(/^\/_[^/]+\/_\/_\//, '');
   const stem = (path: string) => basename(path).replace(/\.so\b.*/, '');
   const newLibraries = Object.keys(now).filter((path) => LIBRARY.test(path) && before[path] === undefined);
   return Object.entries(before)
-    .filter(([, hash]) => !named.has(hash))
+    .filter(([, hash]) => !reported.has(hash))
     .sort(([a], [b]) => rank(a) - rank(b))
-    .flatMap(([path, was]) => {
+    .flatMap(([path, previous]) => {
       const isReplaced = now[path] === undefined && LIBRARY.test(path);
-      const current = isReplaced ? newLibraries.find((other) => stem(other) === stem(path)) : path;
-      const is = current === undefined ? undefined : now[current];
-      if (is === undefined || is === was) return [];
-      const place = current === path ? '' : ` (${shown(current!)})`;
-      return [`${shown(path)} has changed: it was sha256:${was}, and is now sha256:${is}${place}`];
+      const currentPath = isReplaced ? newLibraries.find((other) => stem(other) === stem(path)) : path;
+      const latest = currentPath === undefined ? undefined : now[currentPath];
+      if (latest === undefined || latest === previous) return [];
+      const newPath = currentPath === path ? '' : ` (${displayPath(currentPath!)})`;
+      return [
+        `${displayPath(path)} has changed: it was sha256:${previous}, and is now sha256:${latest}${newPath}`,
+      ];
     });
 }
 
@@ -93,32 +98,32 @@ function changedPrograms(
   before: readonly UsedProgram[],
   now: readonly UsedProgram[],
 ): (readonly [was: UsedProgram, is: UsedProgram])[] {
-  const onlyIn = (these: readonly UsedProgram[], others: readonly UsedProgram[]) =>
-    these.filter(
+  const onlyIn = (programs: readonly UsedProgram[], others: readonly UsedProgram[]) =>
+    programs.filter(
       ({ name, hash, version }) =>
         !others.some((other) => other.name === name && other.hash === hash && other.version === version),
     );
   const replacements = onlyIn(now, before);
-  return onlyIn(before, now).flatMap((was) => {
-    const is = replacements.find(({ name }) => name === was.name);
-    return is === undefined ? [] : [[was, is] as const];
+  return onlyIn(before, now).flatMap((previous) => {
+    const latest = replacements.find(({ name }) => name === previous.name);
+    return latest === undefined ? [] : [[previous, latest] as const];
   });
 }
 
-function programChange(was: UsedProgram, is: UsedProgram): string {
-  if (was.version === is.version && (was.path === is.path || /\.\w+$/.test(was.name)))
-    return `${was.name} has changed: it was sha256:${was.hash}, and is now sha256:${is.hash}`;
+function programChange(previous: UsedProgram, latest: UsedProgram): string {
+  if (previous.version === latest.version && (previous.path === latest.path || /\.\w+$/.test(previous.name)))
+    return `${previous.name} has changed: it was sha256:${previous.hash}, and is now sha256:${latest.hash}`;
   const text = ({ version, hash, path }: UsedProgram) => `${version ?? `sha256:${hash}`} (${path})`;
-  return `${was.name} has changed: it was ${text(was)}, and is now ${text(is)}`;
+  return `${previous.name} has changed: it was ${text(previous)}, and is now ${text(latest)}`;
 }
 
 function changedVersions(
   before: Readonly<Record<string, string>>,
   now: Readonly<Record<string, string>>,
 ): (readonly [name: string, was: string, is: string])[] {
-  return Object.entries(now).flatMap(([name, is]) => {
-    const was = before[name];
-    return was === undefined || was === is ? [] : [[name, was, is] as const];
+  return Object.entries(now).flatMap(([name, latest]) => {
+    const previous = before[name];
+    return previous === undefined || previous === latest ? [] : [[name, previous, latest] as const];
   });
 }
 
@@ -132,12 +137,12 @@ function buildOf({ momus, commit }: Circumstances): string {
   return commit === undefined ? momus : `${momus} (commit ${commit.replace(/^(\w{8})\w*/, '$1')})`;
 }
 
-/** The major version: `20` for `v20.20.2`. */
+/** Returns the major version, such as `20` for `v20.20.2`. */
 function majorOf(version: string): string | undefined {
   return /\d+/.exec(version)?.[0];
 }
 
-/** The circumstances of a run that this process has performed. */
+/** Returns the circumstances of a run that this process has performed. */
 export function circumstancesOf({ platform, servers, programs, files }: Outcome): Circumstances {
   return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files };
 }

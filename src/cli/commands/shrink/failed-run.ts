@@ -32,8 +32,9 @@ export async function replayedFailure(run: string, resolved: ResolvedSpec): Prom
 }
 
 /**
- * The stored failure of a run of traced servers, or undefined for other runs. It saves a slow replay, which is unnecessary
- * once a trial shows the same failure. Scripted runs are excluded, as they do not record when their servers were ready.
+ * Returns the stored failure of a run of traced servers, or undefined for other runs. Starting from the stored failure
+ * avoids a slow replay, which is unnecessary once a shrinking trial shows the same failure. Scripted runs are excluded,
+ * because they do not record when their servers were ready.
  */
 export async function storedFailure(
   run: string,
@@ -46,7 +47,7 @@ export async function storedFailure(
     return undefined;
   const first = recorded && failureOf(recorded)?.verdict.anomalies[0];
   if (recorded?.record === undefined || first === undefined) return undefined;
-  // Releases up to 0.3.0 did not store the error that identifies a crash.
+  // Releases up to 0.3.0 did not store the error that identifies a crash, so their runs must be replayed.
   if (isError(first.kind) && first.error === undefined) return undefined;
   const { verdicts, record } = recorded;
   // If the history is damaged, the caller replays the run to get a new one.

@@ -50,35 +50,36 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const file = flags.to ?? `${basename(run).replace(/\.ya?ml$/, '')}-small.yaml`;
   const smallest = new SmallestFile(file, flags.to !== undefined, momus);
   const page = flags.report && reportFile(flags.report, file.replace(/(\.ya?ml)?$/, '.html'));
-  // This thread owns the workers that hold the snapshots, so the final run gets a warm worker.
+  // Use the workers of this thread, which hold the snapshots, so that the final run gets a warm worker.
   const snapshots = snapshotUseOf(resolved, true) && 'none';
   const pool = poolOf(flags.threads, snapshots !== undefined);
   const failed =
     (await storedFailure(run, resolved, recorded, pool)) ?? (await replayedFailure(run, resolved));
-  const search = await searchWatched(failed, { pool, smallest, time }, terminal).finally(() => pool.close());
-  const { spec, runs, rows, interrupted, isLate } = search;
-  const again = resolveSpec(spec, await registryWith(spec));
-  const { outcome: found, history: shown } =
-    search.confirmed ?? (await runJudgedInThread(again, { snapshots }));
-  smallest.keep(spec, anomalyKinds(found), !interrupted && !isLate);
+  const search = await searchWithProgress(failed, { pool, smallest, time }, terminal).finally(() =>
+    pool.close(),
+  );
+  const { spec, runs, rows, interrupted, isOverBudget } = search;
+  const shrunk = resolveSpec(spec, await registryWith(spec));
+  const { outcome, history } = search.confirmed ?? (await runJudgedInThread(shrunk, { snapshots }));
+  smallest.keep(spec, anomalyKinds(outcome), !interrupted && !isOverBudget);
   const replay = ofRun('replay', { momus, run: file });
-  const record = recordOf(found, judgedOf(found.verdicts, shown), { momus, replay });
+  const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus, replay });
   if (flags.json) {
     out(jsonOutput({ file, tried: runs, ...record }));
   } else {
     out(`${table(rows.map((cells, i) => (i === 0 ? cells.map((cell) => paint.dim(cell)) : cells)))}\n`);
     out(`${judgedRun(record, terminal)}\n`);
-    const course = isFunctionTest(spec) ? courseOf(shown, terminal, '  ') : '';
-    if (course !== '') out(`${course}\n`);
+    const timeline = isFunctionTest(spec) ? courseOf(history, terminal, '  ') : '';
+    if (timeline !== '') out(`${timeline}\n`);
     out(`  ${paint.dim(`${counted(runs, 'run')} tried`)} · ${paint.dim('written to')} ${file}`);
     out(`  ${paint.dim('replay')}  ${replay}`);
-    if (isLate)
+    if (isOverBudget)
       out(`  ${paint.yellow(`the budget of ${flags.budget} is spent, so a smaller test may exist`)}`);
-    if (interrupted || isLate) out(`  ${paint.dim('resume')}  ${smallest.goOn}`);
+    if (interrupted || isOverBudget) out(`  ${paint.dim('resume')}  ${smallest.resumeCommand}`);
   }
   if (interrupted) return EXIT.interrupted;
-  if (page !== undefined) await reportPage(page, withAndWithout(spec), flags, terminal);
-  return exitCode(found.valid);
+  if (page !== undefined) await reportPage(page, comparisonRuns(spec), flags, terminal);
+  return exitCode(outcome.valid);
 }
 
 /** The smallest test, and the number of runs that it took to find it. */
@@ -92,12 +93,12 @@ interface Smallest {
 interface Search extends Smallest {
   readonly rows: readonly Row[];
   readonly interrupted: boolean;
-  /** Whether the budget ended it. */
-  readonly isLate: boolean;
+  /** Whether the time budget ended the search. */
+  readonly isOverBudget: boolean;
 }
 
 /** Runs the search with a progress display, and saves each smaller test as it is found. */
-async function searchWatched(
+async function searchWithProgress(
   failed: ReplayedFailure | StoredFailure,
   {
     pool,
@@ -109,58 +110,63 @@ async function searchWatched(
   const { paintErr } = terminal;
   const header = headerOf(failed.outcome.spec);
   const rows = [header];
-  let now = '';
+  let sizeNote = '';
   const budget = new RunBudget(time);
-  let isLate = false;
+  let isOverBudget = false;
   const timer = setTimeout(() => {
-    isLate = true;
+    isOverBudget = true;
     void pool.stop();
   }, time);
-  const progress = () => `${counted(pool.runsDone, 'run')} tried${now}; at most ${roughly(budget.left)} left`;
+  const progress = () =>
+    `${counted(pool.runsDone, 'run')} tried${sizeNote}; at most ${roughly(budget.left)} left`;
   const onSmaller = (spec: TestSpec, kind: string) => {
     smallest.keep(spec, [kind], false);
-    now = `, the smallest test so far has ${sizeOf(spec)}: ${smallest.file}`;
+    sizeNote = `, the smallest test so far has ${sizeOf(spec)}: ${smallest.file}`;
   };
   const view = { lines: () => [progress()], line: progress };
-  const search = (say: (line: string) => void) => {
+  const search = (printAbove: (line: string) => void) => {
     const add = (row: Row) => {
       rows.push(row);
-      say(paintErr.dim(rowInWords(header, row)));
+      printAbove(paintErr.dim(rowInWords(header, row)));
     };
-    const watched = { pool, onSmaller };
+    const searchOptions = { pool, onSmaller };
     if ('replay' in failed || !isFunctionTest(failed.outcome.spec)) {
-      const { outcome, history, ...known } = failed;
+      const { outcome, history, ...failureFields } = failed;
       return shrinkRun(outcome, history, {
-        ...known,
-        ...watched,
+        ...failureFields,
+        ...searchOptions,
         onStep: (...step) => add(scriptedRow(...step)),
       });
     }
     const { outcome, faults = [] } = failed;
     return shrinkFunctionTest(outcome, faults, {
-      ...watched,
+      ...searchOptions,
       onStep: (...step) => add(functionRow(...step)),
     });
   };
   try {
-    const { result, interrupted } = await withLiveView(view, terminal, (say) =>
+    const { result, interrupted } = await withLiveView(view, terminal, (printAbove) =>
       interruptible(
         () => pool.stop(),
-        { ...terminal, err: say },
-        () => withProjectAsItIs<Smallest>(() => search(say)),
+        { ...terminal, err: printAbove },
+        () => withProjectAsItIs<Smallest>(() => search(printAbove)),
       ),
     );
-    return { ...result, rows, interrupted, isLate };
+    return { ...result, rows, interrupted, isOverBudget };
   } catch (error) {
-    if (smallest.isWritten) terminal.err(`the smallest test so far is saved; to continue: ${smallest.goOn}`);
+    if (smallest.isWritten)
+      terminal.err(`the smallest test so far is saved; to continue: ${smallest.resumeCommand}`);
     throw error;
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** The test and, for comparison, the same test without its last fault. That one usually passes, as the test is minimal. */
-function withAndWithout(spec: TestSpec): PageRun[] {
+/**
+ * Returns the runs for the report: the test, and the same test without its last fault. The second usually passes, since
+ * the test is minimal.
+ */
+function comparisonRuns(spec: TestSpec): PageRun[] {
   const { faults = [] } = spec.script ?? {};
   if (faults.length === 0) return [{ spec, title: 'the smallest test' }];
   const without = { ...spec, script: { ...spec.script, faults: faults.slice(0, -1) } };

@@ -7,33 +7,33 @@ import type { SmallRun } from '../../../run/shrink/shrink-function-test.ts';
 /** A table row: a step of the search, the size of the smallest test after it, and the runs tried so far. */
 export type Row = readonly string[];
 
-/** The header row. For a function test it includes the test's parameters. */
+/** Returns the header row. For a function test it includes the test's parameters. */
 export function headerOf(spec: TestSpec): Row {
   return isFunctionTest(spec)
     ? ['', 'faults', ...Object.keys(spec.systemParameters), 'operations', 'hosts', 'time', 'runs tried']
     : ['', 'operations', 'faults', 'nodes', 'clients', 'time', 'runs tried'];
 }
 
-/** A row as a standalone progress line: `faults: operations 12 · faults 1 · ...`. */
-export function rowInWords(header: Row, [what = '', ...sizes]: Row): string {
+/** Formats a row as a standalone progress line: `faults: operations 12 · faults 1 · ...`. */
+export function rowInWords(header: Row, [step = '', ...sizes]: Row): string {
   const parts = sizes.map((size, i) => `${header[i + 1]} ${size}`);
-  return `${what}: ${parts.join(' · ')}`;
+  return `${step}: ${parts.join(' · ')}`;
 }
 
-export function functionRow(what: string, { spec, counts }: SmallRun, runs: number): Row {
+export function functionRow(step: string, { spec, counts }: SmallRun, runs: number): Row {
   const { operations = 0, hosts = 0, nanos = 0 } = counts;
   const parameters = Object.values(spec.systemParameters).map(String);
   const sizes = [grouped(operations), String(hosts), inMilliseconds(nanos)];
-  return [what, grouped(spec.script.faults.length), ...parameters, ...sizes, grouped(runs)];
+  return [step, grouped(spec.script.faults.length), ...parameters, ...sizes, grouped(runs)];
 }
 
 export function scriptedRow(
-  what: string,
+  step: string,
   { script, nodes, concurrency, timeLimit, recovery, settle }: ScriptedSpec,
   runs: number,
 ): Row {
   return [
-    what,
+    step,
     grouped(script.operations.length),
     grouped(script.faults.length),
     String(nodes),
@@ -43,7 +43,7 @@ export function scriptedRow(
   ];
 }
 
-/** The size of the smallest test so far, in a few words. */
+/** Describes the size of a test, such as `12 operations, 1 fault`. */
 export function sizeOf({ script }: TestSpec): string {
   const { operations, faults = [] } = script ?? {};
   return [

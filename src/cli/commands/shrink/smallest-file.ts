@@ -8,35 +8,38 @@ import { ofRun } from '../../../report/record/commands.ts';
 import { writeAtomically } from '../../../store/atomic-write.ts';
 import { writing } from '../../reports/report-file.ts';
 
-/** The first line of a file whose test may still be made smaller. */
-const UNFINISHED = '# not yet the smallest test: ';
+/** The start of the first line of a file whose search has not finished. */
+const UNFINISHED_PREFIX = '# not yet the smallest test: ';
 
 /**
- * The output file of `momus shrink`. It is rewritten whenever a smaller test is found, so a search that is killed loses
- * only the work since then.
+ * The output file of `momus shrink`. It is rewritten whenever a smaller test is found, so a killed search loses only the
+ * work since the last write.
  */
 export class SmallestFile {
   readonly file: string;
   /** The command that resumes the search from this file. */
-  readonly goOn: string;
+  readonly resumeCommand: string;
   isWritten = false;
 
   /** Throws a `UsageError` if the file exists, unless the user named it explicitly (`isNamed`). */
   constructor(file: string, isNamed: boolean, momus: string) {
     this.file = file;
-    this.goOn = `${ofRun('shrink', { momus, run: file })} --to ${quoted(file)}`;
+    this.resumeCommand = `${ofRun('shrink', { momus, run: file })} --to ${quoted(file)}`;
     if (isNamed || !existsSync(file)) return;
-    const unfinished = isUnfinished(file) ? `; ${this.goOn} continues from it` : '';
+    const unfinished = isUnfinished(file) ? `; ${this.resumeCommand} continues from it` : '';
     throw new UsageError(
       `${file} exists; use --to to choose another file, or to overwrite this one${unfinished}`,
     );
   }
 
-  /** Writes a test that fails with `anomalies`. `isLast` means that the search has finished. */
-  keep(spec: TestSpec, anomalies: readonly string[], isLast: boolean): void {
+  /** Writes a test that fails with `anomalies`. `isFinal` means that the search has finished. */
+  keep(spec: TestSpec, anomalies: readonly string[], isFinal: boolean): void {
     const text = formatSpec(spec, { anomalies });
     writing('--to', this.file, () =>
-      writeAtomically(this.file, isLast ? text : `${UNFINISHED}${printable(this.goOn)}\n${text}`),
+      writeAtomically(
+        this.file,
+        isFinal ? text : `${UNFINISHED_PREFIX}${printable(this.resumeCommand)}\n${text}`,
+      ),
     );
     this.isWritten = true;
   }
@@ -45,8 +48,8 @@ export class SmallestFile {
 function isUnfinished(file: string): boolean {
   const handle = openSync(file, 'r');
   try {
-    const begin = Buffer.alloc(UNFINISHED.length);
-    return begin.toString('utf8', 0, readSync(handle, begin)) === UNFINISHED;
+    const prefix = Buffer.alloc(UNFINISHED_PREFIX.length);
+    return prefix.toString('utf8', 0, readSync(handle, prefix)) === UNFINISHED_PREFIX;
   } finally {
     closeSync(handle);
   }

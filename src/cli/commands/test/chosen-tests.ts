@@ -10,17 +10,17 @@ import { type DeclaredTest, type FunctionTests, testsToRun } from '../../../core
 import { type Seed, seedsFrom } from '../../../core/world/random.ts';
 import { AUTO } from '../../../core/world/world.ts';
 import { readCount } from '../../flags/read-count.ts';
-import { type TestFlags, typedBehind } from '../../flags/test-flags.ts';
+import { flagValue, type TestFlags } from '../../flags/test-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** A function test, and the seeds with which it is to run. */
+/** A test, and the seeds to run it with. */
 export interface ChosenTest {
-  /** The spec, with the first of the seeds. */
+  /** The spec, resolved with the first seed. */
   readonly resolved: ResolvedSpec;
   readonly seeds: readonly Seed[];
 }
 
-/** The tests of a file that the flags select. Each uses its declared seeds unless the flags give others. */
+/** Returns the tests of a file that the flags select. Each test uses its declared seeds unless the flags override them. */
 export function chosenTests(
   { spec, file }: FunctionTest,
   flags: Omit<TestFlags, 'store'>,
@@ -28,31 +28,33 @@ export function chosenTests(
   const { tests } = file;
   const { test, workload, seed, runs, param = [] } = flags;
   const settings = ALL_SETTINGS.filter(
-    ([, { flag, inFunctions }]) => inFunctions === true && typedBehind(flag, flags) !== undefined,
+    ([, { flag, inFunctions }]) => inFunctions === true && flagValue(flag, flags) !== undefined,
   ).map(([name]) => [name, spec[name as keyof TestSpec]]);
-  const named =
+  const candidates =
     workload === undefined ? testsToRun(tests) : tests.filter(({ name }) => name === spec.workload);
-  const [first, ...more] = test === undefined ? named : byName(tests, named, test);
+  const [first, ...rest] = test === undefined ? candidates : byName(tests, candidates, test);
   if (first === undefined) throw new UsageError(`${spec.system}: all of its tests are skipped`);
-  const chosen = (one: DeclaredTest): ChosenTest => {
-    const all = seedsOf(one, seed === undefined ? undefined : spec.seed, runs);
-    // A crash-point search replaces the test's many seeds, which only vary the moment of the crash.
-    const isSearched = flags.crashPoints !== undefined && one.crashPoints === undefined && runs === undefined;
-    const seeds = isSearched ? all.slice(0, 1) : all;
-    const asked = {
+  const chosen = (declared: DeclaredTest): ChosenTest => {
+    const declaredSeeds = seedsOf(declared, seed === undefined ? undefined : spec.seed, runs);
+    // A crash-point search uses only the first seed. The other seeds would only vary the moment of the crash, which the search
+    // covers.
+    const isSearched =
+      flags.crashPoints !== undefined && declared.crashPoints === undefined && runs === undefined;
+    const seeds = isSearched ? declaredSeeds.slice(0, 1) : declaredSeeds;
+    const input = {
       ...Object.fromEntries(settings),
-      // Each test may declare its own world.
+      // With `--world auto`, leave the world open, because each test may declare its own.
       ...(flags.world === AUTO && { world: undefined }),
       system: spec.system,
-      workload: one.name,
+      workload: declared.name,
       systemParameters: parametersIn(param),
       seed: seeds[0]!,
     };
     const functionTests = { [spec.system]: file };
     const registry = { systems: {}, workloads: {}, nemeses: {}, functionTests };
-    return { resolved: resolveSpec(asked, registry), seeds };
+    return { resolved: resolveSpec(input, registry), seeds };
   };
-  return [chosen(first), ...more.map(chosen)];
+  return [chosen(first), ...rest.map(chosen)];
 }
 
 /** Warns of the tests that did not run, since a skipped test is easily forgotten. */
@@ -61,25 +63,28 @@ export function warnOfSkipped(
   { tests }: FunctionTests,
   { err, paintErr }: Terminal,
 ): void {
-  const run = new Set(chosen.map(({ resolved }) => resolved.spec.workload));
-  const skipped = tests.filter(({ name }) => !run.has(name)).map(({ name }) => inQuotes(name));
+  const chosenNames = new Set(chosen.map(({ resolved }) => resolved.spec.workload));
+  const skipped = tests.filter(({ name }) => !chosenNames.has(name)).map(({ name }) => inQuotes(name));
   if (skipped.length > 0) err(paintErr.yellow(`\nskipped: ${skipped.join(', ')}`));
 }
 
-/** The test with exactly this name, even if it is skipped, or else the tests in `running` whose names contain it. */
+/**
+ * Selects tests for `--test`: the test with exactly this name, even if it is skipped, or else the tests in `running`
+ * whose names contain `text`.
+ */
 function byName(
   tests: readonly DeclaredTest[],
   running: readonly DeclaredTest[],
   text: string,
 ): readonly DeclaredTest[] {
-  const exactly = tests.filter(({ name }) => name === text);
-  const found = exactly.length > 0 ? exactly : running.filter(({ name }) => name.includes(text));
+  const exactMatches = tests.filter(({ name }) => name === text);
+  const matches = exactMatches.length > 0 ? exactMatches : running.filter(({ name }) => name.includes(text));
   const names = running.map(({ name }) => name);
-  if (found.length === 0)
+  if (matches.length === 0)
     throw new UsageError(
       `--test: no test has ${inQuotes(text)} in its name${didYouMean(text, names)}; there are ${names.map(inQuotes).join(', ')}`,
     );
-  return found;
+  return matches;
 }
 
 function seedsOf(test: DeclaredTest, first: Seed | undefined, runs: string | undefined): readonly Seed[] {

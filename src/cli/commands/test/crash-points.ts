@@ -10,14 +10,14 @@ import type { ChosenTest } from './chosen-tests.ts';
 
 type Flags = Pick<TestFlags, 'crashPoints' | 'explore' | 'verifyDeterminism'>;
 
-/** The number of crash states to try if the flag or the test asks for crash points; otherwise undefined. */
+/** Returns the number of crash states to try, or undefined if neither the flag nor the test requests crash points. */
 export function crashLimitOf(
   resolved: ResolvedSpec,
   { crashPoints, explore, verifyDeterminism }: Flags,
 ): number | undefined {
   const { spec } = resolved;
   const declared = resolved.kind === 'function' ? resolved.declared.crashPoints : undefined;
-  // The spec of one crash state, and other kinds of search, take precedence over the test's option.
+  // Ignore the test's `crashPoints` option if the spec is a single crash state, or if a flag selects another mode.
   if (crashPoints === undefined && (declared === undefined || spec.crash || explore || verifyDeterminism))
     return undefined;
   if (!isSimulated(spec.world))

@@ -35,12 +35,12 @@ export function detailReporter(
       }
       // A run whose thread had to be terminated has no result.
       const stopped = { state: 'stopped', seed: resolved.spec.seed, run: undefined } as const;
-      printOne(resolved, results[0] ?? stopped, descriptions, store, terminal);
+      printSingleRun(resolved, results[0] ?? stopped, descriptions, store, terminal);
     },
   };
 }
 
-function printOne(
+function printSingleRun(
   resolved: ResolvedSpec,
   result: RunResult,
   { record, replay }: RunDescriptions,
@@ -49,8 +49,8 @@ function printOne(
 ): void {
   const { paint } = terminal;
   if (result.state === 'judged') {
-    const all = result.run === undefined ? replay(result) : `${replay(result)} --log`;
-    if (showPrinted(result, MAX_PRINTED, all, terminal)) terminal.err('');
+    const fullOutputCommand = result.run === undefined ? replay(result) : `${replay(result)} --log`;
+    if (showPrinted(result, MAX_PRINTED, fullOutputCommand, terminal)) terminal.err('');
     if (resolved.spec.bugs.length > 0 && result.outcome.valid === true)
       terminal.out(`${paint.yellow('the bug did not occur with this seed; --runs 50 tries more')}\n`);
     terminal.out(wholeRun(record(result), terminal));

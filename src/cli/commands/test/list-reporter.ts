@@ -27,7 +27,8 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
         const seed = results.length === 1 ? '' : `seed ${result.seed}: `;
         if (verdict?.valid === true) terminal.out(`    ${terminal.paint.dim(`${seed}${verdict.notes![0]}`)}`);
       }
-      // The output of all seeds would hide the results. An explored run cannot be replayed from its seed.
+      // Show only the first run's output, since the output of all seeds would hide the results. Show none for `--explore`,
+      // whose runs cannot be replayed from their seeds.
       const [first] = results;
       if (first?.state === 'judged' && !flags.explore)
         showPrinted(first, MAX_PRINTED, descriptions.replay(first), terminal);
@@ -42,7 +43,7 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
   };
 }
 
-/** Prints why a test failed and how to repeat it, or why its pass proves little. */
+/** Prints why a test failed and how to replay it, or the blind spots of a test that passed. */
 function explain({ resolved, seeds, results, descriptions }: FinishedTest, terminal: Terminal): void {
   const blindSpots = blindSpotList(results, terminal);
   // The test's summary line already says that it was stopped.

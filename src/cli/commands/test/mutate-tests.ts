@@ -25,7 +25,7 @@ import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 
-/** The mutation test of one test. */
+/** The result of mutation testing for one test. */
 interface Mutated {
   readonly results: readonly MutantResult[];
   /** Blind spots of the unchanged test. */
@@ -39,8 +39,9 @@ interface Session extends Runner {
 }
 
 /**
- * `momus test --mutate`: runs the mutants of each passing test. Failing tests go to `runAsUsual`, whose exit code is
- * returned. Otherwise returns 0, or 2 in strict mode if a mutant survived, none was noticed, or there is a blind spot.
+ * `momus test --mutate`: runs the mutants of each passing test. Tests that fail without mutation go to `runAsUsual`,
+ * whose exit code is returned. Otherwise the code is 0. In strict mode it is 2 if a mutant survived, no mutant was
+ * noticed, or there is a blind spot.
  */
 export async function mutateTests(
   tests: readonly ChosenTest[],
@@ -50,7 +51,7 @@ export async function mutateTests(
 ): Promise<number> {
   const specs = tests.map(({ resolved }) => resolved.spec);
   for (const spec of specs) refuseRealTime('--mutate', spec.world);
-  refuseOtherModes(
+  rejectConflictingFlags(
     flags,
     specs.some(({ sabotage }) => sabotage !== undefined),
   );
@@ -77,11 +78,14 @@ export async function mutateTests(
       `--mutate: ${counted(failing.length, 'test')} did not pass unchanged, and got no mutants\n`,
     ),
   );
-  // A test that passes only at the second attempt is not deterministic.
+  // If the tests pass this time, they are not deterministic, so the result is unknown.
   return (await runAsUsual(failing)) || EXIT.unknown;
 }
 
-function refuseOtherModes({ explore, verifyDeterminism, dryRun }: TestFlags, isSabotaged: boolean): void {
+function rejectConflictingFlags(
+  { explore, verifyDeterminism, dryRun }: TestFlags,
+  isSabotaged: boolean,
+): void {
   const modes = {
     '--explore': explore,
     '--verify-determinism': verifyDeterminism,
@@ -97,7 +101,7 @@ function isConvincing({ results, blindSpots }: Mutated): boolean {
   return statuses.includes('noticed') && !statuses.includes('survived') && blindSpots.length === 0;
 }
 
-/** Runs and prints the mutants of a test; undefined if it does not pass unchanged, or the user stopped it. */
+/** Runs and prints the mutants of a test. Returns undefined if the test fails without mutation, or if the user stopped it. */
 async function mutateTest(test: ChosenTest, session: Session): Promise<Mutated | undefined> {
   const { resolved, seeds } = test;
   const { spec } = resolved;
@@ -137,7 +141,7 @@ async function mutateTest(test: ChosenTest, session: Session): Promise<Mutated |
   return { results, blindSpots };
 }
 
-/** The command that repeats the run of a mutant; undefined if it was not run. */
+/** Returns the command that replays a mutant's run, or undefined if the mutant was not run. */
 function commandFor(
   { resolved }: ChosenTest,
   { sabotage, seed }: MutantResult,

@@ -17,9 +17,9 @@ import {
   endOfStopped,
   noteRates,
   printJson,
-  refuseUsage,
+  throwIfOnlyUsageErrors,
   warnOfLostRecords,
-  worst,
+  worstExitCode,
 } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { type PrintAbove, withProgress } from '../../terminal/progress.ts';
@@ -57,21 +57,21 @@ export async function runTests(
   /** Called with the results before the summary is printed. */
   onResults?: (results: readonly RunResult[]) => void,
 ): Promise<number> {
-  for (const test of tests) refuseModes(test, flags);
-  const limits = tests.map(({ resolved }) => crashLimitOf(resolved, flags));
+  for (const test of tests) validateModes(test, flags);
+  const crashLimits = tests.map(({ resolved }) => crashLimitOf(resolved, flags));
   const specs = tests.map(({ resolved }) => resolved.spec);
   const pool = poolFor(specs, flags.threads);
   for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
   if (flags.verifyDeterminism) return verifyDeterminism(tests[0]!.resolved, terminal);
 
-  // In a search of crash points, not every failing run is a failure of the test.
-  if (flags.bail && limits.every((limit) => limit === undefined)) pool.stopAtFailure();
+  // A crash-point search does not stop the pool at a failure, because not every failing run in it is a failure of the test.
+  if (flags.bail && crashLimits.every((limit) => limit === undefined)) pool.stopAtFailure();
   const store = new Store(flags.store);
   store.prepare();
   const reporter = flags.json ? undefined : textReporter;
   reporter?.onStart();
   const total = tests.reduce((sum, { seeds }) => sum + seeds.length, 0);
-  const shared = {
+  const commonOptions = {
     store: store.folder,
     keep: total === 1 ? 'all' : 'failures',
     untilInvalid: false,
@@ -79,16 +79,19 @@ export async function runTests(
   const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
   let crashStates = 0;
   const onPlan = (states: number) => void (crashStates += states);
-  const perform = async (above: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
+  const perform = async (printAbove: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
     const running = tests.map(({ resolved, seeds }, i) => {
-      const limit = limits[i];
+      const limit = crashLimits[i];
       if (limit !== undefined)
         return searchSeeds({ resolved, seeds }, { pool, store: store.folder, limit, onPlan }, flags.bail);
       return flags.explore
-        ? explore(resolved, { pool, runs: seeds.length, ...shared })
-        : pool.run({ spec: resolved.spec, seeds, ...shared, isShortBatch: tasks !== undefined }, tasks);
+        ? explore(resolved, { pool, runs: seeds.length, ...commonOptions })
+        : pool.run(
+            { spec: resolved.spec, seeds, ...commonOptions, isShortBatch: tasks !== undefined },
+            tasks,
+          );
     });
-    // All reject together when an assertion fails, but only the first is awaited.
+    // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
     for (const test of running) test.catch(() => {});
     const finished: FinishedTest[] = [];
     for (const [i, { resolved, seeds }] of tests.entries()) {
@@ -98,11 +101,11 @@ export async function runTests(
         store,
         terminal,
         flags.explore ? seeds.length : undefined,
-        limits[i],
+        crashLimits[i],
       );
       const test = { resolved, seeds, results, descriptions };
       finished.push(test);
-      if (reporter?.onTestEnd !== undefined) above(() => reporter.onTestEnd?.(test));
+      if (reporter?.onTestEnd !== undefined) printAbove(() => reporter.onTestEnd?.(test));
     }
     return finished;
   };
@@ -116,16 +119,17 @@ export async function runTests(
   const { result: finished, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
-    () => (total === 1 && limits[0] === undefined ? perform() : withProgress(progress, terminal, perform)),
+    () =>
+      total === 1 && crashLimits[0] === undefined ? perform() : withProgress(progress, terminal, perform),
   );
   await pool.close();
 
   const results = finished.flatMap((test) => test.results);
-  refuseUsage(results);
+  throwIfOnlyUsageErrors(results);
   warnOfLostRecords(results, terminal);
-  // Searches and --bail are biased towards failures, so their rates mean nothing.
+  // Record failure rates only for plain batches. Searches and --bail are biased towards failures.
   for (const [i, test] of finished.entries())
-    if (test.seeds.length > 1 && !flags.explore && !flags.bail && limits[i] === undefined)
+    if (test.seeds.length > 1 && !flags.explore && !flags.bail && crashLimits[i] === undefined)
       noteRates(test.results, store);
   onResults?.(results);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
@@ -140,20 +144,20 @@ export async function runTests(
         `\n  A run in real time does not replay. To search for this failure in virtual time:\n  ${terminal.momus} ${search.join(' ')}`,
       );
   }
-  // The records name the pages that were just written.
+  // Print the JSON last, because its records name the pages that were just written.
   if (flags.json) for (const test of finished) printJson(test.results, test.descriptions, terminal);
-  return interrupted ? EXIT.interrupted : worst(results);
+  return interrupted ? EXIT.interrupted : worstExitCode(results);
 }
 
-function refuseModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {
+function validateModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {
   if (flags.verifyDeterminism && !isSimulated(resolved.spec.world))
     throw new UsageError(
       '--verify-determinism: the linux world is not deterministic; the sim and virtual worlds are',
     );
-  if (flags.explore) refuseExploring(resolved, seeds.length);
+  if (flags.explore) validateExplore(resolved, seeds.length);
 }
 
-function refuseExploring({ spec }: ResolvedSpec, runs: number): void {
+function validateExplore({ spec }: ResolvedSpec, runs: number): void {
   if (!isSimulated(spec.world)) throw new UsageError('--explore: only runs in virtual time can be steered');
   if (runs === 1) throw new UsageError('--explore: specify the maximum number of runs, as in --runs 500');
   if (!canBeExplored(spec))

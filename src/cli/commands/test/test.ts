@@ -14,7 +14,7 @@ import { mutateTests } from './mutate-tests.ts';
 import { type RunFlags, runTests } from './run-tests.ts';
 import { readTest } from './test-input.ts';
 
-/** Results stay in memory until the last run has ended; campaigns have no such limit. */
+/** Limit on `--runs`, because all results stay in memory until the last run has ended. Campaigns have no such limit. */
 const MAX_RUNS = 1_000_000;
 
 /** `momus test`: runs a test once or under many seeds, and reports. Returns the exit code. */
@@ -35,27 +35,27 @@ export async function test(
   }
   if (flags.test !== undefined && resolved.kind === 'system')
     throw new UsageError(`--test: ${resolved.spec.system} is not a file of function tests`);
-  // A spec file names its test.
+  // A spec file selects exactly one test, even from a file of function tests.
   if (resolved.kind === 'system' || flags.spec !== undefined) {
-    refuseDryRun([resolved], flags);
-    const asUsual = () => runInDetail(resolved, flags, terminal);
-    if (!flags.mutate) return asUsual();
-    return mutateTests([withSeeds(resolved, flags)], flags, terminal, asUsual);
+    validateDryRun([resolved], flags);
+    const runNormally = () => runInDetail(resolved, flags, terminal);
+    if (!flags.mutate) return runNormally();
+    return mutateTests([withSeeds(resolved, flags)], flags, terminal, runNormally);
   }
   const tests = chosenTests(resolved, flags);
-  refuseDryRun(
-    tests.map((one) => one.resolved),
+  validateDryRun(
+    tests.map((chosen) => chosen.resolved),
     flags,
   );
-  const asUsual = (some: readonly ChosenTest[]) => runFunctionTests(some, flags, terminal);
-  const code = await (flags.mutate ? mutateTests(tests, flags, terminal, asUsual) : asUsual(tests));
+  const runNormally = (selected: readonly ChosenTest[]) => runFunctionTests(selected, flags, terminal);
+  const code = await (flags.mutate ? mutateTests(tests, flags, terminal, runNormally) : runNormally(tests));
   if (!flags.json && flags.test === undefined && flags.workload === undefined)
     warnOfSkipped(tests, resolved.file, terminal);
   return code;
 }
 
 /** Rejects `--dry-run` outside the running world, where the tests would ignore it and inject their faults. */
-function refuseDryRun(tests: readonly ResolvedSpec[], { dryRun }: TestFlags): void {
+function validateDryRun(tests: readonly ResolvedSpec[], { dryRun }: TestFlags): void {
   if (dryRun && tests.some(({ spec }) => spec.world !== 'running'))
     throw new UsageError('--dry-run: applies only to the running world');
 }

@@ -8,9 +8,9 @@ import { runSpec } from '../../../run/perform/run-spec.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Explanations of a difference, depending on which process the differing run used. */
-const HERE = 'both runs were in this process: a module may keep state between runs';
-const ELSEWHERE =
+/** Likely causes of a difference, depending on the process in which the differing run took place. */
+const SAME_PROCESS_HINT = 'both runs were in this process: a module may keep state between runs';
+const OTHER_PROCESS_HINT =
   'the second run was in another process, with another time zone, language and date: the program depends on one of these, or on the process itself';
 
 /** How a run differs from the first. */
@@ -32,23 +32,23 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
   const { outcome } = await runSpec(resolved, {
     onHappening: (happening) => first.push(jsonOf(happening)),
   });
-  const again = new Comparison(first, outcome.fingerprint);
-  const here = await runSpec(resolved, {
-    onHappening: (happening) => again.compare(jsonOf(happening)),
+  const secondComparison = new Comparison(first, outcome.fingerprint);
+  const secondRun = await runSpec(resolved, {
+    onHappening: (happening) => secondComparison.compare(jsonOf(happening)),
   });
-  let difference = again.end(here.outcome);
-  let where = HERE;
+  let difference = secondComparison.end(secondRun.outcome);
+  let hint = SAME_PROCESS_HINT;
   if (difference === undefined) {
-    const other = new Comparison(first, outcome.fingerprint);
-    difference = other.end(await runInOtherProcess(spec, other.compare));
-    where = ELSEWHERE;
+    const thirdComparison = new Comparison(first, outcome.fingerprint);
+    difference = thirdComparison.end(await runInOtherProcess(spec, thirdComparison.compare));
+    hint = OTHER_PROCESS_HINT;
   }
   if (difference === undefined) {
     const agreed = `three runs of seed ${spec.seed} agree in all ${grouped(first.length)} events`;
     terminal.out(`${paint.green('✓ deterministic')}: ${agreed} · fingerprint ${outcome.fingerprint}`);
     // A function test sets the time zone and language of its programs itself.
-    const elsewhere = resolved.kind === 'function' ? '' : ', with another time zone, language and date';
-    terminal.out(`  ${paint.dim(`one run was in another process${elsewhere}`)}`);
+    const environmentNote = resolved.kind === 'function' ? '' : ', with another time zone, language and date';
+    terminal.out(`  ${paint.dim(`one run was in another process${environmentNote}`)}`);
     if (outcome.valid !== true) {
       const verdict = outcome.valid === false ? `invalid (${anomalyKinds(outcome).join(', ')})` : 'unknown';
       const text = `! the verdict of this run is ${verdict}; run it without --verify-determinism for the details`;
@@ -56,14 +56,16 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
     }
     return EXIT.valid;
   }
-  const at =
+  const position =
     difference.index === undefined
       ? 'only in the values of operations'
       : `at event ${grouped(difference.index)}`;
-  terminal.out(`${paint.red('✗ not deterministic')}: two runs of seed ${spec.seed} differ, first ${at}`);
+  terminal.out(
+    `${paint.red('✗ not deterministic')}: two runs of seed ${spec.seed} differ, first ${position}`,
+  );
   terminal.out(`  ${paint.dim('first run ')}  ${difference.first}`);
   terminal.out(`  ${paint.dim('second run')}  ${difference.other}`);
-  terminal.out(wrap(paint.dim(where), terminal.width, '  '));
+  terminal.out(wrap(paint.dim(hint), terminal.width, '  '));
   return EXIT.invalid;
 }
 
@@ -80,15 +82,15 @@ class Comparison {
   }
 
   readonly compare = (line: string): void => {
-    if (this.difference === undefined && line !== this.first[this.events]) this.note(line);
+    if (this.difference === undefined && line !== this.first[this.events]) this.recordDifference(line);
     this.events++;
   };
 
-  /** The first difference, once the run is over. */
+  /** Returns the first difference. Call it when the run is over. */
   end(end: { readonly fingerprint: string } | { readonly error: string }): Difference | undefined {
     if (this.difference !== undefined) return this.difference;
-    if ('error' in end) this.note(`failed: ${end.error}`);
-    else if (this.events < this.first.length) this.note('the end');
+    if ('error' in end) this.recordDifference(`failed: ${end.error}`);
+    else if (this.events < this.first.length) this.recordDifference('the end');
     else if (end.fingerprint !== this.fingerprint)
       this.difference = {
         index: undefined,
@@ -98,7 +100,7 @@ class Comparison {
     return this.difference;
   }
 
-  private note(other: string): void {
+  private recordDifference(other: string): void {
     this.difference = { index: this.events, first: this.first[this.events] ?? 'the end', other };
   }
 }

@@ -5,7 +5,10 @@ import { isSimulated } from '../../../core/world/world.ts';
 
 const RUNS = '20';
 
-/** The arguments that search for a real-time test's failure in virtual time, where it replays. Undefined if the system cannot run there. */
+/**
+ * Returns the arguments that search for a real-time test's failure in virtual time, where runs replay. Returns undefined
+ * if the system cannot run in virtual time.
+ */
 export function virtualSearch(resolved: ResolvedSpec): string[] | undefined {
   if (resolved.kind !== 'system' || isSimulated(resolved.spec.world)) return undefined;
   const worlds = worldsOf(resolved.system);

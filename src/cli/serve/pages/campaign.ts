@@ -7,38 +7,39 @@ import { failuresText, rateText, spokenTime } from '../../reports/campaign-progr
 import { asExpected } from '../../reports/campaign-report.ts';
 import { findingName, isFailing, needsOf } from '../../reports/finding-list.ts';
 import { type Markup, markup } from '../markup.ts';
-import type { CampaignSight } from '../watched-campaign.ts';
+import type { CampaignState } from '../watched-campaign.ts';
 import { ago, frame } from './frame.ts';
 
 /** Maximum displayed length of a failure's name. */
-const LONGEST = 160;
+const MAX_NAME_LENGTH = 160;
 
-/** A campaign's row in the overview. */
-export function campaignLine(sight: CampaignSight): Markup {
-  const { record, tally } = sight;
+/** Renders a campaign's row in the overview. */
+export function campaignLine(state: CampaignState): Markup {
+  const { record, tally } = state;
   const failed =
-    tally.findings.all.some((one) => one.valid !== 'unknown' && isFailing(one, record.known !== undefined)) &&
-    record.expect === 'valid';
+    tally.findings.all.some(
+      (finding) => finding.valid !== 'unknown' && isFailing(finding, record.known !== undefined),
+    ) && record.expect === 'valid';
   return markup`<tr>
 <td class="name"><a href="/campaigns/${encodeURIComponent(record.name)}">${record.name}</a></td>
-<td>${bar(sight)}</td>
-<td>${progressOf(sight)}</td>
+<td>${bar(state)}</td>
+<td>${progressOf(state)}</td>
 <td class="${failed ? 'accent' : 'soft'}">${failuresText(tally)}</td>
-<td class="soft when">${stateOf(sight)}</td>
+<td class="soft when">${stateOf(state)}</td>
 </tr>`;
 }
 
-/** The page of a campaign: its progress and the failures found so far. */
-export function campaignPage(store: string, sight: CampaignSight): string {
-  const { record, specs, tally, took } = sight;
+/** Renders the page of a campaign: its progress and the failures found so far. */
+export function campaignPage(store: string, state: CampaignState): string {
+  const { record, specs, tally, took } = state;
   const rate = took === 0 ? '' : `, ${rateText(tally.total.runs / (took / 1e3))}`;
   const findings = tally.findings.all;
   const unseen = tally.findings.unseen(new Set(record.subjects));
   return frame(
     { title: record.name, store, live: true },
-    markup`<p class="kicker">Campaign, ${stateOf(sight)}</p>
+    markup`<p class="kicker">Campaign, ${stateOf(state)}</p>
 <h1>${record.name}</h1>
-<p>${bar(sight)} ${progressOf(sight)}${rate}, ${spokenTime(tally.total.nanos)} simulated, ${failuresText(tally)}</p>`,
+<p>${bar(state)} ${progressOf(state)}${rate}, ${spokenTime(tally.total.nanos)} simulated, ${failuresText(tally)}</p>`,
     findings.length > 0 &&
       markup`<section><h2>Findings</h2><table>
 <thead><tr><th>ID</th><th>status</th><th>runs</th><th>what</th><th>faults</th><th>smallest run</th></tr></thead>
@@ -58,36 +59,36 @@ function findingLine(finding: Finding): Markup {
     .filter(Boolean)
     .map((text) => markup`<br><span class="soft">${text!}</span>`);
   return markup`<tr><td>${id}</td><td>${status}</td><td class="number">${grouped(count)}</td>
-<td><span class="${status === 'new' ? 'accent' : 'soft'}">${findingName(finding, LONGEST)}</span>${details}</td><td>${needsOf(finding).flat().join(' ')}</td>
+<td><span class="${status === 'new' ? 'accent' : 'soft'}">${findingName(finding, MAX_NAME_LENGTH)}</span>${details}</td><td>${needsOf(finding).flat().join(' ')}</td>
 <td>${run === undefined ? `seed ${fastest.seed}` : markup`<a href="/runs/${encodeURIComponent(run)}">${run}</a>`}</td></tr>`;
 }
 
-function testLine(spec: TestSpec, counts: CellCounts, record: CampaignSight['record']): Markup {
+function testLine(spec: TestSpec, counts: CellCounts, record: CampaignState['record']): Markup {
   const { runs, kinds } = counts;
-  const good = asExpected(spec, counts, record);
+  const isExpected = asExpected(spec, counts, record);
   const found = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, times]) => `${grouped(times)} ${kind}`);
   const nemeses = (spec.nemeses ?? []).map(({ name }) => name).join(', ');
-  const className = runs === 0 ? 'soft' : good ? 'right' : 'accent';
-  return markup`<tr><td class="sign"><b class="${className}">${runs === 0 ? '-' : good ? '✓' : '✗'}</b></td>
+  const className = runs === 0 ? 'soft' : isExpected ? 'right' : 'accent';
+  return markup`<tr><td class="sign"><b class="${className}">${runs === 0 ? '-' : isExpected ? '✓' : '✗'}</b></td>
 <td class="name">${nameText([spec.system, ...(spec.bugs ?? [])].join(' with '))}</td><td>${nameText(spec.workload)}</td><td>${nemeses || 'none'}</td>
-<td class="number">${grouped(runs)}</td><td class="${good ? 'soft' : 'accent'}">${cut(found.join(', '), LONGEST) || (runs > 0 && 'nothing')}</td></tr>`;
+<td class="number">${grouped(runs)}</td><td class="${isExpected ? 'soft' : 'accent'}">${cut(found.join(', '), MAX_NAME_LENGTH) || (runs > 0 && 'nothing')}</td></tr>`;
 }
 
-function bar({ record, tally }: CampaignSight): Markup | false {
+function bar({ record, tally }: CampaignState): Markup | false {
   return (
     record.runs !== undefined &&
     markup`<progress value="${tally.total.runs}" max="${record.runs}"></progress>`
   );
 }
 
-function progressOf({ record, tally }: CampaignSight): string {
+function progressOf({ record, tally }: CampaignState): string {
   const { runs } = tally.total;
   return record.runs === undefined || record.ended
     ? counted(runs, 'run')
     : `${grouped(runs)} of ${counted(record.runs, 'run')}`;
 }
 
-function stateOf({ record, last, isOpen }: CampaignSight): string {
+function stateOf({ record, last, isOpen }: CampaignState): string {
   const when = last === undefined ? '' : `, last run ${ago(last)}`;
   return `${record.ended ? 'over' : isOpen ? 'under way' : 'interrupted'}${when}`;
 }

@@ -3,7 +3,7 @@ import { document } from '../../../report/html/document.ts';
 import { spokenTime } from '../../reports/campaign-progress.ts';
 import { type Markup, markup, type Part } from '../markup.ts';
 
-/** The layout of every page of the store. With `live`, the browser polls for updates. */
+/** Wraps content in the layout that all pages share. With `live`, the browser polls for updates. */
 export function frame(
   { title, store, live = false }: { readonly title: string; readonly store: string; readonly live?: boolean },
   ...content: readonly Part[]
@@ -22,17 +22,17 @@ ${content}
 
 const MARKS = { true: ['right', '✓'], false: ['accent', '✗'], unknown: ['soft', '?'] } as const;
 
-/** The mark for a verdict: `✓`, `✗` or `?`. */
+/** Renders the mark for a verdict: `✓`, `✗` or `?`. */
 export function mark(valid: boolean | 'unknown'): Markup {
   const [className, sign] = MARKS[`${valid}`];
   return markup`<b class="${className}">${sign}</b>`;
 }
 
-/** A shell command with a button that copies it to the clipboard. */
-export function command(does: string, line: string | undefined): Part {
+/** Renders a shell command with a button that copies it to the clipboard. */
+export function command(label: string, line: string | undefined): Part {
   return (
     line !== undefined &&
-    markup`<div class="command"><span class="soft">${does}</span>
+    markup`<div class="command"><span class="soft">${label}</span>
 <button type="button" title="Copy"><code>${line}</code><b>copy</b></button></div>`
   );
 }

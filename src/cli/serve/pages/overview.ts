@@ -3,7 +3,7 @@ import { counted } from '../../../core/text/counts.ts';
 import { headline } from '../../../report/browser/format/headline.ts';
 import { cut } from '../../../report/layout.ts';
 import { type Markup, markup } from '../markup.ts';
-import type { CampaignSight } from '../watched-campaign.ts';
+import type { CampaignState } from '../watched-campaign.ts';
 import { campaignLine } from './campaign.ts';
 import { ago, frame, mark } from './frame.ts';
 
@@ -11,7 +11,7 @@ import { ago, frame, mark } from './frame.ts';
 export const RUNS_ON_A_PAGE = 100;
 
 /** Maximum displayed length of a run's findings. The run's own page has the full text. */
-const LONGEST = 160;
+const MAX_FINDINGS_LENGTH = 160;
 
 /** The summary of a stored run in the list. */
 export interface ListedRun {
@@ -20,14 +20,14 @@ export interface ListedRun {
   readonly valid: Validity | undefined;
   readonly anomalies: readonly string[];
   readonly hasReport: boolean;
-  /** When it was stored, ms since 1970. */
+  /** When the run was stored, in ms since the epoch. */
   readonly stored: number;
-  /** Why it can't be read. */
+  /** Why the run cannot be read. */
   readonly problem?: string;
 }
 
 /** A campaign that could not be read. */
-export interface Unread {
+export interface UnreadableCampaign {
   readonly name: string;
   readonly problem: string;
 }
@@ -40,10 +40,10 @@ export interface Listed {
   readonly page: number;
 }
 
-/** The store at a glance: campaigns, then runs. */
+/** Renders the overview of the store: campaigns, then runs. */
 export function overviewPage(
   store: string,
-  campaigns: readonly (CampaignSight | Unread)[],
+  campaigns: readonly (CampaignState | UnreadableCampaign)[],
   listed: Listed,
 ): string {
   const { runs, total, page } = listed;
@@ -52,20 +52,21 @@ export function overviewPage(
     { title: store, store, live: true },
     campaigns.length > 0 &&
       page === 1 &&
-      markup`<section><h2>Campaigns</h2><table><tbody>${campaigns.map((one) => ('problem' in one ? unreadLine(one) : campaignLine(one)))}</tbody></table></section>`,
+      markup`<section><h2>Campaigns</h2><table><tbody>${campaigns.map((campaign) => ('problem' in campaign ? unreadLine(campaign) : campaignLine(campaign)))}</tbody></table></section>`,
     markup`<section><h2>${title}</h2>
 ${total === 0 && markup`<p class="soft">momus test and momus campaign store them here.</p>`}
 <table><tbody>${runs.map(runLine)}</tbody></table></section>`,
-    total > RUNS_ON_A_PAGE && pages(page, Math.ceil(total / RUNS_ON_A_PAGE)),
+    total > RUNS_ON_A_PAGE && pagination(page, Math.ceil(total / RUNS_ON_A_PAGE)),
   );
 }
 
-function unreadLine({ name, problem }: Unread): Markup {
+function unreadLine({ name, problem }: UnreadableCampaign): Markup {
   return markup`<tr><td class="name">${name}</td><td class="soft" colspan="4">${problem}</td></tr>`;
 }
 
 function runLine({ id, valid, anomalies, hasReport, stored, problem }: ListedRun): Markup {
-  const found = valid === true ? 'valid' : cut(anomalies.map(headline).join(', '), LONGEST) || 'no verdict';
+  const found =
+    valid === true ? 'valid' : cut(anomalies.map(headline).join(', '), MAX_FINDINGS_LENGTH) || 'no verdict';
   const href = `/runs/${encodeURIComponent(id)}`;
   return markup`<tr>
 <td class="sign">${mark(valid ?? 'unknown')}</td>
@@ -76,7 +77,7 @@ function runLine({ id, valid, anomalies, hasReport, stored, problem }: ListedRun
 </tr>`;
 }
 
-function pages(page: number, last: number): Markup {
+function pagination(page: number, last: number): Markup {
   const link = (to: number, name: string) =>
     to >= 1 && to <= last && markup`<a class="plain" href="/?page=${to}">${name}</a>`;
   return markup`<nav aria-label="Pages">${link(page - 1, 'newer')} <span class="soft">${page} of ${last}</span> ${link(page + 1, 'older')}</nav>`;

@@ -1,7 +1,7 @@
 import { markup } from '../markup.ts';
 import { frame } from './frame.ts';
 
-/** An error page. */
+/** Renders an error page. */
 export function problemPage(store: string, title: string, message: string): string {
   return frame(
     { title, store },

@@ -11,7 +11,7 @@ import type { RunRecord } from '../../../report/record/record.ts';
 import { type Markup, markup, type Part } from '../markup.ts';
 import { command, frame, mark } from './frame.ts';
 
-/** The page of a run: the record that `momus show` prints, a link to its report, and the follow-up commands. */
+/** Renders the page of a run: the record that `momus show` prints, a link to its report, and the follow-up commands. */
 export function runPage(store: string, id: string, record: RunRecord): string {
   const { valid, tested, findings, checks, commands, report, reason } = record;
   const verdict = valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
@@ -51,23 +51,23 @@ function violation(finding: Finding): Markup {
 ${meaning !== undefined && markup`<p class="soft"><b>${kind}</b>: ${meaning}</p>`}
 ${finding.operations.length > 0 && operations(finding)}
 ${stack !== undefined && stack.length > 0 && markup`<pre>${stack.join('\n')}</pre>`}
-${faults.length > 0 && markup`<p class="soft">Meanwhile: ${faults.map(({ kind: what, text }) => `${faultName(what)} ${text}`).join('; ')}</p>`}</section>`;
+${faults.length > 0 && markup`<p class="soft">Meanwhile: ${faults.map(({ kind: faultKind, text }) => `${faultName(faultKind)} ${text}`).join('; ')}</p>`}</section>`;
 }
 
 function operations(finding: Finding): Markup {
-  const { lines, left } = proofLines(finding);
+  const { lines, left: omitted } = proofLines(finding);
   const [head = [], ...rows] = lines;
-  return markup`${left > 0 && markup`<p class="soft">${earlier(left)}</p>`}<div class="wide"><table class="proof">
+  return markup`${omitted > 0 && markup`<p class="soft">${earlier(omitted)}</p>`}<div class="wide"><table class="proof">
 <thead><tr>${head.map((name) => markup`<th>${name}</th>`)}</tr></thead>
 <tbody>${rows.map((row) => markup`<tr>${row.map((cell) => markup`<td>${cell}</td>`)}</tr>`)}</tbody></table></div>`;
 }
 
-/** A line for each checker's verdict. Passing checkers without remarks share one line. */
+/** Renders a line for each checker's verdict. Passing checkers without remarks share one line. */
 function checkLines(checks: readonly Check[]): Part {
-  const said = checks.map((check) => ({ ...check, text: textOf(check) }));
-  const silent = said.filter(({ valid, text }) => valid === true && text === '');
+  const described = checks.map((check) => ({ ...check, text: textOf(check) }));
+  const silent = described.filter(({ valid, text }) => valid === true && text === '');
   return [
-    ...said.filter((check) => !silent.includes(check)).map(checkLine),
+    ...described.filter((check) => !silent.includes(check)).map(checkLine),
     silent.length > 0 &&
       checkLine({ checker: silent.map(({ checker }) => checker).join(', '), valid: true, text: '' }),
   ];
@@ -83,13 +83,13 @@ function checkLine({
 
 function textOf({ found, vacuous, reason, notes = [] }: Check): string {
   const kinds = Object.entries(found).map(([kind, times]) => `${grouped(times)} ${nameText(kind)}`);
-  const said = [
+  const parts = [
     ...(reason === undefined ? [] : [reason]),
     ...kinds,
     ...notes,
-    ...vacuous.map((doubt) => `! ${doubt}`),
+    ...vacuous.map((blindSpot) => `! ${blindSpot}`),
   ];
-  return said.join('; ');
+  return parts.join('; ');
 }
 
 function remarks({ acceptedBlindSpots: accepted, limits }: RunRecord): Part {
@@ -103,11 +103,11 @@ function outputs({ output }: RunRecord): Part {
 }
 
 function facts({ seed, counts, folder, fingerprint, versions, model }: RunRecord): Part {
-  const { operations: asked = 0, ok = 0, fail = 0, info = 0, faults = 0 } = counts;
+  const { operations: invoked = 0, ok = 0, fail = 0, info = 0, faults = 0 } = counts;
   const ended = `${grouped(ok)} ok, ${grouped(fail)} failed, ${grouped(info)} unknown`;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['seed', String(seed)],
-    ['operations', asked === 0 ? undefined : `${grouped(asked)}: ${ended}`],
+    ['operations', invoked === 0 ? undefined : `${grouped(invoked)}: ${ended}`],
     ['faults', counted(faults, 'fault')],
     ['model', model],
     ['folder', folder],
