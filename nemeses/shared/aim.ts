@@ -8,10 +8,9 @@ export function aimed(options: NemesisOptions): NemesisOptions {
   const { aim, nodes, mayFail, mayLie } = options;
   if (aim === undefined) return options;
   const unknown = aim.filter((node) => !nodes.includes(node));
-  if (aim.length === 0 || unknown.length > 0)
-    throw new UsageError(
-      `faults can't be aimed at ${unknown.join(', ') || 'nobody'}: there are ${nodes.join(', ')}`,
-    );
+  const choices = `choose from the nodes ${nodes.join(', ')}`;
+  if (aim.length === 0) throw new UsageError(`the list of fault targets is empty; ${choices}`);
+  if (unknown.length > 0) throw new UsageError(`unknown fault target ${unknown.join(', ')}; ${choices}`);
   const isAimedAt = (node: NodeId) => aim.includes(node);
   return { ...options, mayFail: mayFail.filter(isAimedAt), mayLie: mayLie.filter(isAimedAt) };
 }

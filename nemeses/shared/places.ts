@@ -57,6 +57,6 @@ export function hostsCalled(name: string, hosts: readonly NodeId[], where: strin
   const found = name === '' ? [] : hosts.filter(suffixParts.length === 0 ? hasRole : matchesPattern);
   if (found.length > 0) return found;
   throw new UsageError(
-    `${where}: unknown host ${inQuotes(name)}${didYouMean(name, hosts)}; there ${hosts.length === 1 ? 'is' : 'are'} ${hosts.join(', ')}`,
+    `${where}: unknown host ${inQuotes(name)}${didYouMean(name, hosts)}; choose from ${hosts.join(', ')}`,
   );
 }

@@ -61,6 +61,8 @@ test('every nemesis can be aimed at one node, or at all', () => {
 });
 
 test('who aims at nobody, or at a node that there is not, is told', () => {
-  expect(() => schedule('kill', { aim: [] })).toThrow("can't be aimed at nobody");
-  expect(() => schedule('kill', { aim: ['n9'], nodes: 2 })).toThrow("can't be aimed at n9: there are n1, n2");
+  expect(() => schedule('kill', { aim: [] })).toThrow('the list of fault targets is empty');
+  expect(() => schedule('kill', { aim: ['n9'], nodes: 2 })).toThrow(
+    'unknown fault target n9; choose from the nodes n1, n2',
+  );
 });

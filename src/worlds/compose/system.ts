@@ -45,7 +45,7 @@ export function composeSystem(files: string | URL | readonly (string | URL)[], o
   const sharingService = project.services.find(({ name, host }) => name !== host);
   if (sharingService !== undefined)
     throw new UsageError(
-      `${sharingService.place}: ${sharingService.name} shares the network of ${sharingService.host}; only compose(...) in a function test can do that`,
+      `${sharingService.place}: ${sharingService.name} shares the network of ${sharingService.host} (network_mode), which is supported only by compose(...) in a function test`,
     );
   const nodeNames = project.services.map(({ name }) => name);
   return {

@@ -103,13 +103,16 @@ test('a test may declare that it expects no operation to succeed', async () => {
 });
 
 test.each([
-  [`test('it', { timelimit: '1 s' }, () => {})`, 'no option timelimit (did you mean "timeLimit"?)'],
+  [`test('it', { timelimit: '1 s' }, () => {})`, 'unknown option timelimit (did you mean "timeLimit"?)'],
   [`test('it', async function* () {})`, 'must not be a generator'],
-  [`test('it', { seeds: 50 }, () => {})`, 'no option seeds (use test.each(seeds))'],
-  [`test('it', () => clients(2, { duration: '1 s' }, read).catch(() => {}))`, 'no option duration (use for)'],
+  [`test('it', { seeds: 50 }, () => {})`, 'unknown option seeds (use test.each(seeds))'],
+  [
+    `test('it', () => clients(2, { duration: '1 s' }, read).catch(() => {}))`,
+    'unknown option duration (use for)',
+  ],
   [`test('it', () => clients(2, { rte: 1 }, read))`, 'did you mean "rate"?'],
   [`test('it', () => faults({ kil: true }).catch(() => {}))`, 'did you mean "kill"?'],
-  [`test('it', () => faults({ duration: '1 s', kill: true }))`, 'no option duration (use for)'],
+  [`test('it', () => faults({ duration: '1 s', kill: true }))`, 'unknown option duration (use for)'],
   [`test('it', () => record('read', null, () => 1, { timout: 5 }))`, 'did you mean "timeout"?'],
   [`test('it', () => clients(1e6, {}, read))`, 'from 1 to 10000; got 1000000'],
   [`test.each(1e9)('it', () => {})`, 'up to 1000000; got 1000000000'],

@@ -128,7 +128,7 @@ services:
   expect(names({ services: ['app'] })).toEqual(['app']);
   expect(refusal(file, { env: { COMPOSE_PROFILES: 'tools' } })[0]).toMatch(/^compose.yaml:4:\d+: privileged/);
   expect(refusal(file, { services: ['tol'] })).toEqual([
-    'unknown service "tol" (did you mean "tool"?); there are app, tool, other',
+    'unknown service "tol" (did you mean "tool"?); choose from app, tool, other',
   ]);
 });
 

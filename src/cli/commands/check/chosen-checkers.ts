@@ -173,9 +173,12 @@ function readJson(flag: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new UsageError(`${flag}: ${inQuotes(text)} is not valid JSON; write 0, null, "text" ...`, {
-      cause,
-    });
+    throw new UsageError(
+      `${flag}: ${inQuotes(text)} is not valid JSON; examples of valid values are 0, null and '"text"'`,
+      {
+        cause,
+      },
+    );
   }
 }
 
@@ -183,5 +186,7 @@ function readKeys(text: string): Readonly<Record<string, unknown>> {
   const keys = readJson('--initial-keys', text);
   if (typeof keys === 'object' && keys !== null && !Array.isArray(keys))
     return keys as Record<string, unknown>;
-  throw new UsageError(`--initial-keys: ${inQuotes(text)} is not an object of keys; write {"x":0,"1":4}`);
+  throw new UsageError(
+    `--initial-keys: ${inQuotes(text)} is not a JSON object; give each key a value, as in {"x":0,"1":4}`,
+  );
 }

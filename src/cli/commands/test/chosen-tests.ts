@@ -82,7 +82,7 @@ function byName(
   const names = running.map(({ name }) => name);
   if (matches.length === 0)
     throw new UsageError(
-      `--test: no test has ${inQuotes(text)} in its name${didYouMean(text, names)}; there are ${names.map(inQuotes).join(', ')}`,
+      `--test: no test has ${inQuotes(text)} in its name${didYouMean(text, names)}; the tests are ${names.map(inQuotes).join(', ')}`,
     );
   return matches;
 }

@@ -132,11 +132,11 @@ function generatorOf(
   const { name, parameters } = parseNemesis(text);
   const nemesis = own(nemeses, name);
   if (nemesis === undefined)
-    throw new UsageError(`faults: unknown nemesis "${name}"${didYouMean(name, Object.keys(nemeses))}`);
+    throw new UsageError(`faults(...): unknown nemesis "${name}"${didYouMean(name, Object.keys(nemeses))}`);
   const links = 'but' in hosts ? [] : hosts.filter((host) => host.includes('/'));
   const named = 'but' in hosts ? nodes.filter((node) => !hosts.but.includes(node)) : hosts;
   if (links.length > 0 && links.length < named.length)
-    throw new UsageError(`faults: ${name}: specify either hosts or the links between them, not both`);
+    throw new UsageError(`faults(...): ${name}: specify either hosts or the links between them, not both`);
   const targets = links.length > 0 ? nodes : named.flatMap((host) => hostsCalled(host, nodes, 'faults'));
   const parsed = readNemesisParameters(nemesis, {
     ...parameters,
@@ -150,7 +150,7 @@ function generatorOf(
     options.onPowerLoss(diskHosts?.flatMap((host) => hostsCalled(host, nodes, 'faults')) ?? targets);
   }
   const isVirtual = isSimulated(world.kind);
-  if (!isVirtual && asksForEvents(name, parsed)) throw new UsageError(`faults: ${name}: ${NO_EVENTS}`);
+  if (!isVirtual && asksForEvents(name, parsed)) throw new UsageError(`faults(...): ${name}: ${NO_EVENTS}`);
   const faults = nemesis.generator({
     nodes,
     mayFail: nodes,

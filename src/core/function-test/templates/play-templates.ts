@@ -52,7 +52,7 @@ export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promi
     );
   if (plan.name !== undefined && !names.includes(plan.name))
     throw new UsageError(
-      `compose(...): unknown test template "${plan.name}"${didYouMean(plan.name, names)}; there are ${names.join(', ')}`,
+      `compose(...): unknown test template "${plan.name}"${didYouMean(plan.name, names)}; choose from ${names.join(', ')}`,
     );
   const candidates = plan.name === undefined ? names : [plan.name];
   // Declare each command's invariant up front, so that a command that no run reaches is reported as a blind spot.

@@ -118,9 +118,11 @@ function validateOptions(count: number, options: ClientsOptions, act: unknown): 
   refuseUnknownOptions('clients(...)', options, OPTIONS, SUGGESTIONS);
   const { rate = DEFAULT_RATE, operations = 1, on = ['any'] } = options;
   if (!(rate > 0))
-    throw new MisuseError(`clients: rate must be a positive number of operations per second; got ${rate}`);
+    throw new MisuseError(
+      `clients(...): rate must be a positive number of operations per second; got ${rate}`,
+    );
   if (!Number.isSafeInteger(operations) || operations < 1)
-    throw new MisuseError(`clients: operations must be a positive integer; got ${operations}`);
-  if (on.length === 0) throw new MisuseError('clients: on must list at least one host');
+    throw new MisuseError(`clients(...): operations must be a positive integer; got ${operations}`);
+  if (on.length === 0) throw new MisuseError('clients(...): the option "on" must list at least one host');
   return options;
 }

@@ -243,11 +243,13 @@ function aimedNemeses(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
   return Object.entries(plan).flatMap(([nemesis, hosts]): AimedNemesis[] => {
     if (nemesis === 'for' || hosts === undefined) return [];
     if (['duration', 'time', 'timeout'].includes(nemesis))
-      throw new MisuseError(`faults(...): there is no option ${nemesis} (use for)`);
+      throw new MisuseError(`faults(...): unknown option ${nemesis} (use for)`);
     if (hosts === true) return [[nemesis, { but }]];
     if (typeof hosts === 'string') return [[nemesis, [hosts]]];
     if (!Array.isArray(hosts))
-      throw new MisuseError(`faults: ${nemesis} takes names of hosts, or true for all of them; got ${hosts}`);
+      throw new MisuseError(
+        `faults(...): ${nemesis} takes host names, or true for all of them; got ${hosts}`,
+      );
     return [[nemesis, hosts]];
   });
 }

@@ -19,9 +19,9 @@ export function refuseUnknownOptions(
     : didYouMean(unknown, validNames);
   const all =
     validNames.length === 1
-      ? `is ${validNames[0]}`
-      : `are ${validNames.slice(0, -1).join(', ')} and ${validNames.at(-1)}`;
-  throw new MisuseError(`${call}: there is no option ${unknown}${advice}; there ${all}`);
+      ? `only option is ${validNames[0]}`
+      : `options are ${validNames.slice(0, -1).join(', ')} and ${validNames.at(-1)}`;
+  throw new MisuseError(`${call}: unknown option ${unknown}${advice}; the ${all}`);
 }
 
 /** Returns the result of `read`, which validates the arguments of a tool. A `MisuseError` is passed to `report` before it is thrown. */

@@ -11,7 +11,7 @@ export function parsePort(port: Data, place: Place | undefined, findings: Findin
   if (isMap(port)) return [port];
   const { host, published, target, protocol = 'tcp' } = PORT.exec(String(port))?.groups ?? {};
   if (target === undefined) {
-    findings.refuse(place, `${JSON.stringify(port)} is not a valid port; write "8080:80"`);
+    findings.refuse(place, `${JSON.stringify(port)} is not a valid port; a valid example is "8080:80"`);
     return [];
   }
   const [first, last] = rangeOf(target);

@@ -35,7 +35,7 @@ export function selectServices(
   for (const name of requested ?? [])
     if (!all.includes(name))
       throw new UsageError(
-        `unknown service ${JSON.stringify(name)}${didYouMean(name, all)}; there are ${all.join(', ')}`,
+        `unknown service ${JSON.stringify(name)}${didYouMean(name, all)}; choose from ${all.join(', ')}`,
       );
   const profilesOf = (name: string) => [mapAt(services, name).profiles ?? []].flat().map(String);
   // Naming a service enables its profiles.

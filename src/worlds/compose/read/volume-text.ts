@@ -10,7 +10,7 @@ export function parseVolume(volume: Data, place: Place | undefined, findings: Fi
   if (parts.length > 3 || target === '' || (parts.length > 1 && source === '')) {
     findings.refuse(
       place,
-      `${JSON.stringify(volume)} is not a valid volume; write "name:/folder" or "./file:/file:ro"`,
+      `${JSON.stringify(volume)} is not a valid volume; valid examples are "name:/folder" and "./file:/file:ro"`,
     );
     return mapOf([]);
   }

@@ -159,7 +159,7 @@ test('a command that fails ends the test with what it printed', async () => {
   );
   expect((await run(undone)).thrown?.message).toBe('start: this command ended with exit code 4: exit 4');
   const unknown = await run(inProject("{ running: { kil: 'x' } }", '')).catch(String);
-  expect(unknown).toMatch('running: unknown setting "kil" (did you mean "kill"?)');
+  expect(unknown).toMatch('unknown setting "kil" in the test option "running" (did you mean "kill"?)');
   const nowhere = await run(inProject('{}', "await host('db').start('postgres');"));
   expect(nowhere.thrown?.message).toMatch('the running world does not start programs; specify where db runs');
 });

@@ -97,7 +97,7 @@ export class RunningProvider implements HostProvider {
     const options = typeof optionsSource === 'function' ? optionsSource() : optionsSource;
     if (typeof optionsSource === 'function' && Object.keys(remotesIn(options)).length > 0)
       throw new UsageError(
-        "running: hosts such as 'ssh://db1.test' must be known before the test begins: give an object, not a function",
+        `in the test option "running", hosts such as 'ssh://db1.test' must be known before the test begins: give an object, not a function`,
       );
     this.resolved = { options, places: placesIn(options) };
     for (const name of this.resolved.places.keys()) this.add(name);
@@ -225,7 +225,9 @@ interface ResolvedOptions {
 function placesIn(options: RunningOptions): Map<NodeId, Place> {
   for (const name of Object.keys(options)) {
     if (name === 'hosts' || COMMANDS.some((command) => command === name)) continue;
-    throw new UsageError(`running: unknown setting "${name}"${didYouMean(name, ['hosts', ...COMMANDS])}`);
+    throw new UsageError(
+      `unknown setting "${name}" in the test option "running"${didYouMean(name, ['hosts', ...COMMANDS])}`,
+    );
   }
   return new Map(
     Object.entries(options.hosts ?? {})
