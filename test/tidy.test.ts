@@ -21,6 +21,9 @@ const UNDER_WORLDS = [
 ];
 const worlds = (...names: readonly string[]) => names.map((name) => `src/worlds/${name}`);
 
+/** The one module that every directory may import. */
+const BINARY_SEARCH = 'src/core/binary-search.ts';
+
 /** Stricter rules than the layers: these directories import nothing but themselves and what is listed. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   histories: [],
@@ -136,7 +139,7 @@ test('each directory with a rule imports only what the rule lists', () => {
   const wrong = Object.entries(MAY_IMPORT).flatMap(([directory, allowed]) =>
     SOURCES.filter(({ path }) => isIn(path, directory)).flatMap(({ path, imports }) =>
       imports
-        .filter(({ target }) => target.endsWith('.ts') && !isIn(target, directory, ...allowed))
+        .filter(({ target }) => target.endsWith('.ts') && !isIn(target, directory, BINARY_SEARCH, ...allowed))
         .map(({ target }) => `${path} must not import ${target}`),
     ),
   );

@@ -1,4 +1,5 @@
 import { OK } from '../../histories/op.ts';
+import { firstIndex } from '../../src/core/binary-search.ts';
 import { describeOp } from '../history/describe.ts';
 import { joined, type Phrase, phrase } from '../history/phrase.ts';
 import type { CausalOrder } from './causal-order.ts';
@@ -14,15 +15,9 @@ export function causalPath(order: CausalOrder, a: number, b: number): number[] {
   const path = [b];
   let at = b;
   while (session[at] !== session[a]) {
-    let low = start[session[at]!]!;
-    let high = at;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (order.covers(middle, a)) high = middle;
-      else low = middle + 1;
-    }
-    if (low !== at) path.unshift(low);
-    at = writer[low]!;
+    const first = firstIndex(start[session[at]!]!, at, (op) => order.covers(op, a));
+    if (first !== at) path.unshift(first);
+    at = writer[first]!;
     path.unshift(at);
   }
   if (at !== a) path.unshift(a);

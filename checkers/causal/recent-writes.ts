@@ -1,3 +1,4 @@
+import { lowerBound } from '../../src/core/binary-search.ts';
 import { Settled } from '../history/settled.ts';
 import type { CausalOrder } from './causal-order.ts';
 import type { WritesByKey } from './writes-by-key.ts';
@@ -110,14 +111,7 @@ export class RecentWrites {
 
   /** The end of the writes to key `x` whose place is at most `place`. */
   endAt(x: number, place: number): number {
-    let low = this.first[x]!;
-    let high = this.first[x + 1]!;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.places[middle]! <= place) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return lowerBound(this.places, place + 1, this.first[x]!, this.first[x + 1]!);
   }
 }
 

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../src/core/binary-search.ts';
 import type { Sessions } from './sessions.ts';
 
 /** A partial order that a view must respect, in which a vector clock can represent an operation's past. */
@@ -157,23 +158,11 @@ export class ViewConstraints {
       }
       high -= stride;
     }
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.known[middle * count + s]! > position) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndex(low, high, (i) => this.known[i * count + s]! > position);
   }
 }
 
 /** Index of the first constraint whose write is at least `write`, in a list sorted by write. */
 function firstFrom(constraints: readonly Pending[], write: number): number {
-  let low = 0;
-  let high = constraints.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (constraints[middle]!.write >= write) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstIndex(0, constraints.length, (i) => constraints[i]!.write >= write);
 }

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../src/core/binary-search.ts';
 import type { Constraint, Order } from './view-constraints.ts';
 
 /** `from` must come before `to` in the session's view: `read` returned the value of `to` when `from` had been applied. */
@@ -90,12 +91,6 @@ function chainTo(last: Link): Link[] {
 }
 
 function firstShowing(order: Order, reads: Int32Array, op: number): number | undefined {
-  let low = 0;
-  let high = reads.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (covers(order, reads[middle]!, op)) high = middle;
-    else low = middle + 1;
-  }
-  return reads[low];
+  const first = firstIndex(0, reads.length, (i) => covers(order, reads[i]!, op));
+  return reads[first];
 }

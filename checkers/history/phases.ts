@@ -1,4 +1,5 @@
 import type { Nanos } from '../../histories/op.ts';
+import { firstIndex } from '../../src/core/binary-search.ts';
 import type { FaultSpan } from './fault-spans.ts';
 
 /** An interval during which the same kinds of faults were active. */
@@ -36,12 +37,5 @@ export function phasesOf(spans: readonly FaultSpan[], begin: Nanos, end: Nanos):
 
 /** Returns the index of the phase that contains `time`, clamped to the first and the last phase. */
 export function phaseAt(phases: readonly Phase[], time: Nanos): number {
-  let low = 0;
-  let high = phases.length - 1;
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if (phases[middle]!.begin <= time) low = middle;
-    else high = middle - 1;
-  }
-  return low;
+  return firstIndex(1, phases.length, (i) => phases[i]!.begin > time) - 1;
 }

@@ -1,3 +1,4 @@
+import { lowerBound } from '../../src/core/binary-search.ts';
 import { INITIAL, type Sessions } from '../causal/sessions.ts';
 import type { WritesByKey } from '../causal/writes-by-key.ts';
 import type { Budget } from '../checker.ts';
@@ -175,14 +176,8 @@ class Search {
   /** The first write in a slot from operation `from` on, or -1. */
   private nextWrite(slot: number, from: number): number {
     const { slotStart, writes } = this.writes;
-    let low = slotStart[slot]!;
-    let high = slotStart[slot + 1]!;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (writes[middle]! < from) low = middle + 1;
-      else high = middle;
-    }
-    return low === slotStart[slot + 1] ? -1 : writes[low]!;
+    const index = lowerBound(writes, from, slotStart[slot]!, slotStart[slot + 1]!);
+    return index === slotStart[slot + 1] ? -1 : writes[index]!;
   }
 
   /** Takes `op`, and the write with it when it is the read of a cas. */

@@ -1,3 +1,4 @@
+import { firstIndex, lowerBound } from '../../src/core/binary-search.ts';
 import { INITIAL, type Sessions } from '../causal/sessions.ts';
 import type { WritesByKey } from '../causal/writes-by-key.ts';
 import type { Budget } from '../checker.ts';
@@ -162,28 +163,20 @@ class Saturator {
   /** The last write in a slot below operation `bound` that isn't `except`, or -1. */
   private lastWrite(slot: number, bound: number, except: number): number {
     const { slotStart, writes } = this.writes;
-    let low = slotStart[slot]!;
-    let high = slotStart[slot + 1]!;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (writes[middle]! < bound) low = middle + 1;
-      else high = middle;
-    }
-    if (low > slotStart[slot]! && writes[low - 1] === except) low--;
-    return low === slotStart[slot] ? -1 : writes[low - 1]!;
+    let index = lowerBound(writes, bound, slotStart[slot]!, slotStart[slot + 1]!);
+    if (index > slotStart[slot]! && writes[index - 1] === except) index--;
+    return index === slotStart[slot] ? -1 : writes[index - 1]!;
   }
 
   /** The first write in a slot that `write` must precede, or -1. */
   private firstAfter(slot: number, write: number): number {
     const { slotStart, writes } = this.writes;
-    let low = slotStart[slot]!;
-    let high = slotStart[slot + 1]!;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.covers(writes[middle]!, write) && writes[middle] !== write) high = middle;
-      else low = middle + 1;
-    }
-    return low === slotStart[slot + 1] ? -1 : writes[low]!;
+    const index = firstIndex(
+      slotStart[slot]!,
+      slotStart[slot + 1]!,
+      (i) => this.covers(writes[i]!, write) && writes[i] !== write,
+    );
+    return index === slotStart[slot + 1] ? -1 : writes[index]!;
   }
 
   private covers(b: number, a: number): boolean {

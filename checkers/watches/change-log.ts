@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../histories/history.ts';
 import type { PollResult, WatchEvent } from '../../histories/watch-operations.ts';
+import { firstIndex } from '../../src/core/binary-search.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
@@ -166,12 +167,8 @@ export function eventsOf({ f, result }: Operation): WatchEvent[] {
 }
 
 function countUpTo(sorted: readonly (Change | number)[], revision: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const one = sorted[middle]!;
-    if ((typeof one === 'number' ? one : one.revision) <= revision) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(0, sorted.length, (i) => {
+    const one = sorted[i]!;
+    return (typeof one === 'number' ? one : one.revision) > revision;
+  });
 }

@@ -1,3 +1,4 @@
+import { lowerBound } from '../../../src/core/binary-search.ts';
 import type { Intervals } from '../intervals.ts';
 import { byPutReturn, type ContainerValues } from './container-values.ts';
 
@@ -47,14 +48,7 @@ function neverEmpty(
 }
 
 function lastBelow(sorted: readonly number[], bound: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (sorted[middle]! < bound) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return lowerBound(sorted, bound) - 1;
 }
 
 /** Greedily picks the fewest elements whose time in the container covers `start` to `end`. */

@@ -1,3 +1,5 @@
+import { firstIndex } from '../../../src/core/binary-search.ts';
+
 /** A set of intervals with stabbing queries: removes an interval that contains a given instant in O(log n). */
 export class StabbingTree {
   private readonly size: number;
@@ -37,14 +39,7 @@ export class StabbingTree {
 
   /** Number of intervals that begin at `instant` or before. */
   private startingBy(instant: number): number {
-    let low = 0;
-    let high = this.starts.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.starts[middle]! <= instant) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(0, this.starts.length, (i) => this.starts[i]! > instant);
   }
 
   /** The leaf of one of the first `prefix` intervals that ends after `instant`, or -1. */

@@ -1,4 +1,5 @@
 import { FAIL, OK } from '../../../histories/op.ts';
+import { firstIndex } from '../../../src/core/binary-search.ts';
 import { int32Column } from '../columns.ts';
 import { type Intervals, NEVER, type ObjectRange } from '../intervals.ts';
 import type { Monitored } from '../monitors/containers.ts';
@@ -131,15 +132,11 @@ class Strings {
    * only candidate.
    */
   private pieceAt(text: string, at: number): Piece | undefined {
-    let low = 0;
-    let high = this.pieces.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const piece = this.pieces[middle]!.text;
-      if (piece <= text.slice(at, at + piece.length)) low = middle + 1;
-      else high = middle;
-    }
-    const piece = this.pieces[low - 1];
+    const end = firstIndex(0, this.pieces.length, (i) => {
+      const piece = this.pieces[i]!.text;
+      return piece > text.slice(at, at + piece.length);
+    });
+    const piece = this.pieces[end - 1];
     return piece !== undefined && text.startsWith(piece.text, at) ? piece : undefined;
   }
 }

@@ -1,5 +1,6 @@
 import type { History } from '../../../histories/history.ts';
 import type { Key, Nanos } from '../../../histories/op.ts';
+import { lowerBound } from '../../../src/core/binary-search.ts';
 import { int32Column, uint8Column } from '../columns.ts';
 import { NEVER } from '../intervals.ts';
 import { searchEachWay } from '../search/portfolio.ts';
@@ -137,13 +138,6 @@ class FenwickTree {
 
   /** How many possible numbers are less than `x`. */
   private rank(x: number): number {
-    let low = 0;
-    let high = this.sorted.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.sorted[middle]! < x) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return lowerBound(this.sorted, x);
   }
 }

@@ -1,3 +1,4 @@
+import { firstIndex, lowerBound } from '../../../src/core/binary-search.ts';
 import type { Chains } from './chains.ts';
 import type { RegisterOperations } from './encode.ts';
 import type { Zones } from './zones.ts';
@@ -42,29 +43,16 @@ export class WitnessOrder {
   /** Earliest place for `op`: the last place with an operation that completed before `op` began. */
   lowest(op: number): number {
     const call = this.ops.call[op]!;
-    let low = 0;
-    let high = this.clusters.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if (this.firstFrom[middle]! < call) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    return lowerBound(this.firstFrom, call, 1, this.clusters.length) - 1;
   }
 
   /** Latest place for `op`: no operation that must precede it may begin after `op` completes. */
   highest(op: number): number {
     const ret = this.ops.ret[op]!;
-    let low = 0;
-    let high = this.clusters.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.lastTo[middle]! > ret) high = middle;
-      else low = middle + 1;
-    }
-    if (low === this.clusters.length) return low - 1;
-    const writer = this.chains.writer[this.clusters[low]!]!;
-    return writer >= 0 && this.ops.call[writer]! > ret ? low - 1 : low;
+    const place = firstIndex(0, this.clusters.length, (i) => this.lastTo[i]! > ret);
+    if (place === this.clusters.length) return place - 1;
+    const writer = this.chains.writer[this.clusters[place]!]!;
+    return writer >= 0 && this.ops.call[writer]! > ret ? place - 1 : place;
   }
 }
 

@@ -1,3 +1,4 @@
+import { lowerBound } from '../../../src/core/binary-search.ts';
 import type { Chains } from './chains.ts';
 import type { RegisterOperations } from './encode.ts';
 
@@ -86,14 +87,8 @@ export class Zones {
 
   /** The head of the last forward zone that began before event `time`, or -1. */
   forwardBefore(time: number): number {
-    let low = 0;
-    let high = this.forwardCount;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.forward[middle]! < (time + 1) * SHIFT) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? -1 : this.forward[low - 1]! % SHIFT;
+    const count = lowerBound(this.forward, (time + 1) * SHIFT, 0, this.forwardCount);
+    return count === 0 ? -1 : this.forward[count - 1]! % SHIFT;
   }
 
   /** First completion in the chain with this head, or -1 for the initial value's chain. */

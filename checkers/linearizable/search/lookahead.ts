@@ -1,3 +1,4 @@
+import { lowerBound } from '../../../src/core/binary-search.ts';
 import { type Layout, OBSERVER, STATE } from './layout.ts';
 import type { OpenOperations } from './open-operations.ts';
 import { OVERWRITE, type SearchProblem } from './problem.ts';
@@ -71,13 +72,7 @@ export class Lookahead {
   }
 
   private firstOverwriteAfter(time: number): number {
-    let low = 0;
-    let high = this.overwrites.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.overwrites[middle]! < time) low = middle + 1;
-      else high = middle;
-    }
-    return this.overwrites[low] ?? Number.POSITIVE_INFINITY;
+    const next = lowerBound(this.overwrites, time);
+    return this.overwrites[next] ?? Number.POSITIVE_INFINITY;
   }
 }

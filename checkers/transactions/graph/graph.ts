@@ -1,3 +1,5 @@
+import { lowerBound } from '../../../src/core/binary-search.ts';
+
 /** Kinds of dependency (Adya 1999, section 3.1), as bits so that sets of them are masks. */
 export const WW = 1;
 export const WR = 2;
@@ -168,7 +170,7 @@ export interface Part {
 
 /** The subgraph of `nodes`, which must be sorted. */
 export function induced(whole: Graph, nodes: Int32Array): Part {
-  const txnCount = firstAtLeast(nodes, whole.txnCount);
+  const txnCount = lowerBound(nodes, whole.txnCount);
   const builder = new GraphBuilder(nodes.length);
   const next = new Int32Array(nodes.length).fill(-1);
   const after = new Int32Array(nodes.length).fill(txnCount);
@@ -179,24 +181,12 @@ export function induced(whole: Graph, nodes: Int32Array): Part {
       if (to >= 0) builder.edge(i, to, whole.kind[e]!, whole.witness[e]!);
     }
     if (whole.next[v]! >= 0) next[i] = indexOf(nodes, whole.next[v]!);
-    after[i] = Math.min(firstAtLeast(nodes, whole.after[v]!), txnCount);
+    after[i] = Math.min(lowerBound(nodes, whole.after[v]!), txnCount);
   }
   return { nodes, graph: { ...builder.build(next, after), txnCount } };
 }
 
 function indexOf(sorted: Int32Array, value: number): number {
-  const i = firstAtLeast(sorted, value);
+  const i = lowerBound(sorted, value);
   return sorted[i] === value ? i : -1;
-}
-
-/** The first index whose entry is at least `bound`. */
-function firstAtLeast(sorted: Int32Array, bound: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < bound) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

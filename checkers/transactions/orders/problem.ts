@@ -1,4 +1,5 @@
 import { OK } from '../../../histories/op.ts';
+import { lowerBound } from '../../../src/core/binary-search.ts';
 import type { Chains } from '../graph/chains.ts';
 import { WR } from '../graph/graph.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
@@ -101,12 +102,5 @@ export function orderProblem(
 
 /** Index of `item` in a sorted list. */
 function placeOf(list: readonly number[], item: number): number {
-  let low = 0;
-  let high = list.length - 1;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (list[middle]! < item) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return lowerBound(list, item, 0, list.length - 1);
 }

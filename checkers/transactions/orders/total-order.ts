@@ -1,3 +1,4 @@
+import { firstIndex } from '../../../src/core/binary-search.ts';
 import { AcyclicGraph } from '../../structures/acyclic-graph.ts';
 import type { Steps } from '../graph/steps.ts';
 import { Choices, GIVEN } from './choices.ts';
@@ -149,14 +150,8 @@ class TotalOrder {
       yield [this.moment(t), t];
       if (t > 0) yield [this.moment(t - 1), this.moment(t)];
       // Finds the first transaction that began after `t` had ended: all later ones did so, too.
-      let low = t + 1;
-      let high = nodes.length;
-      while (low < high) {
-        const middle = (low + high) >> 1;
-        if (inRealTime(t, middle)) high = middle;
-        else low = middle + 1;
-      }
-      if (low < nodes.length) yield [t + this.writes, this.moment(low)];
+      const next = firstIndex(t + 1, nodes.length, (later) => inRealTime(t, later));
+      if (next < nodes.length) yield [t + this.writes, this.moment(next)];
     }
   }
 

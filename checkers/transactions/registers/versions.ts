@@ -1,4 +1,5 @@
 import { OK } from '../../../histories/op.ts';
+import { firstIndex } from '../../../src/core/binary-search.ts';
 import type { Findings } from '../../findings.ts';
 import { joined, type Phrase, phrase } from '../../history/phrase.ts';
 import { components } from '../graph/components.ts';
@@ -125,16 +126,10 @@ function nearestOlder(
   firstEnd: Float64Array,
   lastBegin: Float64Array,
 ): number[] {
-  let low = 0;
-  let high = versions.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (firstEnd[versions[middle]!]! < lastBegin[newer]!) low = middle + 1;
-    else high = middle;
-  }
+  const count = firstIndex(0, versions.length, (i) => firstEnd[versions[i]!]! >= lastBegin[newer]!);
   const out: number[] = [];
   let latestBegin = -1;
-  for (let i = low - 1; i >= 0; i--) {
+  for (let i = count - 1; i >= 0; i--) {
     const older = versions[i]!;
     if (older === newer) continue;
     if (firstEnd[older]! < latestBegin) break;

@@ -1,3 +1,5 @@
+import { firstIndex } from '../../binary-search.ts';
+
 /** A set of block numbers as sorted, disjoint ranges, since files may have holes of many gigabytes. */
 export class BlockSet {
   private readonly ranges: (readonly [from: number, to: number])[] = [];
@@ -43,12 +45,6 @@ export class BlockSet {
 
   /** The index of the first range that ends after this block. */
   private firstAfter(block: number): number {
-    let [low, high] = [0, this.ranges.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.ranges[middle]![1] > block) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndex(0, this.ranges.length, (i) => this.ranges[i]![1] > block);
   }
 }

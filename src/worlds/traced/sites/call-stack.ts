@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
+import { lastAtMost } from '../../../core/binary-search.ts';
 import { nameHash } from '../../../core/coverage/feature-hash.ts';
 import type { Process, Thread } from '../kernel/kernel.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { CodeFile } from '../symbols/code-file.ts';
 import type { FrameRule } from '../symbols/frame-table.ts';
-import { lastAtMost } from '../symbols/sorted.ts';
 import { regionsOf } from '../trace/regions.ts';
 
 /** Enough to get past the standard library of Go, and few enough that callers far away do not split a site. */

@@ -1,5 +1,5 @@
+import { lastAtMost } from '../../../core/binary-search.ts';
 import type { ElfTables } from '../disk/elf.ts';
-import { lastAtMost } from './sorted.ts';
 
 // Reads the call frame information of x86-64 programs: DWARF 5, section 6.4, and the Linux Standard Base, "Exception Frames".
 

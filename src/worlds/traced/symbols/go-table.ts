@@ -1,5 +1,5 @@
+import { lastAtMost } from '../../../core/binary-search.ts';
 import { type ElfTables, stringAt, wordAt } from '../disk/elf.ts';
-import { lastAtMost } from './sorted.ts';
 import type { FunctionSymbol } from './symbol-table.ts';
 
 /** The Go release that introduced each layout of the table, by its magic number. */

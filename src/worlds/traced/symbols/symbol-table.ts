@@ -1,5 +1,5 @@
+import { lastAtMost } from '../../../core/binary-search.ts';
 import { type ElfTables, stringAt, wordAt } from '../disk/elf.ts';
-import { lastAtMost } from './sorted.ts';
 
 const [SHT_SYMTAB, SHT_DYNSYM] = [2, 11];
 const [STT_FUNC, STT_GNU_IFUNC] = [2, 10];

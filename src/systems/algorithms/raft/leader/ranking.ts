@@ -1,3 +1,5 @@
+import { firstIndex } from '../../../../core/binary-search.ts';
+
 /**
  * One increasing number per follower, such as its match index, kept sorted in descending order. The leader needs the
  * majority's progress after almost every response, and scanning all n followers each time would cost O(n²) per entry.
@@ -24,13 +26,6 @@ export class Ranking {
 
   /** The first index that holds this number. */
   private firstIndexOf(number: number): number {
-    let low = 0;
-    let high = this.numbers.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.numbers[middle]! > number) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(0, this.numbers.length, (i) => this.numbers[i]! <= number);
   }
 }

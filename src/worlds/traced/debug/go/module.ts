@@ -1,5 +1,5 @@
+import { lastAtMost } from '../../../../core/binary-search.ts';
 import { wordAt } from '../../disk/elf.ts';
-import { lastAtMost } from '../../symbols/sorted.ts';
 import type { AddressSpace } from '../address-space.ts';
 
 /** The magic numbers of the function tables of Go 1.18 and of 1.20 and later. */
