@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { openKoffi } from '../../core/runtime/koffi.ts';
+import { regionsOf } from '../../core/runtime/regions.ts';
 import { CALL } from '../../worlds/traced/trace/calls.ts';
 import { readMemory, writeMemory } from '../../worlds/traced/trace/libc.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
@@ -61,11 +62,8 @@ export function forkNode(silenced: readonly number[], orphans: boolean): number 
  * would stop.
  */
 function ordinaryRanges(): number[] {
-  const special = readFileSync('/proc/self/maps', 'latin1').matchAll(
-    /^(\w+)-(\w+) .*\[(?:vvar\w*|vdso|io_uring)\]$/gm,
-  );
-  const bounds = [...special].flatMap(([, start, end]) => [start!, end!]);
-  return [0, ...bounds.map((digits) => Number.parseInt(digits, 16)), END_OF_MEMORY];
+  const special = regionsOf('self').filter(({ name }) => /\[(vvar\w*|vdso|io_uring)\]$/.test(name));
+  return [0, ...special.flatMap(({ start, end }) => [start, end]), END_OF_MEMORY];
 }
 
 /** Waits until every other thread blocks in a system call, so that none holds a lock. Returns the futexes on which they wait. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { withoutLibrary } from '../../core/errors/without-library.ts';
+import { regionsIn } from '../../core/runtime/regions.ts';
 import { SHARED_AT } from './trace/shared-place.ts';
 
 /** The probe is retried, because it can fail spuriously on a busy machine and its result is cached. */
@@ -61,8 +62,8 @@ export function obstacleOn({ platform, arch, read }: Computer): string | null {
   const kernel = read('/proc/sys/kernel/arch') || KERNELS[arch];
   if (kernel !== KERNELS[arch])
     return `this Node is for ${KERNELS[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
-  const [, stack] = /^\w+-(\w+) .*\[stack\]$/m.exec(read('/proc/self/maps')) ?? [];
-  if (stack !== undefined && Number.parseInt(stack, 16) < SHARED_AT)
+  const stack = regionsIn(read('/proc/self/maps')).find(({ name }) => name === '[stack]');
+  if (stack !== undefined && stack.end < SHARED_AT)
     return 'this kernel gives programs too few addresses: 47 bits are needed (CONFIG_ARM64_VA_BITS)';
   return null;
 }

@@ -54,7 +54,7 @@ export function checkoutIn(
   differences: readonly Difference[],
 ): Checkout {
   const has = (difference: Difference) => differences.includes(difference);
-  const directory = join(home, has('project path') ? 'a much/longer path/to the-clone' : 'clone');
+  const directory = join(home, has('project path') ? 'a much/längerer path/to the-clone' : 'clone');
   const umask = has('umask') ? 0o077 : 0o022;
   const names = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).sort();
   const files = names.filter((name) => statSync(join(SOURCES, name)).isFile());

@@ -1,4 +1,5 @@
-import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { regionsIfAlive } from '../../../core/runtime/regions.ts';
 import { loadPtrace, type Ptrace } from '../libc.ts';
 
 /** An address range of a process, such as its vDSO. */
@@ -50,16 +51,8 @@ export class ProcessMemory {
 
 /** Locates the vDSO of a process. Returns null if it has none or has exited. */
 export function findVdso(pid: number | 'self'): Mapping | null {
-  let maps: string;
-  try {
-    maps = readFileSync(`/proc/${pid}/maps`, 'latin1');
-  } catch {
-    return null;
-  }
-  const match = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(maps);
-  if (match === null) return null;
-  const address = Number.parseInt(match[1]!, 16);
-  return { address, length: Number.parseInt(match[2]!, 16) - address };
+  const vdso = regionsIfAlive(pid).find(({ name }) => name === '[vdso]');
+  return vdso === undefined ? null : { address: vdso.start, length: vdso.end - vdso.start };
 }
 
 /**

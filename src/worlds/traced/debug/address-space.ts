@@ -1,5 +1,5 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
-import { type Region, regionsOf } from '../trace/regions.ts';
+import { detailedRegionsOf, type Region, regionsOf } from '../../../core/runtime/regions.ts';
 
 export const PAGE_BYTES = 4096;
 
@@ -45,9 +45,10 @@ export class AddressSpace {
 
   /** The start addresses of the regions that have private pages, resident or swapped. */
   changedRegions(): Set<number> {
-    const entries = readFileSync(`/proc/${this.tid}/smaps`, 'latin1').split(/^(?=[0-9a-f]+-)/m);
-    const changed = entries.filter((entry) => /^(Anonymous|Swap): +[1-9]/m.test(entry));
-    return new Set(changed.map((entry) => Number.parseInt(entry, 16)));
+    const changed = detailedRegionsOf(this.tid).filter(({ details }) =>
+      /^(Anonymous|Swap): +[1-9]/m.test(details),
+    );
+    return new Set(changed.map(({ start }) => start));
   }
 
   /** The auxiliary vector (getauxval(3)). */
@@ -58,8 +59,4 @@ export class AddressSpace {
   close(): void {
     closeSync(this.fd);
   }
-}
-
-export function regionAt(regions: readonly Region[], address: number): Region | undefined {
-  return regions.find(({ start, end }) => start <= address && address < end);
 }

@@ -1,6 +1,6 @@
 import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import type { Region } from '../../../core/runtime/regions.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import type { Region } from '../trace/regions.ts';
 import { type AddressSpace, PAGE_BYTES } from './address-space.ts';
 import { words } from './core-notes.ts';
 

@@ -1,5 +1,5 @@
 // The notes of an ELF core file on x86-64 (linux/elfcore.h).
-import type { Region } from '../trace/regions.ts';
+import type { Region } from '../../../core/runtime/regions.ts';
 import { PAGE_BYTES } from './address-space.ts';
 
 const [NT_PRSTATUS, NT_PRFPREG, NT_PRPSINFO, NT_AUXV, NT_FILE] = [1, 2, 3, 6, 0x46494c45];

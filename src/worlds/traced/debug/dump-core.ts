@@ -1,8 +1,8 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { Region } from '../../../core/runtime/regions.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { isInRunFolder } from '../run-folder.ts';
-import type { Region } from '../trace/regions.ts';
 import { SHARED_AT } from '../trace/shared-place.ts';
 import { AddressSpace, PAGE_BYTES } from './address-space.ts';
 import { type Segment, writeCoreFile } from './core-file.ts';

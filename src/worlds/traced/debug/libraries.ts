@@ -1,5 +1,6 @@
-import type { Region } from '../trace/regions.ts';
-import { type AddressSpace, regionAt } from './address-space.ts';
+import type { Region } from '../../../core/runtime/regions.ts';
+import { regionAt } from '../../../core/runtime/regions.ts';
+import type { AddressSpace } from './address-space.ts';
 
 /** An entry of the dynamic loader's list of libraries (`struct link_map` in link.h). */
 export interface Library {

@@ -1,10 +1,11 @@
+import type { Region } from '../../../core/runtime/regions.ts';
+import { regionAt } from '../../../core/runtime/regions.ts';
 import { OWN_CODE_ROOM } from '../processors/processor.ts';
 import { Registers } from '../processors/registers.ts';
 import { RIP, RSP } from '../processors/x86-64/layout.ts';
-import type { Region } from '../trace/regions.ts';
 import { SHARED_AT } from '../trace/shared-place.ts';
 import type { Tracee } from '../trace/tracee.ts';
-import { type AddressSpace, regionAt } from './address-space.ts';
+import type { AddressSpace } from './address-space.ts';
 
 /** The instructions that follow a system call in the stubs of the fast path: their first bytes, length, and change of the stack pointer. */
 const EPILOGUE: readonly (readonly [begin: string, length: number, popped: number])[] = [

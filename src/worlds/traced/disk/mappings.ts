@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { regionsIfAlive } from '../../../core/runtime/regions.ts';
 
 /** A shared mapping of a file, from /proc/PID/maps. */
 export interface SharedMapping {
@@ -12,20 +12,7 @@ export interface SharedMapping {
 
 /** The shared file mappings of a thread. Empty if it has exited. */
 export function sharedMappings(tid: number): SharedMapping[] {
-  let text: string;
-  try {
-    text = readFileSync(`/proc/${tid}/maps`, 'utf8');
-  } catch {
-    return [];
-  }
-  const hex = (digits = '') => Number.parseInt(digits, 16);
-  return [...text.matchAll(/^(\w+)-(\w+) ...s (\w+) \S+ (\d+) +(\/.*)$/gm)].map(
-    ([, start, end, offset, inode, path]) => ({
-      start: hex(start),
-      end: hex(end),
-      offset: hex(offset),
-      inode: Number(inode),
-      path: path!,
-    }),
-  );
+  return regionsIfAlive(tid)
+    .filter(({ permissions, name }) => permissions.endsWith('s') && name.startsWith('/'))
+    .map(({ start, end, offset, inode, name }) => ({ start, end, offset, inode: Number(inode), path: name }));
 }

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { invariant } from '../../../core/faults/invariant.ts';
+import { regionAt, regionsOf } from '../../../core/runtime/regions.ts';
 import type { FutexCalls, FutexPlace, Process, Thread } from './kernel.ts';
 
 interface Waiter {
@@ -87,11 +87,7 @@ function sharedMappingAt(
   tid: number,
   address: number,
 ): { readonly name: string; readonly at: number } | null {
-  const maps = readFileSync(`/proc/${tid}/maps`, 'latin1');
-  for (const [, from, to, kind, offset, name] of maps.matchAll(/^(\w+)-(\w+) ...(.) (\w+) (\S+ \d+)/gm)) {
-    const [begin, end] = [Number.parseInt(from!, 16), Number.parseInt(to!, 16)];
-    if (address >= begin && address < end)
-      return kind === 's' ? { name: name!, at: Number.parseInt(offset!, 16) + address - begin } : null;
-  }
-  return null;
+  const region = regionAt(regionsOf(tid), address);
+  if (!region?.permissions.endsWith('s')) return null;
+  return { name: `${region.device} ${region.inode}`, at: region.offset + address - region.start };
 }

@@ -1,11 +1,11 @@
 import { basename } from 'node:path';
 import { lastAtMost } from '../../../core/binary-search.ts';
 import { nameHash } from '../../../core/coverage/feature-hash.ts';
+import { regionsOf } from '../../../core/runtime/regions.ts';
 import type { Process, Thread } from '../kernel/kernel.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { CodeFile } from '../symbols/code-file.ts';
 import type { FrameRule } from '../symbols/frame-table.ts';
-import { regionsOf } from '../trace/regions.ts';
 
 /** Enough to get past the standard library of Go, and few enough that callers far away do not split a site. */
 const MAX_FRAMES = 12;

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { detailedRegionsOf } from '../../../core/runtime/regions.ts';
 import { readMemory, writeMemory } from '../trace/libc.ts';
 import { type Injector, SCRATCH_BYTES } from './injector.ts';
 
@@ -22,21 +22,20 @@ export type Pages = readonly { readonly offset: number; readonly bytes: Buffer }
 
 /** Lists such mappings of a process. Throws for shared memory that cannot be restored. */
 export function specialMappingsOf(pid: number): Mapping[] {
-  const entries = readFileSync(`/proc/${pid}/smaps`, 'latin1').split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
-  return entries.flatMap((entry) => {
-    const [, from, to, backing, path] = /^(\w+)-(\w+) \S+ (\w+ \S+ \d+) *(.*)/.exec(entry)!;
-    const flags = /^VmFlags:(.*)/m.exec(entry)![1]!.trim().split(' ');
+  return detailedRegionsOf(pid).flatMap(({ start, end, offset, device, inode, name: path, details }) => {
+    const flags = /^VmFlags:(.*)/m.exec(details)![1]!.trim().split(' ');
     // Named files are restored with their directory.
-    const isNameless = flags.includes('sh') && flags.includes('mw') && path!.endsWith(' (deleted)');
+    const isNameless = flags.includes('sh') && flags.includes('mw') && path.endsWith(' (deleted)');
     if (
       isNameless &&
-      (path !== '/dev/zero (deleted)' || !flags.includes('wr') || /^Swap: +[1-9]/m.test(entry))
+      (path !== '/dev/zero (deleted)' || !flags.includes('wr') || /^Swap: +[1-9]/m.test(details))
     )
       throw new Error(`the shared mapping of ${path} cannot be restored`);
     if (!isNameless && !flags.includes('dc') && !flags.includes('wf')) return [];
-    const start = Number.parseInt(from!, 16);
-    const length = Number.parseInt(to!, 16) - start;
-    return [{ start, length, flags, anonymous: isNameless ? `${backing} ${length}` : null }];
+    const length = end - start;
+    return [
+      { start, length, flags, anonymous: isNameless ? `${offset} ${device} ${inode} ${length}` : null },
+    ];
   });
 }
 

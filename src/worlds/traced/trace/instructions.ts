@@ -1,4 +1,5 @@
-import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
+import { regionsOf } from '../../../core/runtime/regions.ts';
 import { codeSections } from '../disk/elf.ts';
 import type { Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
@@ -56,14 +57,9 @@ function clearConstants(code: Buffer, path: string, offset: number): void {
 
 /** Lists the executable file mappings of a process. */
 export function codeOf(pid: number): CodeMapping[] {
-  const maps = readFileSync(`/proc/${pid}/maps`, 'latin1');
-  return [...maps.matchAll(/^(\w+)-(\w+) ..x. (\w+) \S+ \d+ +(\/.*)$/gm)].map(
-    ([, from, to, offset, path]) => {
-      const address = Number.parseInt(from!, 16);
-      const length = Number.parseInt(to!, 16) - address;
-      return { path: path!, address, length, offset: Number.parseInt(offset!, 16) };
-    },
-  );
+  return regionsOf(pid)
+    .filter(({ permissions, name }) => permissions.includes('x') && name.startsWith('/'))
+    .map(({ start, end, offset, name }) => ({ path: name, address: start, length: end - start, offset }));
 }
 
 /**

@@ -1,8 +1,8 @@
 import { readlinkSync } from 'node:fs';
+import type { Region } from '../../../../core/runtime/regions.ts';
 import { wordAt } from '../../disk/elf.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { RIP, RSP } from '../../processors/x86-64/layout.ts';
-import type { Region } from '../../trace/regions.ts';
 import { AddressSpace } from '../address-space.ts';
 import { shownRegisters } from '../shown-registers.ts';
 import { type GoFrame, GoModule } from './module.ts';

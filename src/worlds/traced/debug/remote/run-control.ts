@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
+import type { Region } from '../../../../core/runtime/regions.ts';
+import { regionAt } from '../../../../core/runtime/regions.ts';
 import { RIP } from '../../processors/x86-64/layout.ts';
-import type { Region } from '../../trace/regions.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import { SIGTRAP, type Stop, type Tracee, type TraceeControl } from '../../trace/tracee.ts';
-import { type AddressSpace, regionAt } from '../address-space.ts';
+import type { AddressSpace } from '../address-space.ts';
 import { isStub } from '../shown-registers.ts';
 import { type Watchpoint, Watchpoints } from './watchpoints.ts';
 
