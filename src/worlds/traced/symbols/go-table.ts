@@ -11,8 +11,22 @@ const LAYOUTS: Readonly<Record<number, number>> = {
 };
 const HEADER_BYTES = 72;
 const SHT_RELA = 4;
-/** Offset of the field `text` in `runtime.moduledata`. */
-const MODULE_TEXT = 176;
+
+/** Offsets in `runtime.moduledata`. */
+export const MODULE = { header: 0, names: 8, functions: 104, functionBytes: 112, text: 176 };
+
+/** Offsets in the table's header since Go 1.18. Each field but `text` locates a part of the table. */
+const HEADER = { text: 24, names: 32, units: 40, files: 48, values: 56 };
+
+/** Offsets in `runtime._func`, after its entry address. */
+const FUNCTION = { name: 0, frame: 12, file: 16, line: 20, unit: 28 };
+
+/** A position in a Go function. Within an inlined call, the file and line are those of the callee. */
+export interface GoFrame {
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+}
 
 /** Go's table of functions, `.gopclntab`. The runtime needs it, so stripped programs have it too (golang.org/s/go12symtab, and `runtime/symtab.go`). */
 export class GoTable {
@@ -27,14 +41,24 @@ export class GoTable {
   /** Null if the file is not a Go program. */
   static of(elf: ElfTables): GoTable | null {
     const found = findTable(elf);
-    return found === null ? null : new GoTable(elf, found.bytes, found.address);
+    if (found === null) return null;
+    const { bytes, address } = found;
+    return new GoTable(
+      bytes,
+      layoutOf(bytes) >= 18 ? wordAt(bytes, HEADER.text) || textStart(elf, address + HEADER.text) : 0,
+    );
   }
 
-  private constructor(elf: ElfTables, bytes: Buffer, address: number) {
+  /** The offset of the function names in a table that starts with `header`. Null unless it is a table of Go 1.18 or later. */
+  static namesOffsetIn(header: Buffer): number | null {
+    return header.length >= HEADER.names + 8 && layoutOf(header) >= 18 ? wordAt(header, HEADER.names) : null;
+  }
+
+  constructor(bytes: Buffer, text: number) {
     this.bytes = bytes;
-    this.layout = LAYOUTS[bytes.readUInt32LE(0)]!;
+    this.layout = layoutOf(bytes);
     this.count = wordAt(bytes, 8);
-    this.text = this.layout >= 18 ? wordAt(bytes, 24) || textStart(elf, address + 24) : 0;
+    this.text = text;
     const offsets = this.layout >= 18 ? 32 : 24;
     this.names = this.layout >= 16 ? wordAt(bytes, offsets) : 0;
     this.index = this.layout >= 16 ? wordAt(bytes, offsets + 32) : 16;
@@ -42,11 +66,58 @@ export class GoTable {
 
   /** The function that contains an address. */
   at(address: number): FunctionSymbol | null {
+    const i = this.indexOf(address);
+    return i === null ? null : { name: this.nameOf(i), start: this.startOf(i), end: this.startOf(i + 1) };
+  }
+
+  /** The position of an instruction, and the bytes between the stack pointer and the return address there. Null outside of Go code. Needs Go 1.18. */
+  frameAt(address: number): (GoFrame & { readonly size: number }) | null {
+    const i = this.indexOf(address);
+    if (i === null) return null;
+    const { bytes } = this;
+    const field = (offset: number) => bytes.readUInt32LE(this.fieldsOf(i) + offset);
+    const value = (offset: number) => this.valueAt(field(offset), address - this.startOf(i));
+    const file = value(FUNCTION.file);
+    const fileAt = wordAt(bytes, HEADER.units) + 4 * (field(FUNCTION.unit) + file);
+    const hasFile = file >= 0 && fileAt + 4 <= bytes.length;
+    return {
+      name: this.nameOf(i),
+      file: hasFile ? stringAt(bytes, wordAt(bytes, HEADER.files) + bytes.readUInt32LE(fileAt)) : '',
+      line: value(FUNCTION.line),
+      size: value(FUNCTION.frame),
+    };
+  }
+
+  private indexOf(address: number): number | null {
     // The index has one more entry than there are functions: the end of the last function.
     const i = lastAtMost(this.count + 1, (each) => this.startOf(each), address);
-    if (i < 0 || i === this.count) return null;
-    const name = stringAt(this.bytes, this.names + this.bytes.readInt32LE(this.fieldsOf(i)));
-    return { name, start: this.startOf(i), end: this.startOf(i + 1) };
+    return i < 0 || i === this.count ? null : i;
+  }
+
+  private nameOf(i: number): string {
+    return stringAt(this.bytes, this.names + this.bytes.readInt32LE(this.fieldsOf(i) + FUNCTION.name));
+  }
+
+  /** Decodes pairs of varints, a change of the value and a length of code, up to an offset in the function. Returns -1 if there is no value. */
+  private valueAt(table: number, offset: number): number {
+    if (table === 0) return -1;
+    const start = wordAt(this.bytes, HEADER.values) + table;
+    let at = start;
+    const varint = () => {
+      let sum = 0;
+      for (let factor = 1; ; factor *= 128) {
+        const byte = this.bytes[at++] ?? 0;
+        sum += (byte & 127) * factor;
+        if (byte < 128) return sum;
+      }
+    };
+    for (let value = -1, end = 0; ; ) {
+      const change = varint();
+      if (change === 0 && at > start + 1) return -1;
+      value += change % 2 === 0 ? change / 2 : -(change + 1) / 2;
+      end += varint();
+      if (offset < end) return value;
+    }
   }
 
   private indexWord(i: number): number {
@@ -62,6 +133,11 @@ export class GoTable {
   private fieldsOf(i: number): number {
     return (this.layout >= 16 ? this.index : 0) + this.indexWord(2 * i + 1) + (this.layout >= 18 ? 4 : 8);
   }
+}
+
+/** The Go release whose layout a table has, or 0 if the bytes are not a table. */
+function layoutOf(bytes: Buffer): number {
+  return LAYOUTS[bytes.readUInt32LE(0)] ?? 0;
 }
 
 function isHeader(bytes: Buffer, at: number): boolean {
@@ -92,9 +168,9 @@ function findTable({ sections, read }: ElfTables): { bytes: Buffer; address: num
 /** The address of `runtime.text` where the header has zero: a relocation fills the field in, or only the module data has it. */
 function textStart({ sections, read }: ElfTables, field: number): number {
   const module = sections.find(({ name }) => name === '.go.module');
-  const stored = module === undefined ? 0 : wordAt(read(module), MODULE_TEXT);
+  const stored = module === undefined ? 0 : wordAt(read(module), MODULE.text);
   if (stored !== 0) return stored;
-  const target = module === undefined ? field : module.address + MODULE_TEXT;
+  const target = module === undefined ? field : module.address + MODULE.text;
   for (const relocations of sections.filter(({ type }) => type === SHT_RELA).map(read))
     for (let at = 0; at + 24 <= relocations.length; at += 24)
       if (wordAt(relocations, at) === target) return wordAt(relocations, at + 16);

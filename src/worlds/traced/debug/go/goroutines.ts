@@ -3,9 +3,10 @@ import type { Region } from '../../../../core/runtime/regions.ts';
 import { wordAt } from '../../disk/elf.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { RIP, RSP } from '../../processors/x86-64/layout.ts';
+import type { GoFrame, GoTable } from '../../symbols/go-table.ts';
 import { AddressSpace } from '../address-space.ts';
 import { shownRegisters } from '../shown-registers.ts';
-import { type GoFrame, GoModule } from './module.ts';
+import { loadedGoTable } from './module.ts';
 
 /** Offsets in `runtime.g` (runtime/runtime2.go): the bounds of the stack, and the saved context. */
 const G = { low: 0, high: 8, stack: 56, counter: 64, self: 72 };
@@ -34,11 +35,11 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
   const memory = new AddressSpace(tracee.tid);
   try {
     const regions = memory.regions();
-    const { start, data } = dataOf(memory, regions, readlinkSync(`/proc/${tracee.tid}/exe`));
-    const module = GoModule.find(memory, start, data);
-    const all = module === null ? [] : allGoroutines(memory, data);
+    const data = dataOf(memory, regions, readlinkSync(`/proc/${tracee.tid}/exe`));
+    const table = loadedGoTable(memory, data);
+    const all = table === null ? [] : allGoroutines(memory, data);
     const idAt = ID_OFFSETS.find((offset) => all.length > 0 && memory.word(all[0]! + offset) === 1);
-    if (module === null || idAt === undefined) return null;
+    if (table === null || idAt === undefined) return null;
     const threads = [...process.threads].map((one) => shownRegisters(one.tracee, memory, regions));
     return all.flatMap((address) => {
       const g = memory.read(address, idAt + 8);
@@ -48,8 +49,8 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
       const [low, high] = [wordAt(g, G.low), wordAt(g, G.high)];
       const live = threads.find((registers) => registers.get(RSP) >= low && registers.get(RSP) < high);
       const frames = live
-        ? unwind(module, memory, live.get(RIP), live.get(RSP), high)
-        : unwind(module, memory, wordAt(g, G.counter), wordAt(g, G.stack), high);
+        ? unwind(table, memory, live.get(RIP), live.get(RSP), high)
+        : unwind(table, memory, wordAt(g, G.counter), wordAt(g, G.stack), high);
       return [{ id: wordAt(g, idAt), state, frames }];
     });
   } finally {
@@ -58,13 +59,13 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
 }
 
 /** The writable memory of the executable: its data, and the zero-initialized variables that follow. */
-function dataOf(memory: AddressSpace, regions: readonly Region[], executable: string) {
+function dataOf(memory: AddressSpace, regions: readonly Region[], executable: string): Buffer {
   const first = regions.findIndex(({ name, permissions }) => name === executable && permissions[1] === 'w');
-  if (first < 0) return { start: 0, data: Buffer.alloc(0) };
+  if (first < 0) return Buffer.alloc(0);
   const { start } = regions[first]!;
   let end = start;
   for (const region of regions.slice(first)) if (region.start === end) end = region.end;
-  return { start, data: memory.read(start, Math.min(end - start, MAX_DATA_BYTES)) };
+  return memory.read(start, Math.min(end - start, MAX_DATA_BYTES));
 }
 
 /** Finds `runtime.allgs` without a symbol, as the longest slice of pointers to structures that point to themselves as a `g` does. */
@@ -81,13 +82,13 @@ function allGoroutines(memory: AddressSpace, data: Buffer): number[] {
   return longest;
 }
 
-function unwind(module: GoModule, memory: AddressSpace, first: number, top: number, high: number): GoFrame[] {
+function unwind(table: GoTable, memory: AddressSpace, first: number, top: number, high: number): GoFrame[] {
   const frames: GoFrame[] = [];
   for (let [counter, stack] = [first, top]; stack !== 0 && stack < high && frames.length < MAX_FRAMES; ) {
-    const frame = module.frameAt(counter);
+    const frame = table.frameAt(counter);
     if (frame === null || frame.name === 'runtime.goexit') break;
     // A return address may be in the line after the call.
-    const before = module.frameAt(counter - 1);
+    const before = table.frameAt(counter - 1);
     const { name, file, line } = before?.name === frame.name ? before : frame;
     frames.push({ name, file, line });
     if (frame.size < 0) break;
