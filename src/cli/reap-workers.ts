@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { bindWaitpid } from '../core/runtime/libc.ts';
 import { processStat } from '../core/runtime/process-stat.ts';
-import { loadWaitpid } from '../core/runtime/waitpid.ts';
 
 /**
  * The end of a virtual-time worker's command line. Real-time workers do not match, because they must undo their faults
@@ -20,7 +20,7 @@ export function reapWorkers(): void {
   try {
     const workers = children().filter(isWorker);
     if (workers.length === 0) return;
-    const waitpid = loadWaitpid();
+    const waitpid = bindWaitpid();
     for (const pid of workers) process.kill(pid, 'SIGKILL');
     for (const pid of workers) waitpid(pid, 0, 0);
   } catch {

@@ -1,12 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { openKoffi } from '../../core/runtime/koffi.ts';
+import { openLibc } from '../../core/runtime/libc.ts';
 import { regionsOf } from '../../core/runtime/regions.ts';
 import { CALL } from '../../worlds/traced/trace/calls.ts';
 import { readMemory, writeMemory } from '../../worlds/traced/trace/libc.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 
 const koffi = openKoffi();
-const libc = koffi.load('libc.so.6');
+const libc = openLibc();
 const fork: () => number = libc.func('int fork()');
 const madvise: (start: number, length: number, advice: number) => number = libc.func(
   'int madvise(uint64_t start, uint64_t length, int advice)',

@@ -1,6 +1,6 @@
 import { refuseWithoutLibrary } from '../../core/errors/without-library.ts';
 import { openKoffi } from '../../core/runtime/koffi.ts';
-import { loadWaitpid } from '../../core/runtime/waitpid.ts';
+import { bindPtrace, bindWaitpid, openLibc } from '../../core/runtime/libc.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 
 /** Writes to another process's memory regardless of page protection, stopping the process briefly. */
@@ -22,9 +22,9 @@ const ESRCH = 3;
  * other code may reap the stop that attaching causes.
  */
 export async function loadPtrace(): Promise<Ptrace> {
-  const { koffi, libc } = openLibrary();
-  const ptrace = libc.func('int64_t ptrace(int64_t request, int pid, uint64_t address, uint64_t data)');
-  const waitpid = loadWaitpid();
+  const { koffi } = openLibrary();
+  const ptrace = bindPtrace();
+  const waitpid = bindWaitpid();
   const call = (request: number, pid: number, address: number | bigint, data: bigint): bigint => {
     koffi.errno(0);
     const result = BigInt(ptrace(request, pid, address, data));
@@ -120,8 +120,7 @@ export async function loadWallClock(epoch: number): Promise<() => Nanos> {
 /** Loads koffi and libc on demand. No other module of this world loads koffi. */
 function openLibrary() {
   try {
-    const koffi = openKoffi();
-    return { koffi, libc: koffi.load('libc.so.6') };
+    return { koffi: openKoffi(), libc: openLibc() };
   } catch (error) {
     return refuseWithoutLibrary(error);
   }

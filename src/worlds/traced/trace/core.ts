@@ -1,7 +1,6 @@
-import { openKoffi } from '../../../core/runtime/koffi.ts';
+import { openLibc } from '../../../core/runtime/libc.ts';
 
-const koffi = openKoffi();
-const libc = koffi.load('libc.so.6');
+const libc = openLibc();
 const currentCore: () => number = libc.func('int sched_getcpu()');
 const getCores: CoresCall = libc.func('int sched_getaffinity(int tid, uint64_t size, void *cores)');
 const setCores: CoresCall = libc.func('int sched_setaffinity(int tid, uint64_t size, void *cores)');

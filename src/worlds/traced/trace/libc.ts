@@ -1,21 +1,20 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
-import { loadWaitpid, type Waitpid } from '../../../core/runtime/waitpid.ts';
+import { bindPtrace, bindWaitpid, openLibc, type Waitpid } from '../../../core/runtime/libc.ts';
 import type { ResourceLimit } from '../kernel/resource-limits.ts';
 import { AT_FDCWD, CALL } from './calls.ts';
+import { numberedCall } from './system-calls.ts';
 
 /** The errno for "no such process" (errno(3)). */
 export const ESRCH = 3;
 
 const koffi = openKoffi();
-const libc = koffi.load('libc.so.6');
+const libc = openLibc();
 
 /** Bindings of libc's tracing functions. Each returns -1 on failure. */
-export const ptrace: (request: number, tid: number, address: number, data: number) => number = libc.func(
-  'int64_t ptrace(int64_t request, int tid, uint64_t address, uint64_t data)',
-);
+export const ptrace: (request: number, tid: number, address: number, data: number) => number = bindPtrace();
 export const ptraceWith: (request: number, tid: number, address: number, data: Uint8Array) => number =
   libc.func('int64_t ptrace(int64_t request, int tid, uint64_t address, void *data)');
-export const waitpid: Waitpid = loadWaitpid();
+export const waitpid: Waitpid = bindWaitpid();
 export const kill: (pid: number, signal: number) => number = libc.func('int kill(int pid, int signal)');
 
 /** Whether the last call failed with EINTR. */
@@ -23,10 +22,6 @@ export function wasInterrupted(): boolean {
   const EINTR = 4;
   return koffi.errno() === EINTR;
 }
-
-const systemCall: (call: number, a: number, b: number, c: number, d: number) => number = libc.func(
-  'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d)',
-);
 
 const callWithPath: (call: number, folder: number, path: string, mode: number, device: number) => number =
   libc.func('int64_t syscall(int64_t call, int64_t folder, str path, int64_t mode, int64_t device)');
@@ -51,7 +46,7 @@ export function attributesOf(path: string, followsLink: boolean, into: Uint8Arra
 
 /** Sends a signal to one thread of a process. */
 export function signalThread(pid: number, tid: number, signal: number): void {
-  systemCall(CALL.tgkill, pid, tid, signal, 0);
+  numberedCall(CALL.tgkill, pid, tid, signal);
 }
 
 const word = Buffer.allocUnsafeSlow(128);
@@ -60,7 +55,7 @@ const wordAt = Number(koffi.address(word));
 /** The address of a thread's robust futex list, or 0. */
 export function robustListOf(tid: number): number {
   const LENGTH = 8;
-  const result = systemCall(CALL.get_robust_list, tid, wordAt, wordAt + LENGTH, 0);
+  const result = numberedCall(CALL.get_robust_list, tid, wordAt, wordAt + LENGTH);
   return Number(result) === 0 ? Number(word.readBigUInt64LE(0)) : 0;
 }
 
@@ -81,7 +76,7 @@ export function limitOf(pid: number, resource: number, next?: ResourceLimit): Re
 
 /** Yields the CPU. */
 export function yieldCpu(): void {
-  systemCall(CALL.sched_yield, 0, 0, 0, 0);
+  numberedCall(CALL.sched_yield);
 }
 
 /** sigaction(2), with glibc's `struct sigaction`. */
@@ -268,6 +263,6 @@ export function mapFile(path: string, length: number): { readonly bytes: ArrayBu
 /** The offset of the first byte from `at` on that is not in a hole; null if there is none. */
 export function nextData(fd: number, at: number): number | null {
   const SEEK_DATA = 3;
-  const offset = systemCall(CALL.lseek, fd, at, SEEK_DATA, 0);
+  const offset = numberedCall(CALL.lseek, fd, at, SEEK_DATA);
   return offset < 0 ? null : offset;
 }

@@ -1,11 +1,11 @@
-import { openKoffi } from '../../../core/runtime/koffi.ts';
+import { openLibc } from '../../../core/runtime/libc.ts';
 import { waitpid } from './libc.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const PR_GET_CHILD_SUBREAPER = 37;
 const WNOHANG = 1;
 
-const libc = openKoffi().load('libc.so.6');
+const libc = openLibc();
 const getOption: (option: number, into: Int32Array) => number = libc.func(
   'int prctl(int option, void *into)',
 );

@@ -1,8 +1,9 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
+import { openLibc } from '../../../core/runtime/libc.ts';
 import { CALL, type CallName } from './calls.ts';
 
 const koffi = openKoffi();
-const libc = koffi.load('libc.so.6');
+const libc = openLibc();
 const syscall: (...numbers: number[]) => number = libc.func(
   'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d, int64_t e, int64_t f)',
 );
