@@ -8,9 +8,9 @@ import { locateMomus } from './projects.ts';
 import type { Runner } from './runner.ts';
 
 /** A script that prints the result of `virtualSupport`. It ignores a missing native package, which the container installs later. */
-const PROBE_SCRIPT = `
+export const PROBE_SCRIPT = `
 const at = (path) => require('node:url').pathToFileURL(process.argv[1] + path);
-Promise.all([import(at('/virtual/support.js')), import(at('/world/koffi.js'))]).then(async ([{ virtualSupport }, { KOFFI }]) => {
+Promise.all([import(at('/worlds/traced/support.js')), import(at('/core/runtime/koffi.js'))]).then(async ([{ virtualSupport }, { KOFFI }]) => {
   const answer = await virtualSupport();
   console.log(JSON.stringify(answer === true || answer.includes(KOFFI) || answer));
 });`;
