@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { lastToShow } from '../../core/text/last-lines.ts';
-import { type StackTrace, stackTracesIn } from './stack-traces.ts';
+import { beginsTraceback, cppWhatIn, rustPanicIn, type StackTrace, stackTracesIn } from './stack-traces.ts';
 
 /** The cause of a process's exit, as found in its log. */
 export interface LastWords {
@@ -139,7 +139,7 @@ const RECOGNIZERS: readonly Recognizer[] = [traceback, carets, rustPanic, termin
 
 /** Python: the frames, innermost last, and then the message. */
 function traceback(lines: readonly string[], i: number): LoggedError | undefined {
-  if (!beginsTraceback(lines[i])) return undefined;
+  if (!beginsTraceback(lines[i]!)) return undefined;
   const at = findNext(lines, i, (line) => /^\S/.test(line));
   return at < 0 ? undefined : exceptionError(lines, i, at, lines[at]!, 'fatal');
 }
@@ -158,7 +158,7 @@ function carets(lines: readonly string[], i: number): LoggedError | undefined {
 
 /** Rust: the position, with the message on the next line, or before 1.73 on the same line. */
 function rustPanic(lines: readonly string[], i: number): LoggedError | undefined {
-  const position = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
+  const position = rustPanicIn(lines[i]!);
   if (position === undefined) return undefined;
   const [to, message] = position.endsWith(':') ? [i + 1, `${position} ${lines[i + 1] ?? ''}`] : [i, position];
   return { severity: 'fatal', from: i, to, at: i, message };
@@ -167,7 +167,7 @@ function rustPanic(lines: readonly string[], i: number): LoggedError | undefined
 /** C++: the exception's type, with its `what()` on the next line. */
 function terminate(lines: readonly string[], i: number): LoggedError | undefined {
   if (!lines[i]!.startsWith('terminate called ')) return undefined;
-  const what = /^\s+what\(\): +(.*)/.exec(lines[i + 1] ?? '')?.[1];
+  const what = cppWhatIn(lines[i + 1] ?? '');
   const [to, message] = what === undefined ? [i, lines[i]!] : [i + 1, `${lines[i]}: ${what}`];
   return { severity: 'fatal', from: i, to, at: i, message };
 }
@@ -229,10 +229,6 @@ function severityOf(line: string): LoggedError['severity'] | undefined {
   if (FATAL.test(line)) return 'fatal';
   if (ERROR.test(line)) return 'error';
   return /\bWARN/.test(line) ? 'warning' : undefined;
-}
-
-function beginsTraceback(line: string | undefined): boolean {
-  return line?.startsWith('Traceback (most recent call last)') ?? false;
 }
 
 function findNext(lines: readonly string[], i: number, predicate: (line: string) => boolean): number {

@@ -87,7 +87,7 @@ function go(lines: readonly string[], i: number): StackTrace | undefined {
 
 /** Python: the innermost frame and the exception come last. */
 function python(lines: readonly string[], i: number): StackTrace | undefined {
-  if (!lines[i]!.startsWith('Traceback (most recent call last)')) return undefined;
+  if (!beginsTraceback(lines[i]!)) return undefined;
   const to = endOf(lines, i, (line) => /^\s/.test(line)) + 1;
   if (!lines[to]) return undefined;
   const body = lines.slice(i + 1, to).filter((line) => !/^\s*[\^~]+$/.test(line));
@@ -120,7 +120,7 @@ const RUST_RUNTIME_FRAME = /^\s*\d+: +(0x[\da-f]+ - )?<?(_*rust|core::|std::|all
 
 /** Rust: the position and the message, and with `RUST_BACKTRACE` the numbered frames. */
 function rust(lines: readonly string[], i: number): StackTrace | undefined {
-  const position = /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(lines[i]!)?.[1];
+  const position = rustPanicIn(lines[i]!);
   if (position === undefined) return undefined;
   const messageAt = position.endsWith(':') && i + 1 < lines.length ? i + 1 : i;
   const to = endOf(lines, messageAt, (line) => /^(\s|stack backtrace:|note: )/.test(line));
@@ -147,10 +147,24 @@ function cpp(lines: readonly string[], i: number): StackTrace | undefined {
   if (found === undefined) return undefined;
   const to = endOf(lines, i, (line) => /^(\s|\*\*\* |#\d|PC: |READ |WRITE |==\d+==)/.test(line));
   const body = lines.slice(i + 1, to + 1);
-  const what = body.filter((line) => /^\s+what\(\): /.test(line));
+  const what = body.filter((line) => cppWhatIn(line) !== undefined);
   const frames = body.filter((line) => CPP_FRAME.test(line) && !CPP_RUNTIME_FRAME.test(line));
-  const message = [found, ...what.map((line) => line.replace(/^\s+what\(\): +/, ''))].join(': ');
+  const message = [found, ...what.map(cppWhatIn)].join(': ');
   return { from: i, to, message, excerpt: [lines[i]!, ...what, ...frames.slice(0, MAX_FRAMES)] };
+}
+
+export function beginsTraceback(line: string): boolean {
+  return line.startsWith('Traceback (most recent call last)');
+}
+
+/** The part of a Rust panic's first line after the thread's name. It ends in a colon if the message is on the next line. */
+export function rustPanicIn(line: string): string | undefined {
+  return /^thread '.*' (?:\(\d+\) )?(panicked at .*)/.exec(line)?.[1];
+}
+
+/** The message in the `what()` line of an uncaught C++ exception. */
+export function cppWhatIn(line: string): string | undefined {
+  return /^\s+what\(\): +(.*)/.exec(line)?.[1];
 }
 
 /** Returns the last line of the block that continues after line `i`. */
