@@ -28,8 +28,8 @@ export function snapshotPoolOf(threads: string | undefined): RunPool {
  */
 export function poolFor(specs: readonly Pick<TestSpec, 'world'>[], threads: string | undefined): RunPool {
   if (specs.every(({ world }) => isSimulated(world))) return poolOf(threads);
-  const root = specs.some(({ world }) => world === 'linux') ? becomeRoot() : true;
-  if (root !== true) throw new UsageError(`the linux world: ${root}`);
+  const obstacle = specs.some(({ world }) => world === 'linux') ? becomeRoot() : undefined;
+  if (obstacle !== undefined) throw new UsageError(`the linux world: ${obstacle}`);
   return realPool({ threads: 1, ...threadsOption(threads) });
 }
 

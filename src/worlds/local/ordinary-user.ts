@@ -29,8 +29,8 @@ const USERNS_SYSCTLS = {
   'kernel.unprivileged_userns_clone': '1',
 } as const;
 
-/** Returns true if this user can create the namespaces, or else a message with the reason and a fix. */
-export function namespacesSupport(): true | string {
+/** Explains why this user cannot create the namespaces, with a fix. Undefined if the user can. */
+export function whyNoNamespaces(): string | undefined {
   if (!writable('/dev/net/tun'))
     return 'only root may open /dev/net/tun here: sudo chmod 666 /dev/net/tun, or run it with sudo';
   const { status, stderr, error } = spawnSync(
@@ -40,7 +40,7 @@ export function namespacesSupport(): true | string {
       encoding: 'utf8',
     },
   );
-  if (status === 0) return true;
+  if (status === 0) return undefined;
   for (const [name, allowingValue] of Object.entries(USERNS_SYSCTLS)) {
     const value = readSysctl(name);
     if (value !== null && value !== allowingValue)

@@ -84,7 +84,7 @@ done`;
 
 /** Returns the probe script, whose output `traitsIn` parses. */
 export function probeScript(remote: Remote): string {
-  const { address, isMachine, unfitService, irreversibleKill } = remote;
+  const { address, whyNoMachine, unfitService, irreversibleKill } = remote;
   return [
     `(${address}) || exit`,
     'set -- $SSH_CONNECTION',
@@ -93,7 +93,7 @@ export function probeScript(remote: Remote): string {
     `if said=$( (${remote.inNetwork(NETWORK_PROBE)}) 2>&1); then echo "$said"; else for means in network netem reset; do echo "$means $(echo "$said" | tail -n 1)"; done; fi`,
     ...(unfitService === undefined ? [] : [`(${unfitService}) 2>&1 | sed 's/^/service /'`]),
     ...(irreversibleKill === undefined ? [] : [`(${refuseIrreversibleKill(remote)}) | sed 's/^/kill /'`]),
-    ...(isMachine === true ? [MACHINE_PROBE, REJECT_DUPLICATE_MACHINE] : []),
+    ...(whyNoMachine === undefined ? [MACHINE_PROBE, REJECT_DUPLICATE_MACHINE] : []),
   ].join('\n');
 }
 
@@ -107,11 +107,11 @@ export function refuseIrreversibleKill({ irreversibleKill = ':' }: Remote): stri
 
 /** Parses the output of `probeScript`. */
 export function traitsIn(output: string, remote: Remote): Traits {
-  const { isMachine } = remote;
+  const { whyNoMachine } = remote;
   const [address = '', connection = '', ...missing] = output.split('\n').map((line) => line.trim());
   const [client, port] = connection.split(' ');
   const lacks: Partial<Record<string, string>> =
-    isMachine === true ? {} : { clock: isMachine, disk: isMachine };
+    whyNoMachine === undefined ? {} : { clock: whyNoMachine, disk: whyNoMachine };
   for (const line of missing) {
     const [, capability, why] = /^(\w+) (.+)$/.exec(line) ?? [];
     if (capability !== undefined) lacks[capability] ??= why;
@@ -119,7 +119,7 @@ export function traitsIn(output: string, remote: Remote): Traits {
   return {
     address: addressIn(address, remote),
     // Ignore SSH_CONNECTION in a local shell, which may have inherited it from the user's own login.
-    entrance: isMachine === true && client && port ? { client, port } : undefined,
+    entrance: whyNoMachine === undefined && client && port ? { client, port } : undefined,
     lacks,
   };
 }

@@ -31,7 +31,7 @@ export class RemoteHost {
     if (!run.mayBeProduction) refuseProduction(id, remote, await namesOf(remote));
     if (run.isDry) {
       const { hostname, pathname } = new URL(remote.url);
-      const address = remote.isMachine === true ? hostname : pathname.slice(1) || hostname;
+      const address = remote.whyNoMachine === undefined ? hostname : pathname.slice(1) || hostname;
       return new RemoteHost(id, remote, drySession(id, remote, run.name), {
         address,
         entrance: DRY_SSH_CONNECTION,
@@ -99,12 +99,12 @@ async function clientAddressOf({ url }: Remote, { address, entrance }: Traits): 
 }
 
 /** Collects the names and addresses by which this machine knows a host. */
-async function namesOf({ url, names, isMachine }: Remote): Promise<string[]> {
+async function namesOf({ url, names, whyNoMachine }: Remote): Promise<string[]> {
   const { stdout } = await execa('sh', ['-c', names], { reject: false });
   const printed = stdout.split(/\s+/).filter(Boolean);
   // A name that only a jump host can resolve has no address here.
   const resolved = await Promise.all(
-    (isMachine === true ? printed : []).map((name) => lookup(name, { all: true }).catch(() => [])),
+    (whyNoMachine === undefined ? printed : []).map((name) => lookup(name, { all: true }).catch(() => [])),
   );
   return [
     ...new URL(url).pathname.split('/'),

@@ -90,7 +90,7 @@ export class RemoteHosts {
     const host = this.host(id);
     const { remote } = host;
     await host.change(change);
-    if (change !== 'start' || remote.isMachine === true) return;
+    if (change !== 'start' || remote.whyNoMachine === undefined) return;
     const address = addressIn(await host.session.run(remote.address), remote);
     host.traits = { ...host.traits, address };
     await this.network.reapply();

@@ -102,7 +102,7 @@ class ShellSession implements Session {
     this.process.stdin.end();
     // A remote keeper finishes without its connection, so ssh can be killed. Killing a local keeper would leave changes
     // behind.
-    const isRemoteKeeper = this.remote.isMachine === true;
+    const isRemoteKeeper = this.remote.whyNoMachine === undefined;
     const timer = isRemoteKeeper
       ? setTimeout(() => this.process.kill('SIGKILL'), CLOSE_TIMEOUT_MS)
       : undefined;

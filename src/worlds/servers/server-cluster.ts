@@ -152,14 +152,14 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     const server = this.node(id);
     const limit = this.limit(this.deployment.startsWithin / 1e6);
     for (;;) {
-      const result = await this.runCheck(() => this.deployment.ready(server.site, this));
+      const failure = await this.failureOf(() => this.deployment.ready(server.site, this));
       // After an exit, a successful check may have reached a different process.
-      if (result === true && server.exit === null) return;
+      if (failure === undefined && server.exit === null) return;
       if (server.gone) throw new StartError(`${id} is gone for ever`);
       // A node that left is started again once it has joined.
       if (server.exit !== null && !this.departures.has(id))
         throw new StartError(`${id}: ${describeExit(server.exit, ' before it was ready')}`);
-      if (limit.isOver) throw new StartError(this.notReady(server, String(result)));
+      if (limit.isOver) throw new StartError(this.notReady(server, failure ?? 'true'));
       await sleep(POLL_INTERVAL_MS);
     }
   }
@@ -167,8 +167,10 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /** Returns the nodes whose readiness check currently passes. */
   async serving(): Promise<readonly NodeId[]> {
     const { nodes, deployment } = this;
-    const results = await Promise.all(nodes.map((site) => this.runCheck(() => deployment.ready(site, this))));
-    return nodes.flatMap(({ id }, i) => (results[i] === true ? [id] : []));
+    const failures = await Promise.all(
+      nodes.map((site) => this.failureOf(() => deployment.ready(site, this))),
+    );
+    return nodes.flatMap(({ id }, i) => (failures[i] === undefined ? [id] : []));
   }
 
   async stop(id: NodeId): Promise<void> {
@@ -215,16 +217,16 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     const { leads } = this.deployment;
     if (leads === undefined) return [];
     const running = this.all().filter(({ processes }) => processes.alive && !processes.paused);
-    const results = await Promise.all(running.map(({ site }) => this.runCheck(() => leads(site))));
-    return running.filter((_, i) => results[i] === true).map(({ site }) => site.id);
+    const failures = await Promise.all(running.map(({ site }) => this.failureOf(() => leads(site))));
+    return running.filter((_, i) => failures[i] === undefined).map(({ site }) => site.id);
   }
 
-  /** Runs a check with a timeout. Returns true, or a description of the result. */
-  private async runCheck(check: () => Promise<boolean>): Promise<true | string> {
+  /** Runs a check with a timeout. Returns a description of its result, or undefined if it succeeded. */
+  private async failureOf(check: () => Promise<boolean>): Promise<string | undefined> {
     try {
-      const result = await Promise.race([check(), sleep(CHECK_TIMEOUT_MS, null, { ref: false })]);
-      if (result === null) return `ready() last gave nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
-      return result ? true : `ready() last gave ${result}`;
+      const answer = await Promise.race([check(), sleep(CHECK_TIMEOUT_MS, null, { ref: false })]);
+      if (answer === null) return `ready() last gave nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
+      return answer ? undefined : `ready() last gave ${answer}`;
     } catch (error) {
       return error instanceof StartError ? error.message : `ready() last gave ${messageOf(error)}`;
     }

@@ -34,7 +34,7 @@ export async function examineHosts(
 ): Promise<number> {
   const required = await requiredBy(names);
   const remotes = (flags.host ?? []).map(remoteAt);
-  const nonSshRemote = remotes.find(({ isMachine }) => isMachine !== true);
+  const nonSshRemote = remotes.find(({ whyNoMachine }) => whyNoMachine !== undefined);
   if (nonSshRemote !== undefined && (flags.install || names.length > 0))
     throw new UsageError(`doctor: servers can only be installed over ssh, not on ${nonSshRemote.url}`);
   const hosts: Examined[] = [];

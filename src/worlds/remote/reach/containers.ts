@@ -37,7 +37,7 @@ export function containerRemote(engine: 'docker' | 'podman'): (hostUrl: HostUrl)
         `removes=$(${inspect('{{.HostConfig.AutoRemove}}')}) || exit`,
         `[ "$removes" != true ] || echo ${quoted(`${host} was started with --rm, so a kill would delete it and its anonymous volumes`)}`,
       ].join('\n'),
-      isMachine: 'a container has the clock and the disk of the machine below it',
+      whyNoMachine: 'a container has the clock and the disk of the machine below it',
     };
   };
 }

@@ -84,7 +84,7 @@ export function podRemote(hostUrl: HostUrl): TransportParts {
       `  *) echo "a kill needs sh in the image of ${pod}, and the permission for kubectl exec" ;;`,
       'esac',
     ].join('\n'),
-    isMachine: 'a pod has the clock and the disk of the machine below it',
+    whyNoMachine: 'a pod has the clock and the disk of the machine below it',
   };
 }
 

@@ -48,8 +48,8 @@ export interface Remote {
   readonly unfitService?: string | undefined;
   /** Prints why a kill is impossible or cannot be undone; otherwise prints nothing. */
   readonly irreversibleKill?: string | undefined;
-  /** True if the shell is on a separate machine whose clock and disks may be changed; otherwise the reason why not. */
-  readonly isMachine: true | string;
+  /** Why the clock and the disks may not be changed. Absent if the shell is on a separate machine. */
+  readonly whyNoMachine?: string | undefined;
 }
 
 /** The transport-specific part of a `Remote`. */

@@ -68,7 +68,6 @@ export function sshRemote({ url, host, user, port, path, parameters }: HostUrl):
     },
     unfitService: path === '' ? undefined : `unit=${quoted(path)}${EXPLAIN_NO_PROCESSES}`,
     irreversibleKill: path === '' ? undefined : `unit=${quoted(path)}${EXPLAIN_TRANSIENT}`,
-    isMachine: true,
   };
 }
 

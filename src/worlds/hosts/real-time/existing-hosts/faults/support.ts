@@ -66,7 +66,7 @@ function canInjectOn(remotes: RemoteHosts, fault: FaultKind): true | string {
   if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
   if (fault === 'disk/lose-unsynced') return POWERED;
   for (const { id, remote } of remotes.all())
-    if (fault.startsWith('disk/') && remote.isMachine === true && remote.data === undefined)
+    if (fault.startsWith('disk/') && remote.whyNoMachine === undefined && remote.data === undefined)
       return `${id}: name a folder on the disk that is to be full, as in ${remote.url}?data=/var/lib/etcd`;
   if (!fault.startsWith('process/')) return remotes.can(fault);
   const change = COMMAND_FOR[fault] as ServiceChange;
