@@ -40,7 +40,9 @@ export const OF_ALGORITHMS: Readonly<Record<string, Contract>> = {
   consensus: {
     operations: {
       propose: {
-        ...{ key: 'decision', takes: 'number | string', returns: 'number | string' },
+        key: 'decision',
+        takes: 'number | string',
+        returns: 'number | string',
         about: 'Proposes a unique value, and returns the decided one.',
       },
     },
@@ -73,7 +75,8 @@ export const OF_ALGORITHMS: Readonly<Record<string, Contract>> = {
   generals: {
     operations: {
       command: {
-        ...{ takes: '"attack" | "retreat"', returns: '{ council: any, decision: string }' },
+        takes: '"attack" | "retreat"',
+        returns: '{ council: any, decision: string }',
         about: 'Makes this general give an order. `council` identifies the instance of agreement.',
       },
       log: { returns: '[council: any, decision: string][]', about: "Returns the general's decisions." },

@@ -28,7 +28,9 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
       read: READ,
       write: WRITE,
       cas: {
-        ...{ key: 'register', takes: '[from: number | null, to: number]', fails: ['mismatch'] },
+        key: 'register',
+        takes: '[from: number | null, to: number]',
+        fails: ['mismatch'],
         about: 'Writes `to` if the value is `from`.',
       },
       delete: { key: 'register', about: 'Resets the value to null.' },
@@ -70,7 +72,8 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
   bank: {
     operations: {
       transfer: {
-        ...{ takes: '{ from: number, to: number, amount: number }', fails: ['insufficient'] },
+        takes: '{ from: number, to: number, amount: number }',
+        fails: ['insufficient'],
         about: 'Moves money if the balance allows it. Account 0 starts with 100.',
       },
       read: {
@@ -121,11 +124,15 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
   lock: {
     operations: {
       acquire: {
-        ...{ key: 'lock', returns: '{ token: number, lease?: number }', fails: ['held'] },
+        key: 'lock',
+        returns: '{ token: number, lease?: number }',
+        fails: ['held'],
         about: 'Takes the lock for `lease` ns from the invocation. Fencing tokens increase.',
       },
       write: {
-        ...{ key: 'lock', takes: '{ token: number, value: number }', returns: '{ after: number | null }' },
+        key: 'lock',
+        takes: '{ token: number, value: number }',
+        returns: '{ after: number | null }',
         fails: ['fenced', 'lease-over'],
         about:
           "Writes to the guarded resource, unless it has seen a greater token. `after` is the previous write's token.",
@@ -153,7 +160,8 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
       },
       exists: { key: 'lease number', returns: 'boolean', about: "Returns whether the lease's key exists." },
       lock: {
-        ...{ key: 'lease number', returns: '{ revision: number, owner: number | null }' },
+        key: 'lease number',
+        returns: '{ revision: number, owner: number | null }',
         about:
           "Waits for the one lock with this lease. `owner` is the lease that held the lock at the response's revision.",
       },
@@ -162,7 +170,9 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
   watch: {
     operations: {
       put: {
-        ...{ key: 'key', takes: '{ value: number, padding?: number }', returns: '{ revision: number }' },
+        key: 'key',
+        takes: '{ value: number, padding?: number }',
+        returns: '{ revision: number }',
         about:
           'Writes a unique value, with `padding` extra bytes that reads drop. Each change gets a higher revision of the store.',
       },
@@ -178,13 +188,16 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
           "Writes at one revision, if the guard's key was last modified at `modified` (0: it is absent). A null value deletes. `deleted` lists the keys that existed. Optional.",
       },
       get: {
-        ...{ key: 'key', takes: 'number | null', fails: ['compacted', 'future-revision'] },
+        key: 'key',
+        takes: 'number | null',
+        fails: ['compacted', 'future-revision'],
         returns: '{ revision: number, value: number | null, modified?: number, version?: number }',
         about:
           "Reads at a revision, or the current one. `revision` is the store's current one, `modified` that of the key's last change, and `version` counts its writes; both are 0 for an absent key.",
       },
       scan: {
-        ...{ takes: '{ at: number | null, limit?: number }', fails: ['compacted', 'future-revision'] },
+        takes: '{ at: number | null, limit?: number }',
+        fails: ['compacted', 'future-revision'],
         returns:
           '{ revision: number, count: number, entries: [key: string, value: number, modified: number, version: number][] }',
         about: 'Reads all keys in ascending order. `count` ignores the limit. Optional.',

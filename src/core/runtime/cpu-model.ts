@@ -7,8 +7,19 @@ import { outside } from '../determinism/thread-state.ts';
 export type Features = Readonly<Record<string, number>>;
 
 export const BASIC_ECX: Features = {
-  ...{ pni: 0, pclmulqdq: 1, ssse3: 9, fma: 12, cx16: 13, sse4_1: 19, sse4_2: 20, movbe: 22, popcnt: 23 },
-  ...{ aes: 25, xsave: 26, avx: 28, f16c: 29 },
+  pni: 0,
+  pclmulqdq: 1,
+  ssse3: 9,
+  fma: 12,
+  cx16: 13,
+  sse4_1: 19,
+  sse4_2: 20,
+  movbe: 22,
+  popcnt: 23,
+  aes: 25,
+  xsave: 26,
+  avx: 28,
+  f16c: 29,
 };
 export const BASIC_EDX: Features = {
   fpu: 0,

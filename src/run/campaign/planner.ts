@@ -59,9 +59,19 @@ export class Planner {
   constructor(cells: ReadonlyMap<string, Cell>, inform = (spec: TestSpec) => spec) {
     this.inform = inform;
     this.cells = [...cells].map(([id, cell]) => ({
-      ...{ cell, id, count: seedCount(cell.seeds), done: new Positions(), underWay: new Positions() },
-      ...{ trials: trialsOf(cell) },
-      ...{ runs: 0, failures: 0, events: 0, repeats: 0, byNemeses: new Map(), took: 0, timed: 0 },
+      cell,
+      id,
+      count: seedCount(cell.seeds),
+      done: new Positions(),
+      underWay: new Positions(),
+      trials: trialsOf(cell),
+      runs: 0,
+      failures: 0,
+      events: 0,
+      repeats: 0,
+      byNemeses: new Map(),
+      took: 0,
+      timed: 0,
     }));
     for (const state of this.cells) this.byId.set(state.id, state);
   }

@@ -79,9 +79,14 @@ export function machineAlone(
   const lan = lanIn(sim);
   const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
   const machine = new VirtualKernel(sim, {
-    ...{ name, network: networks.get(name)!, folder, root },
+    name,
+    network: networks.get(name)!,
+    folder,
+    root,
     // Seed by name, so that services that generate their own IDs, such as Redis cluster nodes, get different IDs.
-    ...{ random: sim.random.fork(name), date, restart() {} },
+    random: sim.random.fork(name),
+    date,
+    restart() {},
   });
   return { machine, sim, lan };
 }

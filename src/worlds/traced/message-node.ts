@@ -63,7 +63,11 @@ export class MessageNode {
     this.options = options;
     this.log = new ServerLog(logs);
     this.machine = new VirtualKernel(sim, {
-      ...{ name: site.id, network, date, folder, random: sim.random.fork(`machine/${site.id}`) },
+      name: site.id,
+      network,
+      date,
+      folder,
+      random: sim.random.fork(`machine/${site.id}`),
       ...scheduling,
       ...reportOddities(sim, site.id),
       restart: () => this.start(),

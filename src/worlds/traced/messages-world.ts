@@ -63,7 +63,12 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
   const nodes = new Map(
     sites.map((site) => {
       const node = new MessageNode({
-        ...{ sim, site, sites, deployment, date: BEGINNING, folder: join(folder, site.id) },
+        sim,
+        site,
+        sites,
+        deployment,
+        date: BEGINNING,
+        folder: join(folder, site.id),
         scheduling: options.scheduling ?? {},
         network: lan.join(site.id, sim.join(site.id)),
         logs: options.folder === null ? null : join(options.folder, 'logs', site.id),

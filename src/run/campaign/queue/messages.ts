@@ -33,9 +33,24 @@ const validity = z.union([z.boolean(), z.literal('unknown')]);
 
 /** The schema of a spec with its defaults written out. */
 const wholeSpec = specSchema.required({
-  ...{ system: true, bugs: true, systemParameters: true, workload: true, workloadParameters: true },
-  ...{ nemeses: true, nodes: true, concurrency: true, rate: true, timeLimit: true, recovery: true },
-  ...{ settle: true, timeout: true, seed: true, model: true, beyondModel: true, failFast: true, world: true },
+  system: true,
+  bugs: true,
+  systemParameters: true,
+  workload: true,
+  workloadParameters: true,
+  nemeses: true,
+  nodes: true,
+  concurrency: true,
+  rate: true,
+  timeLimit: true,
+  recovery: true,
+  settle: true,
+  timeout: true,
+  seed: true,
+  model: true,
+  beyondModel: true,
+  failFast: true,
+  world: true,
 });
 
 /** A function test's spec omits the settings that its code determines. */

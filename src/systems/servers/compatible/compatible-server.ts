@@ -44,7 +44,10 @@ export function compatibleServer({ protocol: name, login, deploy, ...overrides }
     throw new UsageError(`${overrides.name}: deploy must be a function that returns { processes }`);
   return {
     about: `a server that speaks the ${name} protocol`,
-    ...{ lecture: 'real servers', how: [], sources: [], bugs: {} },
+    lecture: 'real servers',
+    how: [],
+    sources: [],
+    bugs: {},
     assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
     worlds: ['virtual', 'linux', 'running'],
     serves: protocol.serves,
@@ -58,7 +61,9 @@ export function compatibleServer({ protocol: name, login, deploy, ...overrides }
       const primary = (node: NodeSite, nodes: readonly NodeSite[]) => leaderOf(userDeployment, node, nodes);
       const { createSchema, ...client } = protocol.deploy(options, { login, primary });
       return {
-        ...{ nodes: { default: 1, min: 1, max: 9 }, startsWithin: 60 * SECOND, keepsSetUp: true },
+        nodes: { default: 1, min: 1, max: 9 },
+        startsWithin: 60 * SECOND,
+        keepsSetUp: true,
         ...client,
         ...userDeployment,
         async bootstrap(cluster) {

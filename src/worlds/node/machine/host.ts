@@ -150,7 +150,8 @@ export class Host implements Machine, Kernel {
       isForgiving: sim.semantics.forgivingDisk,
       isCoarse: sim.semantics.coarseDisk,
       random: this.random.fork('disk'),
-      ...{ now: () => sim.now, run: sim },
+      now: () => sim.now,
+      run: sim,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,
       onEvent: sim.tracer === null ? undefined : (event) => sim.tracer?.record({ ...event, node: this.id }),
     });

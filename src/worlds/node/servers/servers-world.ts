@@ -108,7 +108,11 @@ class ServersRun {
     const lan = lanIn(sim);
     const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
     this.sites = nodes.map((id, i) => ({
-      ...{ id, number: i + 1, address: networks[i]!.address, data: DATA, home: HOME },
+      id,
+      number: i + 1,
+      address: networks[i]!.address,
+      data: DATA,
+      home: HOME,
     }));
     const visible = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.sites));
     const { folders } = fixPaths(sim, visible, sim.semantics.showsHost ? null : inputs.paths);
@@ -116,15 +120,24 @@ class ServersRun {
     for (const [i, site] of this.sites.entries()) {
       const logs = folder === null ? null : join(folder, 'logs', site.id);
       const servers = machine({
-        ...{ sim, site, logs, network: networks[i]!, listener: this.nodeListener() },
-        ...{ random: sim.random.fork(`machine/${site.id}`), date: BEGINNING },
+        sim,
+        site,
+        logs,
+        network: networks[i]!,
+        listener: this.nodeListener(),
+        random: sim.random.fork(`machine/${site.id}`),
+        date: BEGINNING,
         restart: () => this.control.send((remote) => remote.start(site.id)),
       });
       this.machines.set(site.id, servers);
     }
     this.controlHost = new Host(sim, {
-      ...{ name: CLIENTS, network: networks.at(-1)!, random: sim.random.fork(`machine/${CLIENTS}`) },
-      ...{ date: BEGINNING, folders, listener: this.controlListener() },
+      name: CLIENTS,
+      network: networks.at(-1)!,
+      random: sim.random.fork(`machine/${CLIENTS}`),
+      date: BEGINNING,
+      folders,
+      listener: this.controlListener(),
     });
     sim.machines.set(CLIENTS, this.controlHost);
     keepScopes(options.halt?.evaluates ?? false);
@@ -286,7 +299,10 @@ class ServersRun {
       onListening() {},
       onOutput: (_, __, stream, text) =>
         sim.tracer?.record({
-          ...{ what: 'console', node: undefined, level: stream === 'stderr' ? 'error' : 'log', text },
+          what: 'console',
+          node: undefined,
+          level: stream === 'stderr' ? 'error' : 'log',
+          text,
         }),
       onEnd: (_, __, end) => control.onEnd(end),
       onKilled() {},

@@ -98,7 +98,9 @@ export class StreamDescription extends Description implements Socket {
     }
     if (this.claim !== null) return ERRNO.EINVAL;
     const claim = this.network.bind(address, port, {
-      ...{ only6, shared: this.sharesPort, exclusive: !this.reusesAddress },
+      only6,
+      shared: this.sharesPort,
+      exclusive: !this.reusesAddress,
     });
     if (typeof claim === 'string') return errnoOf(claim);
     this.claim = claim;

@@ -18,8 +18,20 @@ const CHANGES_BY_DESCRIPTOR = numbersOf(
 
 /** The calls that change names, each with the index of the argument that has the path. */
 const PATH_ARGUMENTS: Partial<Record<CallName, number>> = {
-  ...{ open: 0, openat: 1, creat: 0, mkdir: 0, mkdirat: 1, truncate: 0 },
-  ...{ rename: 1, renameat: 3, renameat2: 3, link: 1, linkat: 3, unlink: 0, unlinkat: 1, rmdir: 0 },
+  open: 0,
+  openat: 1,
+  creat: 0,
+  mkdir: 0,
+  mkdirat: 1,
+  truncate: 0,
+  rename: 1,
+  renameat: 3,
+  renameat2: 3,
+  link: 1,
+  linkat: 3,
+  unlink: 0,
+  unlinkat: 1,
+  rmdir: 0,
 };
 const CHANGES_BY_PATH = new Map(
   Object.entries(PATH_ARGUMENTS).map(([name, i]) => [CALL[name as CallName], i]),

@@ -25,7 +25,9 @@ export function programFor(
   const { file, args, env, cwd } = requested;
   const home = separateKernels ? HOME : SHARED_HOME;
   const fullEnv = {
-    ...{ LANG: 'C.UTF-8', TZ: process.env.TZ ?? 'UTC', PYTHONDONTWRITEBYTECODE: '1' },
+    LANG: 'C.UTF-8',
+    TZ: process.env.TZ ?? 'UTC',
+    PYTHONDONTWRITEBYTECODE: '1',
     ...{
       PATH: files.host ? portablePath(path, files.host.view) : path.join(delimiter),
       HOME: home,

@@ -98,17 +98,25 @@ export const KERNEL = { release: '6.1.0', version: '#1 SMP' } as const;
 
 /** Kernel settings that programs commonly read, with the usual defaults of Linux. */
 const SETTINGS: Readonly<Record<string, string | number>> = {
-  ...{ 'kernel/osrelease': KERNEL.release, 'kernel/version': KERNEL.version, 'kernel/core_pattern': 'core' },
-  ...{ 'kernel/pid_max': 4_194_304, 'kernel/threads-max': 63_000, 'kernel/cap_last_cap': 40 },
+  'kernel/osrelease': KERNEL.release,
+  'kernel/version': KERNEL.version,
+  'kernel/core_pattern': 'core',
+  'kernel/pid_max': 4_194_304,
+  'kernel/threads-max': 63_000,
+  'kernel/cap_last_cap': 40,
   ...{
     'fs/file-max': 1_048_576,
     'fs/nr_open': 1_048_576,
     'fs/aio-max-nr': 65_536,
     'fs/pipe-max-size': 1_048_576,
   },
-  ...{ 'net/core/somaxconn': 4096, 'net/core/rmem_max': 212_992, 'net/core/wmem_max': 212_992 },
-  ...{ 'net/ipv4/ip_local_port_range': '32768\t60999', 'net/ipv4/tcp_fastopen': 1 },
-  ...{ 'vm/overcommit_memory': 0, 'vm/swappiness': 60 },
+  'net/core/somaxconn': 4096,
+  'net/core/rmem_max': 212_992,
+  'net/core/wmem_max': 212_992,
+  'net/ipv4/ip_local_port_range': '32768\t60999',
+  'net/ipv4/tcp_fastopen': 1,
+  'vm/overcommit_memory': 0,
+  'vm/swappiness': 60,
   // The default of current distributions. Elasticsearch rejects the kernel's own.
   'vm/max_map_count': 1_048_576,
 };
