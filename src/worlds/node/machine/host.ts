@@ -354,12 +354,10 @@ export class Host implements Machine, Kernel {
     if (this.gone) return false;
     this.network.regainPower();
     const programs = this.interrupted.splice(0);
-    if (this.restart !== undefined) {
-      if (this.running.size > 0) return false;
-      this.restart();
-      return true;
-    }
-    return programs.map((program) => this.run(program)).length > 0;
+    if (this.restart === undefined) return programs.map((program) => this.run(program)).length > 0;
+    if (this.running.size > 0) return false;
+    this.restart();
+    return true;
   }
 
   kill(resets: boolean): boolean {
