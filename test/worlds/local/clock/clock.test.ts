@@ -152,8 +152,10 @@ describe.skipIf(why !== null)(`clocks of processes (${why ?? 'as root'})`, () =>
     clock.drift(400_000);
     await until(() => clock.reading().wall > 40 * MILLISECOND);
     await expectOffset(program, () => clock.reading().wall);
+    const start = performance.now();
     const won = clock.drift(-200_000).wall;
-    expect(won).toBeGreaterThan(40 * MILLISECOND);
+    // The new rate already applies while the call patches the process.
+    expect(won).toBeGreaterThan((40 - 0.2 * (performance.now() - start)) * MILLISECOND);
     await until(() => clock.reading().wall < won - 20 * MILLISECOND);
     await expectOffset(program, () => clock.reading().wall);
     clock.reset();
