@@ -111,14 +111,9 @@ function reportBalances(
 ): void {
   for (const [account, balance] of balances) {
     const explain = (what: string) => () =>
-      phrase`${describeOp(history, read.event)} shows ${what} in account ${formatValue(account)}.`;
+      phrase`${describeOp(history, read.event)} returned ${what} for account ${formatValue(account)}.`;
     if (typeof balance !== 'number') {
-      findings.add(
-        'no-balance',
-        [read.event],
-        explain(`${formatValue(balance)}, which is no amount,`),
-        read.key,
-      );
+      findings.add('no-balance', [read.event], explain(`${formatValue(balance)}`), read.key);
     } else if (balance < 0 && !negativeBalances) {
       findings.add('negative-balance', [read.event], explain(`a balance of ${balance}`), read.key);
     }
@@ -140,9 +135,9 @@ function reportTotal(history: History, findings: Findings, wrong: WrongTotal): v
   const { read, total } = statement;
   const explain = () => {
     const off = total - expected;
-    const source = usual === undefined ? '' : phrase`, as ${describeOp(history, usual.read.event)} shows`;
-    return phrase`${describeOp(history, read.event)} shows ${total} in all accounts together, ${Math.abs(off)} too
-        ${off > 0 ? 'much' : 'little'}: there are ${expected}${source}.${lost === undefined ? partialTransferHint(history, wrong, Math.abs(off)) : overwritten(history, lost)}`;
+    const source = usual === undefined ? '' : phrase`, as in ${describeOp(history, usual.read.event)}`;
+    return phrase`${describeOp(history, read.event)} returned a total of ${total}, which is ${Math.abs(off)} too
+      ${off > 0 ? 'high' : 'low'}. The total should be ${expected}${source}.${lost === undefined ? partialTransferHint(history, wrong, Math.abs(off)) : overwritten(history, lost)}`;
   };
   const proof = [...(usual === undefined ? [] : [usual.read]), ...(lost?.transfers ?? []), read];
   const events = proof.map(({ event }) => event);
@@ -153,8 +148,8 @@ function reportTotal(history: History, findings: Findings, wrong: WrongTotal): v
 
 function overwritten(history: History, { account, transfers }: LostTransfer): Phrase {
   const [lost, other] = transfers.map(({ event }) => describeOp(history, event));
-  return phrase` It stays wrong: ${lost} and ${other} ran at the same time and both changed account ${formatValue(account)},
-      so one of them must have read it before the other changed it, and overwritten that change.`;
+  return phrase` The error persists, which points to a lost update: ${lost} and ${other} changed account ${formatValue(account)}
+    concurrently, and one overwrote the other.`;
 }
 
 /**
@@ -167,5 +162,6 @@ function partialTransferHint(history: History, { statement, transfers }: WrongTo
     (transfer) => transfer.begin < read.end && transfer.end > read.begin && amountOf(transfer) === off,
   );
   if (fitting.length !== 1) return '';
-  return phrase` That is half of ${describeOp(history, fitting[0]!.event)}, which was under way at the time.`;
+  return phrase` The difference equals the amount of ${describeOp(history, fitting[0]!.event)}, which was concurrent, so the read
+    probably saw only one side of that transfer.`;
 }

@@ -85,12 +85,12 @@ function whyVacuous(
   { proposals, decisions, contested, undecided }: Readonly<Record<string, number>>,
   termination: boolean,
 ): string[] {
-  if (proposals === 0) return ['no proposal'];
-  if (decisions === 0) return ['nothing was ever decided'];
+  if (proposals === 0) return ['no value was proposed'];
+  if (decisions === 0) return ['no value was decided'];
   const out: string[] = [];
-  if (contested === 0) out.push('no two proposals for the same key differed');
+  if (contested === 0) out.push('no two proposals for the same key differed, so agreement was not tested');
   if (undecided! > 0 && !termination)
-    out.push(`${count(undecided!, 'time')} a node gave no decision though every fault was over`);
+    out.push(`a node returned no decision after all faults had ended (${count(undecided!, 'time')})`);
   return out;
 }
 
@@ -148,9 +148,9 @@ function reportUnproposed(
     const proposal = same[0];
     const explain = () => {
       const observation = phrase`${describeOp(history, answer.event)} decided ${formatValue(answer.result)}, `;
-      if (proposal === undefined) return phrase`${observation}which nobody proposed.`;
-      const why = proposal.outcome === 'fail' ? 'surely had no effect' : 'began only later';
-      return phrase`${observation}though ${describeOp(history, proposal.event)} ${why}.`;
+      if (proposal === undefined) return phrase`${observation}which no client proposed.`;
+      const why = proposal.outcome === 'fail' ? 'definitely failed' : 'began only after that';
+      return phrase`${observation}but the matching proposal, ${describeOp(history, proposal.event)}, ${why}.`;
     };
     findings.add(
       'validity',
@@ -164,8 +164,8 @@ function reportUnproposed(
 function reportUndecided(history: History, findings: Findings, attempts: readonly Operation[]): void {
   const last = attempts[attempts.length - 1]!;
   const explain = () =>
-    phrase`Every fault was over, yet none of ${count(attempts.length, 'proposal')} on ${placeOf(last)} was answered
-      with a decision${forKey(last.key)}; the last was ${describeOp(history, last.event)}.`;
+    phrase`After the last fault, ${placeOf(last)} received ${count(attempts.length, 'proposal')}${forKey(last.key)} and returned no
+      decision. The last proposal was ${describeOp(history, last.event)}.`;
   findings.add('termination', [last.event], explain, last.key);
 }
 

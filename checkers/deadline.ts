@@ -21,8 +21,8 @@ export const AT_ONCE: Deadline = { within: 0 };
 export function tooEarly(early: number, { within }: Deadline, what: string): string[] {
   if (early === 0) return [];
   return [
-    `${count(early, what)} came sooner than the ${formatTime(within)} that the system has from the end of all changes and ` +
-      'faults on, and prove nothing about what was still to come (--settle)',
+    `${count(early, what)} came too early to be checked: the system may take ${formatTime(within)} after the last update ` +
+      'and the last fault (--settle)',
   ];
 }
 

@@ -28,7 +28,7 @@ function checkEcho(history: History): Verdict {
         phrase`${formatValue(argument)} came back as ${formatValue(result)}: ${describeOp(history, event)}.`,
     );
   }
-  const vacuous = answered.length === 0 ? ['nothing ever came back'] : [];
+  const vacuous = answered.length === 0 ? ['no echo succeeded'] : [];
   return findings.verdict('echo', {
     compared: { count: answered.length, unit: 'response' },
     counts: { answered: answered.length },

@@ -2,6 +2,7 @@ import type { History } from '../histories/history.ts';
 import type { Key } from '../histories/op.ts';
 import type { Anomaly, Edge, Verdict } from './checker.ts';
 import type { AnomalyName } from './glossary/anomalies.ts';
+import { counterexample } from './glossary/guarantees.ts';
 import { sentences, type Words } from './history/phrase.ts';
 import { inWhole } from './renumbered.ts';
 
@@ -40,12 +41,14 @@ export class Findings {
     const total = (this.totals.get(kind) ?? 0) + 1;
     this.totals.set(kind, total);
     if (total > KEPT_PER_KIND) return;
+    const details = evidence?.();
     const anomaly = {
       kind,
-      ...sentences(message()),
+      // Reports put `loss` first, and it already says which guarantee broke.
+      ...(details?.loss === undefined ? counterexample(kind, message()) : sentences(message())),
       ops: [...new Set(ops)],
       ...(key === undefined ? {} : { key }),
-      ...withWitnesses(ops, evidence?.()),
+      ...withWitnesses(ops, details),
     };
     this.kept.push(inWhole(anomaly, this.history));
   }

@@ -38,11 +38,11 @@ function checkIds(history: History): Verdict {
     if (before === undefined || duplicated.has(id)) continue;
     duplicated.add(id);
     const explain = () =>
-      phrase`The id ${formatValue(op.result)} was given out twice: by ${describeOp(history, before.event)}
+      phrase`The ID ${formatValue(op.result)} was generated twice: by ${describeOp(history, before.event)}
         and by ${describeOp(history, op.event)}.`;
     findings.add('duplicated', [before.event, op.event], explain);
   }
   const counts = { attempted: operations.length, acknowledged, distinct: first.size };
-  const vacuous = acknowledged < 2 ? ['fewer than two ids were generated'] : [];
+  const vacuous = acknowledged < 2 ? ['fewer than two IDs were generated'] : [];
   return findings.verdict('unique-ids', { compared: { count: acknowledged, unit: 'id' }, counts, vacuous });
 }

@@ -8,7 +8,7 @@ export interface Subject {
 
 /** Distinguishes a row's bug from the other bugs of the same version. It is applied to finished runs, and never guides the campaign. */
 export interface Signature {
-  /** Matches `kind: message` of an anomaly. */
+  /** Matches `kind: message` of an anomaly, without the first sentence that names the guarantee. */
   readonly anomaly: RegExp;
   readonly workload?: string;
   readonly nodes?: number;

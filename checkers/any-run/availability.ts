@@ -40,9 +40,9 @@ const SIDES = ['whole', 'majority', 'minority'] as const;
 type Side = (typeof SIDES)[number];
 
 const WHERE: Readonly<Record<Side, string>> = {
-  whole: 'while the network was whole',
-  majority: "on the majority's side of a partition",
-  minority: "on a minority's side of a partition",
+  whole: 'while there was no partition',
+  majority: 'on the majority side of a partition',
+  minority: 'on a minority side of a partition',
 };
 
 function checkAvailability(history: History, demanded: boolean): Verdict {
@@ -90,7 +90,7 @@ function excuses({ node, begin, end }: FaultSpan, op: Operation): boolean {
 
 function unavailable(history: History, op: Operation, side: Side): Phrase {
   const error = history.error(op.event) ?? (Number.isFinite(op.endTime) ? 'unknown' : 'no answer');
-  return phrase`${describeOp(history, op.event)} had no success (${error}), though its node was up: it was asked ${WHERE[side]}.`;
+  return phrase`${describeOp(history, op.event)} did not succeed (${error}), although its node was up. The request was sent ${WHERE[side]}.`;
 }
 
 /** The name by which faults refer to all clients. */

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../histories/maintenance-events.ts';
 import { NEMESIS } from '../../histories/op.ts';
 
-const NO_RETRY = 'no maintenance operation met a disk error and then succeeded, so no retry was tested';
+const NO_RETRY = 'no maintenance operation succeeded after a disk error, so no retry was tested';
 
 /** The fields of a fault or an observation that matter here. */
 interface Subject {
@@ -35,5 +35,5 @@ export function maintenanceReached(history: History, retries: boolean): Record<s
 }
 
 function neverSucceeded(operation: string): string {
-  return `the maintenance operation "${operation}" never succeeded; the history says why`;
+  return `the maintenance operation "${operation}" never succeeded; its errors are in the history`;
 }

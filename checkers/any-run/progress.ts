@@ -80,12 +80,13 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
   const faults = faultsOf(history).spans.length;
   const late = attempts.filter(({ outcome }) => outcome === 'unanswered').at(-1);
   const vacuous = [];
-  if (healing.faulty) vacuous.push('faults were injected and never healed, so no progress was due');
+  if (healing.faulty) vacuous.push('faults were never healed, so recovery was not checked');
   else if (due.length === 0)
     vacuous.push(
-      `no operation began later than ${formatTime(within)} after the last fault, when progress was due (--recovery, --settle)`,
+      `recovery was not checked: the system may take ${formatTime(within)} after the last fault, and no operation began later than that (--recovery, --settle)`,
     );
-  if (faults === 0 && faultsExpected === true) vacuous.push('no fault came before progress was due');
+  if (faults === 0 && faultsExpected === true)
+    vacuous.push('no fault was injected, so recovery was not checked');
   const counts = { due: due.length, faults };
   const verdict = findings.verdict('progress', {
     compared: { count: due.length, unit: 'operation' },
@@ -131,17 +132,17 @@ function eventsOf(history: History, begin: number): number[] {
 
 function unansweredText(history: History, begin: number, healedAt: Nanos): Phrase {
   const end = history.pair[begin]!;
-  const why = end < 0 ? 'was never answered' : `had no success (${history.error(end) ?? 'unknown'})`;
-  return phrase`${describeOp(history, begin)} ${why}, though it began ${formatTime(history.time[begin]! - healedAt)} after the
-      last fault was over and its node was up.`;
+  const why = end < 0 ? 'got no response' : `did not succeed (${history.error(end) ?? 'unknown'})`;
+  return phrase`${describeOp(history, begin)} ${why}, although its node was up and the last fault had ended
+    ${formatTime(history.time[begin]! - healedAt)} before the operation began.`;
 }
 
 function starvation(history: History, tries: readonly Attempt[], healedAt: Nanos): Phrase {
   const { begin } = tries[0]!;
   const key = history.key(begin);
-  const of = key === undefined ? '' : ` of ${formatValue(key)}`;
-  return phrase`All of ${count(tries.length, `${history.fName(begin)} operation`)}${of} had to yield to others, from
-      ${describeOp(history, begin)} on, ${formatTime(history.time[begin]! - healedAt)} after the last fault was over: none of them makes progress.`;
+  const of = key === undefined ? '' : ` on key ${formatValue(key)}`;
+  return phrase`All ${count(tries.length, `${history.fName(begin)} operation`)}${of} failed because of contention. The first was
+    ${describeOp(history, begin)}, ${formatTime(history.time[begin]! - healedAt)} after the last fault ended.`;
 }
 
 function recoveryNote(attempts: readonly Attempt[], took: Nanos, faults: number): string {

@@ -38,7 +38,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     ...neverInjected(faults),
     ...hitNothing(history, faults),
     ...(sumOf(harm.lostToCuts) === 0
-      ? [blindSpot('ineffective-fault:network/cut', 'nobody sent anything over a link while it was cut')]
+      ? [blindSpot('ineffective-fault:network/cut', 'no message was sent over a link while it was cut')]
       : []),
     ...(sumOf(harm.changes) === 0
       ? [
@@ -138,7 +138,7 @@ function unexercisedFaults(history: History, { spans }: Faults): BlindSpot[] {
     exercised.set(span.kind, exercised.get(span.kind) === true || isExercised);
   }
   return [...exercised].flatMap(([kind, was]) =>
-    was ? [] : [blindSpot(`ineffective-fault:${kind}`, `no operation was under way during any ${kind}`)],
+    was ? [] : [blindSpot(`ineffective-fault:${kind}`, `no operation was in progress during any ${kind}`)],
   );
 }
 

@@ -112,11 +112,11 @@ function blockingNote({ median, p99, max }: Quantiles, inDoubt: number): string 
 }
 
 function whyVacuous({ transactions, committed, aborted, logs }: Readonly<Record<string, number>>): string[] {
-  if (transactions === 0) return ['no transaction'];
+  if (transactions === 0) return ['no transaction was requested'];
   if (logs === 0) return ["no node's log was read"];
   const out: string[] = [];
-  if (committed === 0) out.push('nothing was ever committed');
-  if (aborted === 0) out.push('nothing was ever aborted');
+  if (committed === 0) out.push('no transaction committed');
+  if (aborted === 0) out.push('no transaction aborted');
   return out;
 }
 
@@ -165,7 +165,7 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
     for (const b of decidersOf(transaction, 'abort')) {
       if (a.op === b.op) continue;
       const explain = () =>
-        phrase`The transaction ${formatValue(transaction.txn)} was committed ${forWhom(a)} and aborted ${forWhom(b)}: see
+        phrase`Transaction ${formatValue(transaction.txn)} committed ${forWhom(a)} but aborted ${forWhom(b)}. See
           ${sourceText(subject.history, a.op, transaction.txn)} and ${sourceText(subject.history, b.op, transaction.txn)}.`;
       report(subject, 'agreement', transaction.txn, [a.op, b.op], explain);
       return;
@@ -176,13 +176,13 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
 function reportUnrequested(subject: Subject, { txn, request }: Transaction, commit: Decider): void {
   if (request !== undefined) return;
   const explain = () =>
-    phrase`The transaction ${formatValue(txn)} was committed ${forWhom(commit)}, but no client had requested it: see
+    phrase`Transaction ${formatValue(txn)} committed ${forWhom(commit)}, but no client had requested it. See
       ${sourceText(subject.history, commit.op, txn)}.`;
   report(subject, 'validity', txn, [commit.op], explain);
 }
 
 function forWhom({ who }: Decider): string {
-  return who === 'the client' ? 'for the client' : `by ${who}`;
+  return who === 'the client' ? 'according to the client' : `on ${who}`;
 }
 
 function reportReversals(subject: Subject, { txn, parts }: Transaction): void {
@@ -190,7 +190,7 @@ function reportReversals(subject: Subject, { txn, parts }: Transaction): void {
     const [first, second] = decisions;
     if (first === undefined || second === undefined) continue;
     const explain = () =>
-      phrase`${node} decided on ${first} of the transaction ${formatValue(txn)} and later on ${second}:
+      phrase`${node} first decided to ${first} transaction ${formatValue(txn)}, and later to ${second} it. See
         ${sourceText(subject.history, log.read, txn)}.`;
     report(subject, 'reversed', txn, [log.read], explain);
   }
@@ -213,7 +213,7 @@ function reportMissingVotes(
     const decider = alone ? { who: node, op: log.read } : commit;
     const explain = () => {
       const shown = alone ? '' : phrase` and ${sourceText(subject.history, decider.op, txn)}`;
-      return phrase`The transaction ${formatValue(txn)} was committed ${forWhom(decider)} though ${node} ${why}: see
+      return phrase`Transaction ${formatValue(txn)} committed ${forWhom(decider)}, although ${node} ${why}. See
           ${sourceText(subject.history, log.read, txn)}${shown}.`;
     };
     report(subject, 'commit-without-yes', txn, [decider.op, log.read], explain);
@@ -228,7 +228,7 @@ function whyNoYes(
 ): string | undefined {
   if (part?.vote === 'no') return 'had voted no';
   if (!participates) return undefined;
-  if (part?.hasty) return 'itself had not voted by then';
+  if (part?.hasty) return 'had not voted yet';
   // A missing vote proves something only in a log that was read after the commit.
   if (part?.vote === undefined && log.read.begin > commit.op.end) return 'never voted on it';
   return undefined;
@@ -240,8 +240,8 @@ function isInDoubt({ log, vote, decisions }: Part): boolean {
 
 function reportInDoubt(subject: Subject, { txn }: Transaction, { log }: Part): void {
   const explain = () =>
-    phrase`${log.node} voted yes on the transaction ${formatValue(txn)} and never learnt what was decided, though every
-      fault was over: ${sourceText(subject.history, log.read, txn)}.`;
+    phrase`${log.node} voted yes on transaction ${formatValue(txn)} and never learned the decision, although all
+      faults had ended. See ${sourceText(subject.history, log.read, txn)}.`;
   report(subject, 'in-doubt', txn, [log.read], explain);
 }
 
@@ -250,6 +250,6 @@ function sourceText(history: History, op: Operation, txn: unknown): Words {
   if (op.f !== 'log') return describeOp(history, op.event);
   const events = op.result as readonly (readonly [what: string, txn: unknown])[];
   const own = events.filter((event) => identity(event[1]) === identity(txn)).map(([what]) => what);
-  const said = own.length === 0 ? 'nothing of it' : own.join(', ');
+  const said = own.length === 0 ? 'no entry for the transaction' : own.join(', ');
   return `${placeOf(op)}'s log (${said}; read at ${formatTime(op.endTime)})`;
 }

@@ -139,13 +139,13 @@ function whyVacuous(runs: readonly Run[], required: readonly string[], deadline:
   const early = logs.filter((log) => log.early).length;
   out.push(...tooEarly(early, deadline, 'final log'));
   if (early === 0 && logs.filter(({ final }) => final).length < 2)
-    out.push('no two logs were read after every broadcast and every fault were over');
+    out.push('fewer than two logs were read after all broadcasts and faults had ended');
   const sent = logs.flatMap((log) => log.sent);
   if (required.includes('fifo-order') && sent.every(({ previous }) => previous === undefined))
-    out.push('no node broadcast twice');
+    out.push('no node broadcast two messages, so FIFO order was not tested');
   if (required.includes('causal-order') && sent.every(({ delivered }) => delivered.length === 0))
-    out.push('no node broadcast anything after it had delivered something');
+    out.push('no node broadcast a message after delivering one, so causal order was not tested');
   if (required.includes('total-order') && logs.every(({ deliveredAt }) => deliveredAt.size < 2))
-    out.push('no node delivered two messages');
+    out.push('no node delivered two messages, so total order was not tested');
   return out;
 }

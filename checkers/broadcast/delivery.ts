@@ -14,8 +14,8 @@ export function checkSelfDelivery(run: Run, report: Report): void {
       [request, log.read],
       [message],
       () =>
-        phrase`${describeOp(history, request.event)} was acknowledged, but in the end ${log.node} itself has not delivered
-          ${formatValue(request.argument)}: ${seeLogs(history, log)}.`,
+        phrase`${describeOp(history, request.event)} was acknowledged, but the sender, ${log.node}, never delivered
+        ${formatValue(request.argument)}: ${seeLogs(history, log)}.`,
     );
   }
 }
@@ -36,7 +36,7 @@ export function checkDelivery(run: Run, report: Report): void {
       [request, lacking.read],
       [message],
       () =>
-        phrase`${describeOp(history, request.event)} was acknowledged and ${log.node} was there to the end, but
+        phrase`${describeOp(history, request.event)} was acknowledged and its sender, ${log.node}, stayed up, but
           ${list(without.map(({ node }) => node))} never delivered ${formatValue(request.argument)}:
           ${seeLogs(history, lacking)}.`,
     );
@@ -93,10 +93,10 @@ function reportCreated(
   const observation = () => `${log.node} delivered ${formatValue(value)}, but`;
   const where = () => seeLogs(history, log);
   if (attempt === undefined) {
-    report('creation', [log.read], [message], () => `${observation()} nobody ever broadcast it: ${where()}.`);
+    report('creation', [log.read], [message], () => `${observation()} no node broadcast it: ${where()}.`);
     return;
   }
-  const why = attempt === failed ? 'surely had no effect' : 'began only later';
+  const why = attempt === failed ? 'definitely failed' : 'began only after that';
   report(
     'creation',
     [attempt, log.read],
@@ -121,7 +121,7 @@ export function checkDeliveryAgreement({ history, logs }: Run, report: Report): 
         [log.read, lacking.read],
         [message],
         () =>
-          `${log.node} delivered ${formatValue(message.value)} and ${list(without.map(({ node }) => node))} never did: ` +
+          `${log.node} delivered ${formatValue(message.value)}, but ${list(without.map(({ node }) => node))} never did: ` +
           `${seeLogs(history, log, lacking)}.`,
       );
     }

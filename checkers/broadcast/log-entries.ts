@@ -32,7 +32,7 @@ function checkSent({ history, messageOf }: Run, findings: Findings, log: NodeLog
     const isRepeated = seen.has(message) && isSteady(node, 0, read.end);
     seen.add(message);
     if (isRequested && !isRepeated) continue;
-    const how = isRequested ? ' twice' : ', which no client had asked for';
+    const how = isRequested ? ' twice' : ', which no client had requested';
     const explain = () => `${node} broadcast ${formatValue(value)}${how}: ${seeLogs(history, log)}.`;
     findings.add('inconsistent-log', [read.event], explain, read.key, () => ({
       entries: entriesAbout(

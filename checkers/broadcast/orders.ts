@@ -70,9 +70,8 @@ function checkPrecedence(
     const at = deliveredAt.get(second);
     if (at === undefined || (deliveredAt.get(first) ?? Number.POSITIVE_INFINITY) < at) continue;
     report(kind, [...events, read], [first, second], () => {
-      const fault = deliveredAt.has(first)
-        ? 'delivered them the other way round'
-        : 'delivered the second without the first';
+      const [a, b] = [first, second].map(({ value }) => formatValue(value));
+      const fault = `delivered ${b} ${deliveredAt.has(first) ? 'before' : 'without'} ${a}`;
       const where = seeLogs(history, ...(source === undefined ? [log] : [source, log]));
       return phrase`${explain()}, but ${node} ${fault}: ${where}.`;
     });

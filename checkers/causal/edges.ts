@@ -21,16 +21,14 @@ export function edgesOf(sessions: Sessions, steps: readonly Step[]): Edge<Words>
   });
 }
 
-/** Describes a cycle, whose last step leads back to the first. */
+/** Describes a cycle in one sentence per step, without the final period. */
 export function cycleText(sessions: Sessions, cycle: readonly Step[]): Phrase {
-  return phrase`${joined(
-    cycle.map((step) => stepText(sessions, step)),
-    '; ',
-  )}; and so around`;
+  const steps = cycle.map((step) => stepText(sessions, step));
+  return phrase`${joined(steps, '. ')}. These constraints form a cycle, so no order satisfies them`;
 }
 
 function stepText(sessions: Sessions, { from, to, why }: Step): Phrase {
-  return phrase`${describe(sessions, from)} comes before ${describe(sessions, to)}${why}`;
+  return phrase`${describe(sessions, from)} must precede ${describe(sessions, to)}${why}`;
 }
 
 /** Converts a causal path to one step for each pair of consecutive operations. */
@@ -38,7 +36,7 @@ export function pathSteps({ session, writer }: Sessions, path: readonly number[]
   return path.slice(1).map((to, i) => {
     const from = path[i]!;
     return session[from] === session[to] && writer[to] !== from
-      ? { from, to, kind: 'process', why: ' in its process' }
-      : { from, to, kind: 'wr', why: ', which returned its value' };
+      ? { from, to, kind: 'process', why: ', by process order' }
+      : { from, to, kind: 'wr', why: ', which read its value' };
   });
 }

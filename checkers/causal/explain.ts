@@ -24,16 +24,19 @@ export function causalPath(order: CausalOrder, a: number, b: number): number[] {
   return path;
 }
 
-/** The path as a clause: `process 0's write(...), then in the same process write(...), whose value ... read`. */
+/** The path as a clause: `A was read by B, which was followed in its process by C`. */
 export function describePath(sessions: Sessions, path: readonly number[]): Phrase {
   const clauses = path.map((op, i) => {
     const text = describe(sessions, op);
     if (i === 0) return text;
+    const subject = i === 1 ? '' : ', which';
     const before = path[i - 1]!;
     const followed = sessions.session[before] === sessions.session[op] && sessions.writer[op] !== before;
-    return followed ? phrase`after which ${text} followed` : phrase`whose value ${text} returned`;
+    return followed
+      ? phrase`${subject} was followed in its process by ${text}`
+      : phrase`${subject} was read by ${text}`;
   });
-  return joined(clauses, ', ');
+  return joined(clauses);
 }
 
 export function describe(sessions: Sessions, op: number): Phrase {

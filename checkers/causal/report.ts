@@ -16,12 +16,12 @@ const key = (sessions: Sessions, op: number) => sessions.history.key(sessions.ev
 export function reportThinAir(findings: Findings, { history }: Sessions, read: ThinAirRead): void {
   const explain = () => {
     const evidenceText =
-      read.shownBy < 0 ? '' : phrase`, which took effect as ${describeOp(history, read.shownBy)} shows,`;
+      read.shownBy < 0 ? '' : phrase`, whose effect was read by ${describeOp(history, read.shownBy)},`;
     const verb = history.fName(read.event) === 'cas' ? 'found' : 'returned';
     const observation = phrase`${describeOp(history, read.event)}${evidenceText} ${verb} a value`;
     return read.failedWrite < 0
-      ? phrase`${observation} that nobody wrote.`
-      : phrase`${observation} whose only write, ${describeOp(history, read.failedWrite)}, surely had no effect.`;
+      ? phrase`${observation} that no client wrote.`
+      : phrase`${observation} whose only write, ${describeOp(history, read.failedWrite)}, definitely failed.`;
   };
   const ops = [read.failedWrite, read.event, read.shownBy].filter((event) => event >= 0);
   findings.add('ThinAirRead', ops, explain, read.key);
@@ -30,7 +30,7 @@ export function reportThinAir(findings: Findings, { history }: Sessions, read: T
 export function reportCausalCycle(findings: Findings, sessions: Sessions, cycle: readonly number[]): void {
   const around = [...cycle, cycle[0]!];
   const explain = () =>
-    phrase`Each of these led to the next, and the last to the first: ${describePath(sessions, around)}.`;
+    phrase`${describePath(sessions, around)}. The chain ends where it began, so each of these operations would have to precede itself.`;
   const evidence = () => ({ edges: edgesOf(sessions, pathSteps(sessions, around)) });
   findings.add('CyclicCO', eventsOf(sessions, cycle), explain, undefined, evidence);
 }
@@ -42,18 +42,21 @@ export function reportStaleRead(
 ): void {
   const { sessions } = order;
   const toRead = causalPath(order, newer, read);
-  const why = write === INITIAL ? ', as it saw no value' : ', as it returned an older value';
+  const why =
+    write === INITIAL
+      ? ', because the read returned the initial value'
+      : ', because the read returned an older value';
   const back = { from: read, to: newer, kind: 'rw', why } as const;
   const evidence = () => ({ edges: edgesOf(sessions, [...pathSteps(sessions, toRead), back]) });
   if (write === INITIAL) {
     const explain = () =>
-      phrase`${describe(sessions, read)} saw no value, though a write had happened before it: ${describePath(sessions, toRead)}.`;
+      phrase`${describe(sessions, read)} returned the initial value, although a write to its key causally precedes it: ${describePath(sessions, toRead)}.`;
     findings.add('WriteCOInitRead', eventsOf(sessions, toRead), explain, key(sessions, read), evidence);
     return;
   }
   const path = [...causalPath(order, write, newer), ...toRead.slice(1)];
   const explain = () =>
-    phrase`${describe(sessions, read)} returned a value that had been replaced before it, as it should have known:
+    phrase`${describe(sessions, read)} returned the value of ${describe(sessions, write)}, but a later write to its key causally precedes the read:
       ${describePath(sessions, path)}.`;
   findings.add('WriteCORead', eventsOf(sessions, path), explain, key(sessions, read), evidence);
 }
@@ -64,18 +67,18 @@ export function reportArbitrationCycle(
   cycle: readonly OrderStep[],
 ): void {
   const steps = () => cycle.map((step) => ({ ...step, ...whyBefore(sessions, step) }));
-  const explain = () => phrase`No order of the writes can please everybody: ${cycleText(sessions, steps())}.`;
+  const explain = () => phrase`${cycleText(sessions, steps())}.`;
   const ops = cycle.flatMap(({ from, to, witness }) => (witness < 0 ? [from, to] : [from, to, witness]));
   const evidence = () => ({ edges: edgesOf(sessions, steps()) });
   findings.add('CyclicCF', eventsOf(sessions, ops), explain, undefined, evidence);
 }
 
 function whyBefore(sessions: Sessions, { why, witness }: OrderStep): Pick<Step, 'kind' | 'why'> {
-  if (why === 'session') return { kind: 'process', why: ' in its process' };
-  if (why === 'read') return { kind: 'wr', why: ', which returned its value' };
+  if (why === 'session') return { kind: 'process', why: ', by process order' };
+  if (why === 'read') return { kind: 'wr', why: ', which read its value' };
   return {
     kind: 'ww',
-    why: phrase`, as ${describe(sessions, witness)} knew of the first and returned the second`,
+    why: phrase`, because both causally precede ${describe(sessions, witness)}, which returned the latter's value`,
   };
 }
 
@@ -90,7 +93,8 @@ export function reportViewless(
   if (violation.kind === 'cycle') {
     const { steps } = violation;
     const explain = () =>
-      phrase`No one order of the writes explains what ${who} read: ${stepsText(sessions, steps)}; and each of these writes leads to the next, around.`;
+      phrase`${stepsText(sessions, steps)} Together with the order in which the writes were issued, this forms a cycle, so no order of
+        the writes explains the reads of ${who}.`;
     const evidence = () => ({ edges: edgesOf(sessions, viewCycle(sessions, steps)) });
     findings.add(
       kind,
@@ -110,9 +114,9 @@ export function reportViewless(
   }
   const { applied } = violation;
   const explain = () => {
-    const why = applied.because.length === 0 ? '' : phrase` For ${stepsText(sessions, applied.because)}.`;
-    return phrase`${describe(sessions, read)} saw no value, though by then ${who} had to have applied
-        ${describe(sessions, write)}${evidenceText(sessions, applied)}.${why}`;
+    const why = applied.because.length === 0 ? '' : phrase`${stepsText(sessions, applied.because)} `;
+    return phrase`${why}${describe(sessions, read)} returned the initial value, although ${who} must already have seen
+      ${describe(sessions, write)}${evidenceText(sessions, applied)}.`;
   };
   const others = [...shownOps(applied), ...opsOfSteps(applied.because)];
   const evidence = () => {
@@ -129,23 +133,24 @@ export function reportViewless(
 function viewCycle(sessions: Sessions, steps: readonly ViewStep[]): Step[] {
   return steps.flatMap(({ from, to, read }, i) => {
     const next = steps[(i + 1) % steps.length]!;
-    const why = phrase`, whose value ${describe(sessions, read)} returned when the first had been applied`;
-    const leads = { from: to, to: next.from, kind: 'causal', why: ', which followed from it' } as const;
+    const why = phrase`, because ${describe(sessions, read)} returned the latter's value when the former was already visible`;
+    const leads = { from: to, to: next.from, kind: 'causal', why: ', which was issued after it' } as const;
     return [{ from, to, kind: 'ww', why }, ...(to === next.from ? [] : [leads])];
   });
 }
 
 function stepsText(sessions: Sessions, steps: readonly ViewStep[]): Phrase {
   const stepText = (step: ViewStep): Phrase => {
-    const why = step.because.length === 0 ? '' : phrase` (for ${stepsText(sessions, step.because)})`;
-    return phrase`when ${describe(sessions, step.read)} returned the value of ${describe(sessions, step.to)},
-        ${describe(sessions, step.from)} had been applied${evidenceText(sessions, step)}${why}, so that came before it`;
+    const why = step.because.length === 0 ? '' : phrase`${stepsText(sessions, step.because)} `;
+    const [earlier, later] = [step.from, step.to].map((write) => describe(sessions, write));
+    return phrase`${why}${earlier} must precede ${later}, because ${describe(sessions, step.read)} returned the latter's value
+      when the former was already visible${evidenceText(sessions, step)}.`;
   };
-  return joined(steps.map(stepText), '; ');
+  return joined(steps.map(stepText), ' ');
 }
 
 function evidenceText(sessions: Sessions, { shownBy }: Applied): Words {
-  return shownBy === undefined ? '' : phrase`, as ${describe(sessions, shownBy)} shows`;
+  return shownBy === undefined ? '' : phrase` through ${describe(sessions, shownBy)}`;
 }
 
 function shownOps({ shownBy }: Applied): number[] {

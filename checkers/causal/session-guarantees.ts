@@ -75,11 +75,12 @@ function reportCycle(
   const explain = () => {
     const steps = cycle.map((write, i) => {
       const next = cycle[(i + 1) % cycle.length]!;
-      return phrase`${describe(sessions, write)} came before ${describe(sessions, next)}`;
+      return phrase`${describe(sessions, write)} must precede ${describe(sessions, next)}`;
     });
-    return phrase`${joined(steps, '; ')}: each was written, or its value read, by the process that then wrote the next.`;
+    return phrase`${joined(steps, '. ')}. In each pair, the process that issued the second write had already issued or read the first.
+      These constraints form a cycle, so no order of the writes satisfies them.`;
   };
-  const why = ', as the process that wrote the second had written it or read its value';
+  const why = ", because the latter's process had already issued or read the former";
   const steps = cycle.map((from, i): Step => {
     return { from, to: cycle[(i + 1) % cycle.length]!, kind: 'causal', why };
   });
@@ -104,7 +105,7 @@ function report(
     const { futureRead } = violation;
     const write = writer[futureRead]!;
     const explain = () =>
-      phrase`${describe(sessions, futureRead)} returned what its process wrote only later: ${describe(sessions, write)}.`;
+      phrase`${describe(sessions, futureRead)} returned a value that its own process wrote only later: ${describe(sessions, write)}.`;
     findings.add(
       guarantee,
       eventsOf(sessions, [futureRead, write]),
@@ -117,12 +118,13 @@ function report(
   const write = writer[read]!;
   const why = (of: number, because: Reason): Words => whyVisible(sessions, guarantee, of, because);
   const explain = () => {
-    const now = phrase`${describe(sessions, read)} ${write === INITIAL ? 'saw no value' : phrase`returned the value of ${describe(sessions, write)}`}`;
-    const fault = phrase`${now}, though ${why(missed, reason)}`;
+    const now = phrase`${describe(sessions, read)} ${write === INITIAL ? 'returned the initial value' : phrase`returned the value of ${describe(sessions, write)}`}`;
+    const fault = phrase`${now}. But ${why(missed, reason)}`;
     if (write === INITIAL) return phrase`${fault}.`;
-    if (earlier === undefined) return phrase`${fault}, and that came later.`;
-    const before = phrase`${describe(sessions, earlier.read)} had returned the value of ${describe(sessions, missed)}, though ${why(write, earlier.reason)}`;
-    return phrase`${fault}. Yet ${before}. So each of the two values was taken for the later one.`;
+    if (earlier === undefined)
+      return phrase`${fault}. That write is newer than the value that the read returned.`;
+    const before = phrase`${describe(sessions, earlier.read)} returned the value of ${describe(sessions, missed)}, when ${why(write, earlier.reason)}`;
+    return phrase`${fault}. Earlier, ${before}. So each of the two writes would have to be newer than the other.`;
   };
   const core = [missed, write, read, ...(earlier === undefined ? [] : [earlier.read])];
   const reasons = [reason, ...(earlier === undefined ? [] : [earlier.reason])];
@@ -148,11 +150,11 @@ function whyVisible(
   const [a, b] = because;
   const had =
     write === above
-      ? phrase`${describe(sessions, above)} had to be visible`
-      : phrase`${describe(sessions, above)}, which came after ${describe(sessions, write)}, had to be visible`;
-  if (a === undefined) return phrase`${had} to the process that wrote it`;
-  if (b === undefined) return phrase`${had} since ${describe(sessions, a)}`;
+      ? phrase`${describe(sessions, above)} had to be visible to that read`
+      : phrase`${describe(sessions, above)}, which is newer than ${describe(sessions, write)}, had to be visible to that read`;
+  if (a === undefined) return phrase`${had}, because the same process issued it`;
+  if (b === undefined) return phrase`${had}, because ${describe(sessions, a)} had already seen it`;
   return guarantee === 'monotonic-writes'
-    ? phrase`${had} since ${describe(sessions, a)}, as it was written before ${describe(sessions, b)} by the same process`
-    : phrase`${had} since ${describe(sessions, b)}, as the process that wrote that value had read it: ${describe(sessions, a)}`;
+    ? phrase`${had}: its process issued it before ${describe(sessions, b)}, which ${describe(sessions, a)} had already seen`
+    : phrase`${had}: ${describe(sessions, b)} had seen a write whose process had first read it, in ${describe(sessions, a)}`;
 }

@@ -52,7 +52,8 @@ function checkClocks(history: History, name: string, strong: boolean): Verdict {
   // The check of the converse assumes that the clock condition holds.
   if (strong && !findings.any) checkConverse(findings, logs);
   checkLogEntries(history, findings, logs);
-  const vacuous = counts.receipts === 0 ? ['no message was received: no event led to another node'] : [];
+  const vacuous =
+    counts.receipts === 0 ? ['no message was received, so no events on different nodes were compared'] : [];
   return findings.verdict(name, { compared: { count: counts.events, unit: 'event' }, counts, vacuous });
 }
 
@@ -61,9 +62,9 @@ function checkForward(findings: Findings, event: LoggedEvent): void {
     if (cause === null || isLess(cause.stamp, event.stamp)) continue;
     const why =
       cause === event.sending
-        ? `${describeEvent(event)} received what ${describeEvent(cause)} sent`
-        : `${describeEvent(event)} came right after ${describeEvent(cause)}`;
-    const explain = () => `${why}, and yet its timestamp is not the greater one.`;
+        ? `${describeEvent(event)} received the message of ${describeEvent(cause)}`
+        : `${describeEvent(event)} directly followed ${describeEvent(cause)}`;
+    const explain = () => `${why}, but does not have a greater timestamp.`;
     findings.add('clock-condition', [cause.read, event.read], explain, undefined, () => ({
       entries: entriesOf(cause, event),
     }));

@@ -21,8 +21,8 @@ export function checkConverse(findings: Findings, logs: Logs): void {
       const other = others[causeCount];
       if (other === undefined || !isLess(other.stamp, event.stamp)) continue;
       const explain = () =>
-        `${describeEvent(other)} has a smaller timestamp than ${describeEvent(event)}, but it did not lead to it: ` +
-        'no chain of messages joins the two.';
+        `${describeEvent(other)} has a smaller timestamp than ${describeEvent(event)}, but did not happen before it: ` +
+        'no chain of messages leads from the first event to the second.';
       findings.add('false-causality', [other.read, event.read], explain, undefined, () => ({
         entries: entriesOf(other, event),
       }));

@@ -57,7 +57,7 @@ function isEntry(entry: unknown): entry is Entry {
 /** `n1's event 3 (send n1-2 at 7)`. */
 export function describeEvent({ node, place, what, message, stamp }: LoggedEvent): string {
   const of = message === null ? '' : ` ${message}`;
-  return `${node}'s event ${place + 1} (${what}${of} at ${formatValue(stamp)})`;
+  return `${node}'s event ${place + 1} (${what}${of}, timestamp ${formatValue(stamp)})`;
 }
 
 /** References to these events' log entries, for an anomaly. */

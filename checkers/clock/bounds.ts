@@ -60,9 +60,9 @@ function report(
   gap: Nanos,
 ): void {
   const described = (reading: Reading) =>
-    phrase`${describeOp(history, reading.op.event)}, which is right to ${formatTime(reading.error!)} by its own account`;
+    phrase`${describeOp(history, reading.op.event)} claims an error of at most ${formatTime(reading.error!)}`;
   const explain = () =>
-    phrase`One of these two is wrong: ${described(fast)}, and ${described(slow)}. Compared with the time that passed between them, the
-      first is ahead of the second by at least ${formatTime(gap)} more than both bounds allow.`;
+    phrase`${described(fast)}, and ${described(slow)}. After allowing for the time between the readings, the first is ahead of
+      the second by ${formatTime(gap)} more than the two bounds permit, so at least one bound is wrong.`;
   findings.add('clock-bound', [fast.op.event, slow.op.event], explain);
 }

@@ -42,7 +42,7 @@ function checkClock(history: History, rules: ClockRules): Verdict {
   const bounded = readings.filter(({ error }) => error !== null);
   const counts = { readings: readings.length, bounded: bounded.length, measured: measured.length };
   const clocks = new Set(bounded.map(({ node }) => node)).size;
-  const vacuous = clocks < 2 ? ['fewer than two clocks ever stated a bound'] : [];
+  const vacuous = clocks < 2 ? ['fewer than two clocks reported an error bound'] : [];
   return findings.verdict('clock', {
     compared: { count: bounded.length, unit: 'bounded reading' },
     counts,
@@ -58,7 +58,9 @@ function checkElapsed(history: History, findings: Findings, op: Operation, { dri
   if (elapsed >= waited * (1 - driftPpm / 1e6) && elapsed <= most) return;
   const explain = () => {
     const why =
-      elapsed > most ? 'but the whole operation took less' : `but it had waited for ${formatTime(waited)}`;
+      elapsed > most
+        ? 'but the whole operation took less time than that'
+        : `but it had waited for ${formatTime(waited)}`;
     return phrase`${describeOp(history, op.event)} measured ${formatTime(elapsed)}, ${why}.`;
   };
   findings.add('elapsed-time', [op.event], explain);

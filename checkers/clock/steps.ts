@@ -45,12 +45,12 @@ function checkPair(
     if (least <= 0 && most >= 0) return;
     const explain = () =>
       phrase`${a.node}'s clock ${advance < 0 ? 'went back' : 'jumped'}: ${both(history, a, b)}.
-        It was not stepped in between, and yet it is ${howFar(least, most)} than it should be by then.`;
+        The clock was not stepped in between, but the second reading is ${howFar(least, most)} than the elapsed time allows.`;
     findings.add('clock-jump', events, explain);
   } else if (b.steps === a.steps + 1 && Math.max(Math.abs(least), Math.abs(most)) < step) {
     const explain = () =>
-      phrase`${a.node}'s clock was stepped by an offset that should have been slewed away, as it was below
-        ${formatTime(step)}: ${both(history, a, b)}. It is ${howFar(least, most)} than without the step.`;
+      phrase`${a.node}'s clock was stepped between two readings: ${both(history, a, b)}. The second reading is ${howFar(least, most)} than it
+      would be without the step, which is below the step threshold of ${formatTime(step)}.`;
     findings.add('needless-step', events, explain);
   }
 }

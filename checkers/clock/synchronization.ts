@@ -30,15 +30,15 @@ function checkClocks(history: History, { within }: Deadline): Verdict {
   for (const { op, error } of due) {
     if (error !== null) continue;
     const explain = () =>
-      phrase`${describeOp(history, op.event)}: the clock of ${placeOf(op)} does not know how wrong it may be,
-        ${formatTime(op.startTime - healedAt)} after the last fault was over.`;
+      phrase`The clock of ${placeOf(op)} still had no error bound ${formatTime(op.startTime - healedAt)} after the last fault ended:
+        ${describeOp(history, op.event)}.`;
     findings.add('unsynchronized', [op.event], explain);
   }
   const vacuous =
     due.length > 0
       ? []
       : [
-          `no clock was read later than ${formatTime(within)} after the last fault, when it was due (--settle)`,
+          `synchronization was not checked: clocks may take ${formatTime(within)} after the last fault, and none was read later than that (--settle)`,
         ];
   return findings.verdict('synchronization', {
     compared: { count: due.length, unit: 'reading' },

@@ -51,7 +51,7 @@ function checkCounter(history: History, initial: number): Verdict {
   }
   const vacuous = [];
   if (counts.reads === 0) vacuous.push('no read ever succeeded');
-  if (counts.adds === 0) vacuous.push('nothing was ever added');
+  if (counts.adds === 0) vacuous.push('no add succeeded');
   return findings.verdict('counter', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
@@ -128,8 +128,10 @@ function checkReads(
         ', ',
       );
       const hint =
-        missed.length === 0 ? '' : phrase`, given what was acknowledged before it began (last: ${latest})`;
-      return phrase`${describeOp(history, read.event)} should have been ${bounds}${hint}.`;
+        missed.length === 0
+          ? ''
+          : phrase`, given the adds that were acknowledged before it began, most recently ${latest}`;
+      return phrase`${describeOp(history, read.event)} should have returned ${low === high ? '' : 'a value '}${bounds}${hint}.`;
     };
     if (value < low) lost ??= { text: lostIncrements(history, adds, reads, initial) };
     const loss = value < low ? lost?.text : undefined;

@@ -3,7 +3,7 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, list } from '../history/describe.ts';
+import { count, describeOp, list } from '../history/describe.ts';
 import { finalReadsOf, healingOf, markedFinalReads, placeOf } from '../history/final-reads.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -57,16 +57,15 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
     checkAgreement(history, findings, key, reads, initial);
   }
   const vacuous: string[] = [];
-  if (healing.faulty && !hasMarks)
-    vacuous.push('faults were injected and never healed, so nothing had to converge');
+  if (healing.faulty && !hasMarks) vacuous.push('faults were never healed, so convergence was not checked');
   else if (tooSoon > 0) vacuous.push(...tooEarly(tooSoon, deadline, 'final read'));
   else if (counts.finalReads === 0)
     vacuous.push(
       hasMarks
         ? 'no final read succeeded'
-        : 'no final read: none succeeded after the healing and the last add',
+        : 'no read succeeded after the last add and the last fault, so convergence was not checked',
     );
-  if (counts.adds === 0) vacuous.push('nothing was ever added');
+  if (counts.adds === 0) vacuous.push('no add succeeded');
   return findings.verdict('pn-counter', {
     compared: { count: counts.finalReads, unit: 'final read' },
     counts,
@@ -92,8 +91,8 @@ function checkSum(
   if (isSumOfSome(possible, value - certain)) return;
   const explain = () => {
     const some =
-      possible.length === 0 ? '' : `, or that and some of the ${possible.length} adds of unknown outcome`;
-    return phrase`${describeOp(history, read.event)}, a final read on ${placeOf(read)}, should have been ${certain}${some}.`;
+      possible.length === 0 ? '' : `, plus any subset of ${count(possible.length, 'indeterminate add')}`;
+    return phrase`${describeOp(history, read.event)}, a final read on ${placeOf(read)}, should have returned ${certain}, the sum of the acknowledged adds${some}.`;
   };
   findings.add('wrong-sum', [read.event], explain, key);
 }
@@ -113,7 +112,7 @@ function checkAgreement(
     const answers = groups.map(
       ([sum, same]) => `${list(same.map(placeOf))} ${same.length === 1 ? 'says' : 'say'} ${sum}`,
     );
-    return phrase`At the end the nodes do not agree: ${list(answers)}. See ${describeOp(history, a.event)} and ${describeOp(history, b.event)}.`;
+    return phrase`The final reads differ: ${list(answers)}. See ${describeOp(history, a.event)} and ${describeOp(history, b.event)}.`;
   };
   findings.add('unconverged', [a.event, b.event], explain, key);
 }

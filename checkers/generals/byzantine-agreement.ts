@@ -63,10 +63,12 @@ function whyVacuous(
   { councils, honest: logs }: { readonly councils: number; readonly honest: number },
   honest: readonly Decisions[],
 ): string[] {
-  if (logs < 2) return ['fewer than two honest nodes told what they decided'];
-  if (councils === 0) return ['nothing was ever decided'];
+  if (logs < 2) return ['fewer than two honest nodes reported their decisions'];
+  if (councils === 0) return ['no value was decided'];
   const attacks = honest.some(({ of }) => [...of.values()].some(({ decision }) => decision !== DEFAULT));
-  return attacks ? [] : [`every decision was ${DEFAULT}, which is what a node decides that hears nothing`];
+  return attacks
+    ? []
+    : [`every decision was ${DEFAULT}, which is also the default of a node that receives no message`];
 }
 
 /** The decision of a node; undefined while it may still be deciding. */
@@ -87,7 +89,7 @@ function reportDisagreement(
   if (first === undefined || other === undefined) return;
   const explain = () =>
     `In council ${formatValue(council)}, ${decisionText(first, id)} and ${decisionText(other, id)}, ` +
-    'and both are honest.';
+    'although both nodes are honest.';
   findings.add('agreement', [first.read.event, other.read.event], explain, undefined, () => ({
     entries: decisionsAbout(id, first, other),
   }));
@@ -105,8 +107,7 @@ function reportDisobedience(
     const decision = decisionOf(log, id);
     if (decision === undefined || decision === command.argument) continue;
     const explain = () =>
-      phrase`${describeOp(history, command.event)} was an order of an honest commander, yet ${decisionText(log, id)},
-        which is honest too.`;
+      phrase`${describeOp(history, command.event)} came from an honest commander, but the honest node ${decisionText(log, id)}.`;
     findings.add('validity', [command.event, log.read.event], explain, undefined, () => ({
       entries: decisionsAbout(id, log),
     }));
@@ -116,6 +117,6 @@ function reportDisobedience(
 
 /** `n2 decided "attack"`. */
 function decisionText(log: Decisions, id: unknown): string {
-  const why = log.of.has(id) ? '' : ', for it heard nothing';
+  const why = log.of.has(id) ? '' : ' by default (it received no message)';
   return `${log.node} decided ${formatValue(decisionOf(log, id))}${why}`;
 }

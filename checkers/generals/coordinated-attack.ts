@@ -40,8 +40,8 @@ function checkAttacks(history: History, given: Deadline | undefined): Verdict {
       reportLoneAttack(findings, logs, attacker, id, subject);
       if ((planned.get(id) ?? Number.POSITIVE_INFINITY) < attacker.read.end) continue;
       const explain = () =>
-        phrase`${attacker.node} attacks in battle ${formatValue(subject)}, which nobody had planned when it said so in
-          ${describeOp(history, attacker.read.event)}.`;
+        phrase`${attacker.node} decided to attack in battle ${formatValue(subject)} before any client had planned that battle:
+        ${describeOp(history, attacker.read.event)}.`;
       findings.add('validity', [attacker.read.event], explain, undefined, () => ({
         entries: decisionsAbout(id, attacker),
       }));
@@ -56,8 +56,8 @@ function checkAttacks(history: History, given: Deadline | undefined): Verdict {
 
   const early = logs.filter((log) => log.early).length;
   const vacuous = tooEarly(early, deadline, 'final log');
-  if (battles.size === 0) vacuous.push('nobody ever attacked');
-  if (early === 0 && finals.length < 2) vacuous.push('fewer than two nodes told what they decided');
+  if (battles.size === 0) vacuous.push('no node decided to attack');
+  if (early === 0 && finals.length < 2) vacuous.push('fewer than two nodes reported their decisions');
   const counts = { plans: plans.length, battles: battles.size };
   return findings.verdict('coordinated-attack', {
     compared: { count: battles.size, unit: 'attack' },
@@ -76,8 +76,8 @@ function reportLoneAttack(
   const other = logs.find(({ final, of }) => final && !of.has(id));
   if (other === undefined) return;
   const explain = () =>
-    `In battle ${formatValue(battle)} ${attacker.node} attacks and ${other.node} does not: when all was over, ` +
-    `${other.node} had still not decided to.`;
+    `In battle ${formatValue(battle)}, ${attacker.node} decided to attack, but at the end of the run ` +
+    `${other.node} still had not.`;
   findings.add('lone-attack', [attacker.read.event, other.read.event], explain, undefined, () => ({
     entries: decisionsAbout(id, attacker, other),
   }));
@@ -90,7 +90,7 @@ function reportNoAttack(
   plan: Operation,
 ): void {
   const explain = () =>
-    phrase`${describeOp(history, plan.event)} was planned when every fault was over, and in the end nobody attacks in it.`;
+    phrase`${describeOp(history, plan.event)} planned a battle after all faults had ended, but no node decided to attack.`;
   findings.add(
     'no-attack',
     [plan.event, ...finals.map(({ read }) => read.event)],

@@ -79,7 +79,7 @@ export function checkLogsGrow(
     if (earlier.end > read.begin || !isSteady(node, earlier.begin, read.end)) continue;
     const place = firstDifference(earlier, read);
     const explain = () => {
-      const now = place < after.length ? `is ${formatValue(after[place])}` : 'is missing';
+      const now = place < after.length ? formatValue(after[place]) : 'missing';
       return (
         `Entry ${place + 1} of ${node}'s log was ${formatValue(before[place])} at ${formatTime(earlier.endTime)} and ${now} at ` +
         `${formatTime(read.endTime)}, though ${node} did not restart in between.`

@@ -64,7 +64,10 @@ function checkLogs(history: History, isolatedWrites: boolean): Verdict {
   reportCycles(history, findings, logs, isolatedWrites);
   const vacuous: string[] = [];
   if (counts.polled === 0) vacuous.push('no message was ever polled');
-  else if (counts.unseen > 0) vacuous.push(`${count(counts.unseen, 'acknowledged message')} never polled`);
+  else if (counts.unseen > 0)
+    vacuous.push(
+      `no consumer polled ${count(counts.unseen, 'acknowledged message')}, so loss could go unnoticed`,
+    );
   return findings.verdict('kafka', {
     compared: { count: counts.polled, unit: 'polled message' },
     counts,

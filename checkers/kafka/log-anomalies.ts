@@ -40,7 +40,7 @@ export function reportDuplicates(
     const shown = messages.slice(0, 3);
     const explain = () => {
       const where = shown.map(({ offset, op }) => phrase`${offset} (${describeOp(history, op.event)})`);
-      return phrase`${formatValue(messages[0]!.value)} was sent ${sent === 1 ? 'once' : `${sent} times`} to log ${name}, but stands at the offsets ${listed(where)}.`;
+      return phrase`${formatValue(messages[0]!.value)} was sent ${sent === 1 ? 'once' : `${sent} times`} to log ${name}, but appears at offsets ${listed(where)}.`;
     };
     const senders = (sends.get(id) ?? []).slice(0, 2);
     findings.add(
@@ -63,8 +63,8 @@ export function reportLostWrites(history: History, findings: Findings, partition
     );
     if (lost === undefined) continue;
     const explain = () =>
-      phrase`${describeOp(history, lost.op.event)} was acknowledged with offset ${lost.offset} in log ${name}, but nobody ever
-        polled ${formatValue(lost.value)}, though ${describeOp(history, highest.op.event)} polled offset ${highest.offset}.`;
+      phrase`${describeOp(history, lost.op.event)} was acknowledged with offset ${lost.offset} in log ${name}, but no consumer
+      polled ${formatValue(lost.value)}, although ${describeOp(history, highest.op.event)} reached offset ${highest.offset}.`;
     findings.add('lost-write', [lost.op.event, highest.op.event], explain, name);
   }
 }
@@ -94,9 +94,9 @@ export function reportWrongReads(
     const sender = sent ?? aborted;
     const explain = () => {
       const observation = phrase`${describeOp(history, message.op.event)} polled ${formatValue(message.value)} from log ${name}, `;
-      if (sender === undefined) return phrase`${observation}which nobody sent.`;
-      const why = aborted === undefined ? 'began only later' : 'surely had no effect';
-      return phrase`${observation}though ${describeOp(history, sender.op.event)} ${why}.`;
+      if (sender === undefined) return phrase`${observation}but no producer sent that message.`;
+      const why = aborted === undefined ? 'began only after that' : 'definitely failed';
+      return phrase`${observation}but ${describeOp(history, sender.op.event)} ${why}.`;
     };
     const ops = sender === undefined ? [message.op.event] : [sender.op.event, message.op.event];
     findings.add(aborted === undefined ? 'unexpected' : 'aborted-read', ops, explain, name);
@@ -112,7 +112,7 @@ export function reportPrecommittedReads(history: History, findings: Findings, op
   const read = polls.flat().find(isOwn);
   if (read === undefined) return;
   const explain = () =>
-    phrase`${describeOp(history, op.event)} polled ${formatValue(read.value)} from log ${read.partition}, which it had sent itself
-      in the same transaction.`;
+    phrase`${describeOp(history, op.event)} polled ${formatValue(read.value)} from log ${read.partition}, a message that the same, still uncommitted
+      transaction had sent.`;
   findings.add('precommitted-read', [op.event], explain, read.partition);
 }

@@ -49,15 +49,15 @@ function comparePolls({ history, findings, partitions }: Context, before: Messag
     phrase`${describeOp(history, before.op.event)} polled offset ${before.offset} of log ${name}`;
   if (to <= from) {
     const explain = () =>
-      phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}: it went back.`;
+      phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, which is not higher.`;
     findings.add(`${prefix}nonmonotonic-poll`, [before.op.event, after.op.event], explain, name);
     return;
   }
   const skipped = partition.log.get(partition.offsets[from + 1]!)![0]!;
   const explain = () =>
-    phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, leaving out
-      ${count(to - from - 1, 'message')}: ${describeOp(history, skipped.op.event)} knows ${formatValue(skipped.value)}
-      at offset ${skipped.offset}.`;
+    phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, skipping
+      ${count(to - from - 1, 'message')}. According to ${describeOp(history, skipped.op.event)}, ${formatValue(skipped.value)}
+      is at offset ${skipped.offset}.`;
   findings.add(`${prefix}poll-skip`, [before.op.event, skipped.op.event, after.op.event], explain, name);
 }
 

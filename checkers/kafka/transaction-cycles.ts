@@ -47,8 +47,8 @@ export function reportCycles(
     const explain = () =>
       phrase`${joined(
         cycle.map((step) => dependencyText(history, step)),
-        '; ',
-      )}: a circle.`;
+        '. ',
+      )}. These dependencies form a cycle, so no order of the transactions satisfies them.`;
     const evidence = () => ({
       edges: cycle.map((step) =>
         edge(step.from.op, step.to.op, step.kind, phrase`${dependencyText(history, step)}.`),
@@ -82,5 +82,5 @@ function dependencyText(history: History, { kind, from, to }: Dependency): Phras
   const [a, b] = [describeOp(history, from.op.event), describeOp(history, to.op.event)];
   return kind === 'wr'
     ? phrase`${b} polled ${formatValue(from.value)} from log ${from.partition}, which ${a} had sent`
-    : phrase`${b} sent ${formatValue(to.value)} to log ${from.partition} right after ${formatValue(from.value)} of ${a}`;
+    : phrase`${b} sent ${formatValue(to.value)} to log ${from.partition} directly after ${a} sent ${formatValue(from.value)}`;
 }

@@ -106,6 +106,6 @@ function hasOwnResult(argument: unknown, result: unknown): boolean {
 }
 
 function vacuity({ outcome }: Intervals): string[] {
-  if (outcome.length === 0) return ['there are no operations'];
+  if (outcome.length === 0) return ['no client performed an operation'];
   return outcome.includes(OK) ? [] : ['no operation ever succeeded'];
 }

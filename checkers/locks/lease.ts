@@ -74,9 +74,9 @@ function checkLeases(
       if (op.f !== 'lock' || op.outcome !== 'ok') continue;
       const { revision, owner } = op.result as { readonly revision: number; readonly owner: unknown };
       if (owner === key) continue;
-      const owned = owner === null ? 'no lease owned it' : `lease ${owner} owned it`;
+      const owned = owner === null ? 'no lease owned the lock' : `lease ${owner} owned the lock`;
       const message = () =>
-        phrase`${describeOp(history, op.event)} was granted the lock at revision ${revision}, but ${owned} then.`;
+        phrase`${describeOp(history, op.event)} was granted the lock at revision ${revision}, but at that revision ${owned}.`;
       findings.add('lock-without-lease', [op.event], message, key);
     }
     const grant = operations.find(({ f, outcome }) => f === 'grant' && outcome === 'ok');
@@ -99,7 +99,7 @@ function checkLeases(
   return findings.verdict('lease', {
     counts,
     compared: { count: counts.granted, unit: 'lease' },
-    vacuous: counts.ended === 0 ? ['no lease ever ended'] : [],
+    vacuous: counts.ended === 0 ? ['no lease expired or was revoked'] : [],
   });
 }
 
@@ -120,7 +120,7 @@ function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, i
     'lease-revived',
     [end.event, revived.event],
     () =>
-      phrase`Lease ${grant.key} had ended, as ${describeOp(history, end.event)} shows, but was alive later: ${describeOp(history, revived.event)}.${hint}`,
+      phrase`Lease ${grant.key} had ended according to ${describeOp(history, end.event)}, but was valid again in ${describeOp(history, revived.event)}.${hint}`,
     grant.key,
   );
 }
@@ -158,8 +158,8 @@ function checkEarlyExpiry(
     'early-expiry',
     [last.event, end.event],
     () =>
-      phrase`Lease ${grant.key} was valid until ${formatTime(due)} by ${describeOp(history, last.event)}, and nobody revoked it,
-        but it had ended earlier: ${describeOp(history, end.event)}.${clocks}`,
+      phrase`Lease ${grant.key} should have lasted until ${formatTime(due)} according to ${describeOp(history, last.event)}, and no client
+        revoked it. But it had already ended in ${describeOp(history, end.event)}.${clocks}`,
     grant.key,
   );
 }
@@ -183,7 +183,7 @@ function checkLateExpiry({ history, findings, faults, grace }: Checks, { grant, 
         [by.event, op.event],
         () =>
           phrase`Lease ${grant.key} had a time to live of ${formatTime(ttl)}, and was last extended by ${describeOp(history, by.event)}.
-            Allowing for faults, it was due to expire by ${formatTime(due)}, but it was alive more than ${formatTime(grace)} later:
+            Allowing for faults, it was due to expire by ${formatTime(due)}, but it was still valid more than ${formatTime(grace)} later:
             ${describeOp(history, op.event)}.`,
         grant.key,
       );

@@ -27,17 +27,16 @@ export function checkTokens(history: History, findings: Findings, ops: readonly 
   reportRepeated(history, findings, grants);
   eachOvertaken(grants, (higher, { op, token }) => {
     const explain = () =>
-      phrase`${describeOp(history, op.event)} got the token ${token}, though ${describeOp(history, higher.op.event)} had
-        got a higher one before: the resource will refuse the new holder and serve the old one.`;
+      phrase`${describeOp(history, op.event)} got token ${token}, but the earlier grant, ${describeOp(history, higher.op.event)}, got a
+        higher token. The resource would reject the new holder and accept the old holder.`;
     findings.add('token-order', [higher.op.event, op.event], explain, op.key);
   });
   const reported = reportByAnswers(history, findings, writes);
   eachOvertaken(writes, (higher, { op, token }) => {
     if (reported.has(op)) return;
     const explain = () =>
-      phrase`The resource let ${describeOp(history, op.event)} pass with the token ${token}, though it had seen
-        the higher token ${higher.token} already, in ${describeOp(history, higher.op.event)}:
-        a former holder of the lock wrote after its successor.`;
+      phrase`The resource accepted ${describeOp(history, op.event)} with token ${token}, although it had already accepted
+        token ${higher.token} in ${describeOp(history, higher.op.event)}. So a former holder of the lock wrote after its successor.`;
     findings.add('stale-write', [higher.op.event, op.event], explain, op.key);
   });
 }
@@ -67,8 +66,8 @@ export function checkFences(
   reportRepeated(history, findings, [...first.values()]);
   eachOvertaken(grants, (higher, { op, token }) => {
     const explain = () =>
-      phrase`${describeOp(history, op.event)} got the fence ${token}, though ${describeOp(history, higher.op.event)} had
-        got a higher one before.`;
+      phrase`${describeOp(history, op.event)} got token ${token}, but the earlier grant, ${describeOp(history, higher.op.event)}, got a
+        higher token.`;
     findings.add('token-order', [higher.op.event, op.event], explain, op.key);
   });
 }
@@ -117,9 +116,9 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
     reported.add(op);
     const before = writes.findLast((other) => other.token === after && other.op.begin < op.end)?.op;
     const explain = () => {
-      const where = before === undefined ? '' : phrase`, as in ${describeOp(history, before.event)}`;
-      return phrase`The resource let ${describeOp(history, op.event)} pass with the token ${token} right after a write with the
-          higher token ${after}${where}: a former holder of the lock wrote after its successor.`;
+      const where = before === undefined ? '' : phrase`, ${describeOp(history, before.event)}`;
+      return phrase`The resource accepted ${describeOp(history, op.event)} with token ${token} directly after a write with
+        token ${after}${where}. So a former holder of the lock wrote after its successor.`;
     };
     findings.add(
       'stale-write',
@@ -140,7 +139,7 @@ function reportRepeated(history: History, findings: Findings, grants: readonly T
       continue;
     }
     const explain = () =>
-      phrase`Two grants carry the token ${token}, so the resource can't tell them apart:
+      phrase`Two grants got token ${token}, so the resource cannot tell their holders apart:
         ${describeOp(history, other.event)} and ${describeOp(history, op.event)}.`;
     findings.add('repeated-token', [other.event, op.event], explain, op.key);
   }

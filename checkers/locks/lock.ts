@@ -74,8 +74,11 @@ function checkLocks(history: History, kind: keyof typeof KINDS): Verdict {
     if (fencing) checkTokens(history, findings, ops);
     else checkFences(history, findings, ops, reentrant);
   }
-  const vacuous = ok('acquire') < 2 ? ['the lock was not granted twice'] : [];
-  if (fencing && ok('write') === 0) vacuous.push('no write to the resource passed');
+  const vacuous =
+    ok('acquire') < 2
+      ? ['the lock was granted fewer than two times, so mutual exclusion was not tested']
+      : [];
+  if (fencing && ok('write') === 0) vacuous.push('no write to the fenced resource succeeded');
   const counts = { grants: ok('acquire'), releases: ok('release') };
   const fenced = { writes: ok('write'), overlaps: overlaps.total('mutual-exclusion') };
   return findings.verdict(kind, {
@@ -189,14 +192,13 @@ function reportOverlap(
     const lease = leaseEnd(holder);
     const until =
       lease < (release?.startTime ?? Number.POSITIVE_INFINITY)
-        ? `might count on it until ${formatTime(lease)}`
+        ? `held its lease until ${formatTime(lease)}`
         : release === undefined
-          ? 'never gave it back'
-          : phrase`gave it back no sooner than ${describeOp(history, release.event)}`;
-    const who =
-      holder.process === next.process ? 'again to the same process' : `to process ${next.process} as well`;
-    return phrase`Process ${holder.process} got the lock${ofKey(next.key)} with ${describeOp(history, holder.event)} and ${until},
-        yet meanwhile it was granted ${who}: ${describeOp(history, next.event)}.`;
+          ? 'never released it'
+          : phrase`held it until ${describeOp(history, release.event)}`;
+    const who = holder.process === next.process ? 'to the same process again' : `to process ${next.process}`;
+    return phrase`Process ${holder.process} acquired the lock${ofKey(next.key)} in ${describeOp(history, holder.event)} and ${until}.
+      During that time, the lock was granted ${who}: ${describeOp(history, next.event)}.`;
   };
   const events = [holder.event, next.event, ...(release === undefined ? [] : [release.event])];
   findings.add('mutual-exclusion', events, explain, next.key);
@@ -207,9 +209,9 @@ function reportNotHeld(history: History, findings: Findings, release: Operation,
   const explain = () => {
     const since =
       earlier === undefined
-        ? 'it had never been granted'
-        : phrase`it had not been granted since ${describeOp(history, earlier.event)}`;
-    return phrase`${describeOp(history, release.event)} gave back a lock that process ${release.process} did not hold: ${since}.`;
+        ? 'the process had never acquired it'
+        : phrase`the process had not acquired it since ${describeOp(history, earlier.event)}`;
+    return phrase`${describeOp(history, release.event)} released a lock that process ${release.process} did not hold: ${since}.`;
   };
   const events = earlier === undefined ? [release.event] : [earlier.event, release.event];
   findings.add('not-held', events, explain, release.key);
@@ -222,8 +224,8 @@ function reportLapsed(
   { grant, next }: Lapse,
 ): void {
   const explain = () =>
-    phrase`${describeOp(history, release.event)} gave back a lock that process ${release.process} did not hold any more:
-      it got it with ${describeOp(history, grant.event)}, and when that lease was over it was granted anew, by
+    phrase`${describeOp(history, release.event)} released a lock that process ${release.process} no longer held.
+      The lease from ${describeOp(history, grant.event)} had expired, and the lock had been granted again in
       ${describeOp(history, next.event)}.`;
   findings.add('not-held', [grant.event, next.event, release.event], explain, release.key);
 }

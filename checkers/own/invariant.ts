@@ -33,7 +33,9 @@ function verdictOf(name: string, holds: Holds, history: History): Verdict {
     counts: { operations: operations.length },
     compared: { count: examined.size, unit: 'operation' },
     vacuous:
-      operations.length === 0 ? ['there are no operations'] : whyVacuous(name, examined.size, unknownFields),
+      operations.length === 0
+        ? ['no client performed an operation']
+        : whyVacuous(name, examined.size, unknownFields),
   };
 }
 
@@ -83,5 +85,5 @@ function evaluate(name: string, holds: Holds, operations: readonly Operation[]):
       `invariant "${name}" answers true, false, or the operations that break it; got ${typeof (answer as PromiseLike<unknown> | undefined)?.then === 'function' ? 'a Promise, and it must not be async' : typeof answer}`,
     );
   if (answer.length === 0) return { broken: [] };
-  return { message: `"${name}" is broken by ${count(answer.length, 'operation')}.`, broken: answer };
+  return { message: `"${name}" is violated by ${count(answer.length, 'operation')}.`, broken: answer };
 }

@@ -43,7 +43,7 @@ function checkQueue(history: History): Verdict {
       reportDuplicated(history, findings, key, element);
     }
   }
-  const vacuous = counts.dequeued === 0 ? ['nothing was ever dequeued'] : [];
+  const vacuous = counts.dequeued === 0 ? ['no element was dequeued'] : [];
   if (counts.dequeued > 0 && missing > 0)
     vacuous.push(
       `${missing} of ${count(counts.enqueued, 'element')} never left the queue, and queue() does not check for lost elements; drain the queue, and use totalQueue()`,
@@ -67,10 +67,10 @@ export function reportUnexpected(
   if (early === undefined) return;
   const enqueue = first ?? failed;
   const explain = () => {
-    const observation = phrase`${describeOp(history, early.event)} took ${formatValue(value)}, `;
-    if (enqueue === undefined) return phrase`${observation}which nobody enqueued.`;
-    const why = first === undefined ? 'surely had no effect' : 'began only later';
-    return phrase`${observation}though ${describeOp(history, enqueue.event)} ${why}.`;
+    const observation = phrase`${describeOp(history, early.event)} returned ${formatValue(value)}, `;
+    if (enqueue === undefined) return phrase`${observation}which no client enqueued.`;
+    const why = first === undefined ? 'definitely failed' : 'began only after that';
+    return phrase`${observation}but ${describeOp(history, enqueue.event)} ${why}.`;
   };
   findings.add(
     'unexpected',
@@ -96,7 +96,7 @@ export function reportDuplicated(
       taken.map((dequeue) => describeOp(history, dequeue.event)),
       '; ',
     );
-    return phrase`${formatValue(value)} was enqueued ${times} at most, but left the queue in ${count(dequeues.length, 'dequeue')}: ${by}.`;
+    return phrase`${formatValue(value)} was enqueued at most ${times}, but was dequeued ${count(dequeues.length, 'time')}: ${by}.`;
   };
   findings.add(
     'duplicated',

@@ -55,10 +55,12 @@ function checkTotalQueue(history: History, duplicates: boolean): Verdict {
     }
     const empty = seenEmpty(history, ops);
     if (empty === undefined)
-      vacuous.push(`the queue${ofKey(key)} was never seen empty after the last enqueue`);
+      vacuous.push(
+        `the queue${ofKey(key)} was not drained after the last enqueue, so lost elements could go unnoticed`,
+      );
     else reportLost(history, findings, key, ops, lost, empty);
   }
-  if (counts.attempted === 0) vacuous.push('nothing was ever enqueued');
+  if (counts.attempted === 0) vacuous.push('no element was enqueued');
   return findings.verdict('total-queue', {
     compared: { count: counts.attempted, unit: 'element' },
     counts,
@@ -103,9 +105,9 @@ function reportLost(
       const excuse =
         unknown.length === 0
           ? ''
-          : ` (${count(unknown.length, 'dequeue')} of unknown outcome can't have taken all ${lost.length} such elements)`;
-      return phrase`${describeOp(history, enqueue.event)} was acknowledged, but ${formatValue(enqueue.argument)} never came out, and
-          ${describeOp(history, empty.event)} left nothing behind${excuse}.`;
+          : `. ${count(unknown.length, 'indeterminate dequeue')} cannot account for all ${lost.length} missing elements`;
+      return phrase`${describeOp(history, enqueue.event)} was acknowledged, but ${formatValue(enqueue.argument)} was never dequeued, and
+      the queue was empty after ${describeOp(history, empty.event)}${excuse}.`;
     };
     findings.add('lost', [enqueue.event, empty.event], explain, key);
   }

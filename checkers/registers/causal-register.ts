@@ -107,8 +107,8 @@ function reportLink(history: History, findings: Findings, before: Operation, op:
   const position = history.marks(before.event)?.position;
   const link = history.marks(op.event)?.link;
   const explain = () =>
-    phrase`${describeOp(history, op.event)} links to position ${formatValue(link)}, and not to
-      ${formatValue(position)}, where ${describeOp(history, before.event)} stands, the last before it.`;
+    phrase`${describeOp(history, op.event)} links to position ${formatValue(link)}, but the previous operation,
+      ${describeOp(history, before.event)}, has position ${formatValue(position)}.`;
   findings.add('broken-link', [before.event, op.event], explain, op.key);
 }
 
@@ -126,15 +126,15 @@ function checkRead(history: History, findings: Findings, { read, write, isWritte
   if (isInitial && write === undefined) return;
   if (!isInitial && !isWritten) {
     const explain = () =>
-      phrase`${describeOp(history, read.event)} found ${formatValue(value)}, which nobody ever wrote.`;
+      phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, which no client wrote.`;
     findings.add('ThinAirRead', [read.event], explain, read.key);
     return;
   }
   const explain = () =>
     write === undefined
-      ? phrase`${describeOp(history, read.event)} found ${formatValue(value)} before it was written.`
-      : phrase`${describeOp(history, read.event)} found ${formatValue(value)}, though ${describeOp(history, write.event)}
-          had led to it.`;
+      ? phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, but no write of that value precedes it in the session.`
+      : phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, but the latest write in its session was
+          ${describeOp(history, write.event)}.`;
   const ops = write === undefined ? [read.event] : [write.event, read.event];
   findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, explain, read.key);
 }

@@ -44,11 +44,11 @@ function checkCausalReverse(history: History): Verdict {
     unseen += countUnseen(acknowledged, reads);
     for (const read of reads) checkRead(history, findings, { read, writes, begun, acknowledged });
   }
-  const vacuous = counts.writes < 2 ? ['fewer than two writes'] : [];
+  const vacuous = counts.writes < 2 ? ['fewer than two writes succeeded'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
   if (unseen > 0)
     vacuous.push(
-      `${count(unseen, 'acknowledged write')} missing in the last read, which serializability permits`,
+      `the last read lacks ${count(unseen, 'acknowledged write')}; serializability permits that, so loss could go unnoticed`,
     );
   return findings.verdict('causal-reverse', {
     compared: { count: counts.reads, unit: 'read' },
@@ -91,7 +91,7 @@ function checkRead(
   const unknown = value.find((row) => !(begun.get(identity(row))! < read.end));
   if (unknown !== undefined) {
     const explain = () =>
-      phrase`${describeOp(history, read.event)} holds ${formatValue(unknown)}, which nobody wrote, or only in vain.`;
+      phrase`${describeOp(history, read.event)} contains ${formatValue(unknown)}, which was never written or whose write failed.`;
     findings.add('unexpected', [read.event], explain, read.key);
   }
   const missed = acknowledged.find((op) => !held.has(identity(op.argument)));
@@ -99,13 +99,13 @@ function checkRead(
   if (missed === undefined || seen === undefined || missed.end > seen.begin) return;
   const explain = () =>
     phrase`${describeOp(history, missed.event)} was acknowledged before ${describeOp(history, seen.event)} began, yet
-      ${describeOp(history, read.event)} holds ${formatValue(seen.argument)} and not ${formatValue(missed.argument)}.`;
+      ${describeOp(history, read.event)} contains ${formatValue(seen.argument)} but not ${formatValue(missed.argument)}.`;
   const evidence = () => {
     const [early, late, reader] = [missed, seen, read].map(({ event }) => describeOp(history, event));
     const edges = [
       edge(missed, seen, 'realtime', phrase`${early} was acknowledged before ${late} began.`),
-      edge(seen, read, 'wr', phrase`${reader} holds what ${late} wrote.`),
-      edge(read, missed, 'rw', phrase`${reader} does not hold what ${early} wrote.`),
+      edge(seen, read, 'wr', phrase`${reader} saw ${late}.`),
+      edge(read, missed, 'rw', phrase`${reader} did not see ${early}.`),
     ];
     return { edges };
   };

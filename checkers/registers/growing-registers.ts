@@ -78,8 +78,8 @@ function reportLostUpdates(
     if (one === undefined || other === undefined) continue;
     const { key, value } = same[0]!;
     const explain = () =>
-      phrase`${describeOp(history, one.event)} and ${describeOp(history, other.event)} both made ${value} of register
-        ${formatValue(key)}, so one increment is lost.`;
+      phrase`${describeOp(history, one.event)} and ${describeOp(history, other.event)} both incremented register
+        ${formatValue(key)} to ${value}, so one increment is lost.`;
     findings.add('lost-update', [one.event, other.event], explain, undefined, () => ({ keys: [key] }));
   }
 }
@@ -140,20 +140,20 @@ function reportCycle(
       const [a, b] = [before, after].map(({ event }) => describeOp(history, event));
       const grown = growth(byKey, from, to);
       if (grown === undefined)
-        return edge(before, after, 'realtime', phrase`${a} was over before ${b} began.`);
+        return edge(before, after, 'realtime', phrase`${a} completed before ${b} began.`);
       const { key, lesser, greater } = grown;
-      const [was, is] = [lesser, greater].map((value) => (value < 0 ? 'nothing' : String(value)));
+      const [was, is] = [lesser, greater].map((value) => (value < 0 ? 'no value' : String(value)));
       return edge(
         before,
         after,
         'rw',
-        phrase`${a} has ${was} in register ${formatValue(key)}, and ${b} has ${is}.`,
+        phrase`${a} must precede ${b}, because they saw ${was} and ${is} in register ${formatValue(key)}.`,
       );
     });
   const explain = () => {
     const words = steps().map(({ text }) => phrase`${text} `);
     const first = describeOp(history, ops[cycle[0]!]!.event);
-    return phrase`${words[0]}${words[1]}${words[2] ?? ''}${words.length > 3 ? 'And so on. ' : ''}So ${first} must come before itself.`;
+    return phrase`${words[0]}${words[1]}${words[2] ?? ''}${words.length > 3 ? 'Further steps close the cycle. ' : ''}So ${first} would have to precede itself.`;
   };
   findings.add(
     'monotonic-cycle',

@@ -60,7 +60,7 @@ function checkSessions(history: History): Verdict {
     );
   }
   const vacuous =
-    counts.increments === 0 && !history.fNames.includes('write') ? ['nothing was incremented'] : [];
+    counts.increments === 0 && !history.fNames.includes('write') ? ['no increment succeeded'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
   return findings.verdict('growing-sessions', {
     compared: { count: counts.reads, unit: 'read' },
@@ -96,7 +96,7 @@ function reportLostUpdates(history: History, findings: Findings, increments: rea
   for (const [value, [one, other]] of groupBy(increments, (observation) => observation.value)) {
     if (one === undefined || other === undefined) continue;
     const explain = () =>
-      phrase`${describeOp(history, one.op.event)} and ${describeOp(history, other.op.event)} both answered with ${value}, so one
+      phrase`${describeOp(history, one.op.event)} and ${describeOp(history, other.op.event)} both returned ${value}, so one
         increment is lost.`;
     findings.add('lost-update', [one.op.event, other.op.event], explain, one.op.key);
   }
@@ -114,7 +114,7 @@ function reportSession(history: History, findings: Findings, observations: reado
     const [was, is] =
       observation.value < before.value ? [before.value, observation.value] : [before.time, observation.time];
     const explain = () =>
-      phrase`Process ${observation.op.process} saw ${formatValue(was)} and then ${formatValue(is)}, which is less:
+      phrase`Process ${observation.op.process} saw ${formatValue(was)} and then the lower value ${formatValue(is)}:
         ${describeOp(history, before.op.event)}, then ${describeOp(history, observation.op.event)}.`;
     findings.add('monotonic-reads', [before.op.event, observation.op.event], explain, observation.op.key);
   });
@@ -129,8 +129,8 @@ function reportTimes(history: History, findings: Findings, observations: readonl
     const earlier = timed[i - 1];
     if (earlier === undefined || earlier.value <= later.value) return;
     const explain = () =>
-      phrase`At ${formatValue(earlier.time)} the value was ${earlier.value}, and at ${formatValue(later.time)} it was
-        ${later.value}, which is less: ${describeOp(history, earlier.op.event)} and ${describeOp(history, later.op.event)}.`;
+      phrase`The value was ${earlier.value} at timestamp ${formatValue(earlier.time)}, but only ${later.value} at
+        timestamp ${formatValue(later.time)}: ${describeOp(history, earlier.op.event)} and ${describeOp(history, later.op.event)}.`;
     findings.add('time-order', [earlier.op.event, later.op.event], explain, later.op.key);
   });
 }

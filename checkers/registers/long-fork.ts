@@ -72,7 +72,8 @@ function checkLongForks(history: History, initial: InitialValues): Verdict {
     }
   }
   counts.writes = writes.size;
-  const vacuous = counts.split === 0 ? ['no read saw one key written and another not yet'] : [];
+  const vacuous =
+    counts.split === 0 ? ['no read saw only some of its keys written, so no long fork could show'] : [];
   return findings.verdict('long-fork', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
@@ -133,13 +134,13 @@ function checkSource(
   const writer = writes.get(key);
   if (writer !== undefined && wroteIt(writer)) {
     if (writer.begin < reader.end) return;
-    const explain = () => phrase`${read()}, but ${describeOp(history, writer.event)} began only later.`;
+    const explain = () => phrase`${read()}, but ${describeOp(history, writer.event)} began only after that.`;
     findings.add('future-read', [reader.event, writer.event], explain, key);
     return;
   }
   const aborted = failed.get(key)?.find(wroteIt);
   if (aborted === undefined) {
-    const explain = () => phrase`${read()}, but nobody wrote ${formatValue(value)} to it.`;
+    const explain = () => phrase`${read()}, but no client wrote that value to that key.`;
     findings.add('garbage-read', [reader.event], explain, key);
     return;
   }
@@ -168,9 +169,9 @@ function noteView(history: History, findings: Findings, { views, writes, op, has
   both.reported = true;
   const [a, b] = [formatValue(has), formatValue(lacks)];
   const explain = () =>
-    phrase`${describeOp(history, opposite.event)} saw the write of key ${b} and not that of key ${a}, so ${b} was written first;
-      ${describeOp(history, op.event)} saw the write of ${a} and not that of ${b}, so ${a} was: no order of the two
-      writes explains both.`;
+    phrase`${describeOp(history, opposite.event)} saw the write to key ${b} but not the write to key ${a}.
+      ${describeOp(history, op.event)} saw the write to key ${a} but not the write to key ${b}. No order of the two
+      writes explains both reads.`;
   const written = [has, lacks].flatMap((key) => writes.get(key) ?? []);
   const ops = [...written, opposite, op].map(({ event }) => event);
   findings.add('long-fork', ops, explain, undefined, () => ({

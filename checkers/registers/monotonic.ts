@@ -86,7 +86,7 @@ function checkRows({ history, findings, addOf }: Subject, read: Operation, rows:
     if (before === undefined) return;
     const [[a, from], [b, to]] = [before, row];
     if (a === b) {
-      const explain = () => phrase`${describeOp(history, read.event)} holds the number ${a} more than once.`;
+      const explain = () => phrase`${describeOp(history, read.event)} contains ${a} more than once.`;
       findings.add('duplicate', [read.event], explain, read.key);
     } else if (from > to) {
       const writers = [a, b].flatMap((number) => addOf.get(number) ?? []);
@@ -95,8 +95,8 @@ function checkRows({ history, findings, addOf }: Subject, read: Operation, rows:
           writers.map((op) => describeOp(history, op.event)),
           ' and ',
         );
-        return phrase`${describeOp(history, read.event)} holds ${a} with the time ${String(from)} and the greater ${b} with the lesser
-          time ${String(to)}: the database ordered the two transactions one way and timed them the other${writers.length === 0 ? '' : phrase` (${by})`}.`;
+        return phrase`${describeOp(history, read.event)} contains ${a} with timestamp ${String(from)} and the greater value ${b} with the earlier
+          timestamp ${String(to)}. So the timestamps contradict the order in which the two transactions ran${writers.length === 0 ? '' : phrase` (${by})`}.`;
       };
       findings.add('time-order', [...writers.map((op) => op.event), read.event], explain, read.key);
     }

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue, ofKey } from '../history/describe.ts';
+import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { written } from '../history/overwritten.ts';
@@ -109,10 +109,10 @@ function reportStale(
 ): void {
   const events = [...(write === null ? [] : [write.event]), latest.event, read.event];
   const explain = () => {
-    const ended = phrase`${describeOp(history, latest.event)} had ended before the read began`;
+    const ended = phrase`${describeOp(history, latest.event)} completed before the read began`;
     const after =
-      write === null ? '' : phrase`, and had begun after ${describeOp(history, write.event)} had ended`;
-    return phrase`${describeOp(history, read.event)} returned a value that was replaced already: ${ended}${after}.`;
+      write === null ? '' : phrase`, and began after ${describeOp(history, write.event)} completed`;
+    return phrase`${describeOp(history, read.event)} is stale: ${ended}${after}.`;
   };
   findings.add('stale-read', events, explain, read.key);
 }
@@ -127,10 +127,10 @@ function reportThinAir(
   const later = writes.find((op) => identity(written(op)) === id);
   const events = later === undefined ? [read.event] : [later.event, read.event];
   const explain = () => {
-    const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}${ofKey(read.key)}`;
+    const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}`;
     return later === undefined
-      ? phrase`${observation}, which nobody can have written.`
-      : phrase`${observation} before ${describeOp(history, later.event)} had begun.`;
+      ? phrase`${observation}, but no write of that value can have taken effect.`
+      : phrase`${observation}, but completed before ${describeOp(history, later.event)} began.`;
   };
   findings.add('thin-air', events, explain, read.key);
 }

@@ -73,10 +73,9 @@ interface Gap {
 
 function reportGap(history: History, findings: Findings, { read, write, later, missing }: Gap): void {
   const explain = () => {
-    const by =
-      write === undefined ? '' : phrase`, which ${describeOp(history, write.event)} wrote before that`;
-    return phrase`${describeOp(history, read.event)} found the subkey ${formatValue(later)}, and after that not
-      subkey number ${missing}${by}.`;
+    const by = write === undefined ? '' : phrase` by ${describeOp(history, write.event)}`;
+    return phrase`${describeOp(history, read.event)} found subkey ${formatValue(later)} and then missed subkey number ${missing},
+      which had been written earlier${by}.`;
   };
   const ops = write === undefined ? [read.event] : [write.event, read.event];
   findings.add('monotonic-writes', ops, explain, read.key);

@@ -79,14 +79,14 @@ function report({ history, findings, key }: Case, { updates }: Knowledge, cycle:
   const evidence = () => ({
     edges: cycle.map((step) => {
       const [from, to] = [updates[step.before]!.op, updates[step.after]!.op];
-      const order = phrase`${describeOp(history, from.event)} comes before ${describeOp(history, to.event)}`;
+      const order = phrase`${describeOp(history, from.event)} must precede ${describeOp(history, to.event)}`;
       return step.win === undefined
-        ? edge(from, to, 'causal', phrase`${order}, whose writer knew it.`)
+        ? edge(from, to, 'causal', phrase`${order}, whose replica had already delivered it.`)
         : edge(
             from,
             to,
             'ww',
-            phrase`${order}, as ${describeOp(history, step.win.observation.op.event)} shows.`,
+            phrase`${order}, according to ${describeOp(history, step.win.observation.op.event)}.`,
           );
     }),
   });
@@ -101,13 +101,13 @@ function cycleText(history: History, updates: readonly Update[], cycle: readonly
   );
   if (cycle.length === 2 && observations.length === 2) {
     const [one, two] = cycle.map(({ before }) => value(before));
-    return phrase`Both replicas had delivered the writes of ${one} and ${two},
-        but they disagree which came last: ${observations[0]}, and ${observations[1]}.`;
+    return phrase`Two reads saw the writes of both ${one} and ${two},
+      but disagree about which write won: ${observations[0]}, and ${observations[1]}.`;
   }
   const steps = cycle.map(({ before, after, win }) =>
     win === undefined
-      ? `${value(before)} before ${value(after)}, as its writer knew ${value(before)}`
-      : phrase`${value(before)} before ${value(after)}, as ${describeOp(history, win.observation.op.event)}, whose replica had delivered both`,
+      ? `${value(before)} must precede ${value(after)}, because the replica that wrote ${value(after)} had already delivered ${value(before)}`
+      : phrase`${value(before)} must precede ${value(after)}, because ${describeOp(history, win.observation.op.event)} had seen both`,
   );
-  return phrase`No order of the writes explains which of them won: ${joined(steps, '; ')}.`;
+  return phrase`${joined(steps, '. ')}. These constraints form a cycle, so no order of the writes satisfies them.`;
 }

@@ -100,13 +100,14 @@ function whyVacuous(
   answered: number,
   silent: readonly string[],
 ): string[] {
-  if (healing.faulty) return ['faults were injected and never healed, so nothing had to converge'];
-  if (counts.keysRead === 0) return ['no final read: none succeeded after the healing and the last update'];
+  if (healing.faulty) return ['faults were never healed, so convergence was not checked'];
+  if (counts.keysRead === 0)
+    return ['no read succeeded after the last update and the last fault, so convergence was not checked'];
   const out: string[] = [];
   if (counts.keysRead < counts.keys)
-    out.push(`no final read of ${counts.keys - counts.keysRead} of ${counts.keys} keys`);
-  if (answered === 1) out.push('final reads from one node only');
-  if (silent.length > 0) out.push(`no final read from ${list(silent)}`);
+    out.push(`${counts.keys - counts.keysRead} of ${counts.keys} keys had no final read`);
+  if (answered === 1) out.push('all final reads came from one node, so no replicas were compared');
+  if (silent.length > 0) out.push(`no final read succeeded on ${list(silent)}`);
   return out;
 }
 
@@ -142,7 +143,7 @@ function agree({ history, findings, key, finals }: Subject, content: Content, is
       return `${list(reads.map(placeOf))} ${reads.length === 1 ? 'answers' : 'answer'} ${shown}`;
     });
     const difference = isSet ? `; ${oneDifference(history, most[0]!, fewer[0]!)}` : '';
-    return phrase`After the last update and every fault were over, the nodes do not agree on the value${ofKey(key)}:
+    return phrase`The final reads${ofKey(key)} differ:
         ${list(answers)}${difference}. See ${describeOp(history, most[0]!.event)} and ${describeOp(history, fewer[0]!.event)}.`;
   };
   findings.add('unconverged', [most[0]!.event, fewer[0]!.event], explain, key);
@@ -157,7 +158,7 @@ function oneDifference(history: History, a: Operation, b: Operation): string {
     const known = new Set(elementsOf(history, lacks).map(identity));
     const extra = elementsOf(history, has).find((element) => !known.has(identity(element)));
     if (extra !== undefined)
-      return `${placeOf(has)} holds ${formatValue(extra)}, which ${placeOf(lacks)} lacks`;
+      return `${placeOf(has)} has ${formatValue(extra)}, which ${placeOf(lacks)} lacks`;
   }
   return 'they differ';
 }
@@ -191,10 +192,10 @@ function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean)
       reported.add(id);
       const writer = writers[0];
       const explain = () => {
-        const observed = phrase`${describeOp(history, read.event)} shows ${formatValue(value)}, `;
-        if (writer === undefined) return phrase`${observed}which nobody wrote.`;
-        const why = writer.outcome === 'fail' ? 'surely had no effect' : 'began only later';
-        return phrase`${observed}though ${describeOp(history, writer.event)} ${why}.`;
+        const observed = phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, `;
+        if (writer === undefined) return phrase`${observed}which no client wrote.`;
+        const why = writer.outcome === 'fail' ? 'definitely failed' : 'began only after that';
+        return phrase`${observed}but ${describeOp(history, writer.event)} ${why}.`;
       };
       findings.add(
         'thin-air',
@@ -217,7 +218,7 @@ function reportMissingElements({ history, findings, key, ops, finals, isComplete
     const without = [...held.keys()].filter((read) => held.get(read)!.has(id) === false);
     if (without.length === 0) continue;
     const explain = () =>
-      phrase`${describeOp(history, add.event)} was acknowledged, but the element is missing at the end
+      phrase`${describeOp(history, add.event)} was acknowledged, but the element is missing from the final read
         on ${list(without.map(placeOf))}: see ${describeOp(history, without[0]!.event)}.`;
     const isLost = isComplete && without.length === held.size;
     findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], explain, key);
@@ -234,8 +235,8 @@ function reportRegister(subject: Subject): void {
     const acknowledged = writes.findLast((op) => op.outcome === 'ok');
     if (id === null && winners.length === 0 && acknowledged !== undefined) {
       const explain = () =>
-        phrase`${describeOp(history, acknowledged.event)} was acknowledged, but at the end there is no value
-          on ${list(reads.map(placeOf))}: see ${describeOp(history, read.event)}.`;
+        phrase`${describeOp(history, acknowledged.event)} was acknowledged, but the final read returned no value
+      on ${list(reads.map(placeOf))}: see ${describeOp(history, read.event)}.`;
       const isLost = isComplete && reads.length === finals.byNode.size;
       findings.add(isLost ? 'lost' : 'missing', [acknowledged.event, read.event], explain, key);
     }
@@ -257,9 +258,8 @@ function reportLostUpdate(
       const verb = via === from ? 'wrote' : 'read';
       return `process ${to.process} ${verb} ${formatValue(written(from))} and then wrote ${formatValue(written(to))} at ${to.node}`;
     });
-    return phrase`${describeOp(history, lost.event)} was acknowledged and lost: at the end
-        ${describeOp(history, read.event)}, an older value, for ${list(steps)};
-        it ended ${formatTime(read.endTime - lost.endTime)} after the lost write was acknowledged.`;
+    return phrase`${describeOp(history, lost.event)} was acknowledged, but ${formatTime(read.endTime - lost.endTime)} later the final read,
+      ${describeOp(history, read.event)}, returned an older value. That value is older because ${list(steps)}.`;
   };
   findings.add('lost-update', [...events, read.event], explain, key);
 }

@@ -42,10 +42,9 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
   if (isSumOfSome(unsure, state - sum)) return false;
   const explain = () => {
     const some =
-      unsure.length === 0 ? '' : ` and perhaps some of ${count(unsure.length, 'update')} of unknown outcome`;
-    const all = total(seen) === 0 ? 'nothing' : count(total(seen), 'update');
-    const makes = total(seen) === 1 ? 'makes' : 'make';
-    return phrase`${describeOp(history, observation.op.event)}: its replica had delivered ${all}, which ${makes} ${sum}${some}.`;
+      unsure.length === 0 ? '' : `, plus any subset of ${count(unsure.length, 'indeterminate update')}`;
+    return phrase`${describeOp(history, observation.op.event)} should have returned ${sum}, the sum of the
+      ${count(total(seen), 'update')} that its replica had delivered${some}.`;
   };
   // List the updates only if there are few enough to add up by hand.
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];

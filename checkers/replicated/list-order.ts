@@ -66,8 +66,8 @@ function reportReversal(
 ): void {
   const inserts = updates.filter(({ op }) => op.f === 'insert' && [a, b].some((x) => isOf(op.argument, x)));
   const explain = () =>
-    phrase`${formatValue(a)} and ${formatValue(b)} stand in opposite orders: ${describeOp(history, one.op.event)} shows
-      ${formatValue(b)} first, ${describeOp(history, two.op.event)} ${formatValue(a)}.`;
+    phrase`${formatValue(a)} and ${formatValue(b)} appear in opposite orders: ${describeOp(history, one.op.event)} has
+      ${formatValue(b)} first, but ${describeOp(history, two.op.event)} has ${formatValue(a)} first.`;
   const witnesses = inserts.flatMap(({ op }) => (op === one.op || op === two.op ? [] : [op.event]));
   findings.add('list-order', [...witnesses, one.op.event, two.op.event], explain, undefined, () => ({
     witnesses,
@@ -92,9 +92,9 @@ function reportCycle({ history, findings }: Case, orders: Orders): void {
   }));
   const explain = () => {
     const seen = steps.map(
-      ({ a, b, observation }) => phrase`${a} before ${b} in ${describeOp(history, observation.op.event)}`,
+      ({ a, b, observation }) => phrase`${a} precedes ${b} in ${describeOp(history, observation.op.event)}`,
     );
-    return phrase`No order of all elements explains what was seen: ${listed(seen)}.`;
+    return phrase`Element ${listed(seen)}. These orders form a cycle, so no single order of the elements explains them.`;
   };
   findings.add(
     'list-order',

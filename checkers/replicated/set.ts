@@ -102,7 +102,7 @@ function reportDuplicated({ history, findings, key }: Case, observation: Observa
     ({ length }) => length > 1,
   )!;
   const explain = () =>
-    phrase`${describeOp(history, observation.op.event)} shows ${formatValue(element)}${ofKey(key)} more than once.`;
+    phrase`${describeOp(history, observation.op.event)} contains ${formatValue(element)}${ofKey(key)} more than once.`;
   findings.add('duplicated', [observation.op.event], explain, key);
 }
 
@@ -117,10 +117,10 @@ function reportLost(
   const explain = () => {
     const why =
       rival === undefined
-        ? 'and nothing that took it out'
-        : phrase`and nobody who took it out knew of that: ${describeOp(history, rival.op.event)} did not`;
+        ? 'The replica had delivered no removal of it'
+        : phrase`No removal had seen that update, including ${describeOp(history, rival.op.event)}, so the update must win`;
     return phrase`${describeOp(history, op.event)} lacks ${formatValue(element)}${ofKey(key)}, though its replica had delivered
-        ${describeOp(history, add.op.event)}, ${why}.`;
+        ${describeOp(history, add.op.event)}. ${why}.`;
   };
   const events = rival === undefined ? [add.op.event] : [add.op.event, rival.op.event];
   findings.add('lost', [...events, op.event], explain, key);
@@ -137,21 +137,21 @@ function reportUnexpected(
   adds: readonly Update[],
   clearing: readonly Update[],
 ): void {
-  const shows = () => phrase`${describeOp(history, op.event)} shows ${formatValue(element)}${ofKey(key)}`;
+  const shows = () => phrase`${describeOp(history, op.event)} contains ${formatValue(element)}${ofKey(key)}`;
   const add = adds.at(-1);
   if (add === undefined) {
     findings.add(
       'thin-air',
       [op.event],
-      () => phrase`${shows()}, but its replica had delivered nothing that put it there.`,
+      () => phrase`${shows()}, but its replica had delivered no update that added it.`,
       key,
     );
     return;
   }
   const remover = clearing.find((update) => knewOf(update, add))!;
   const explain = () => {
-    const others = adds.length === 1 ? '' : ', and every other add of it was taken out likewise';
-    return phrase`${shows()}, though its replica had delivered ${describeOp(history, remover.op.event)}, which knew of
+    const others = adds.length === 1 ? '' : '. Every other add of that element had been removed too';
+    return phrase`${shows()}, though its replica had delivered ${describeOp(history, remover.op.event)}, which had seen and removed
         ${describeOp(history, add.op.event)}${others}.`;
   };
   findings.add('resurrected', [add.op.event, remover.op.event, op.event], explain, key);

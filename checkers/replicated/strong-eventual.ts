@@ -69,7 +69,7 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
 
 function whyVacuous({ reads, updates, comparable }: Readonly<Record<string, number>>): string[] {
   if (reads === 0) return ['no read succeeded'];
-  if (updates === 0) return ['no update'];
+  if (updates === 0) return ['no update succeeded'];
   return comparable === 0 ? ['no two replicas were ever read with the same updates'] : [];
 }
 
@@ -108,10 +108,9 @@ function reportDivergence(
     if (canonical(other.state) === canonical(observation.state)) continue;
     const explain = () => {
       const n = observation.updates.size;
-      const same =
-        n === 0 ? 'no update at all' : n === 1 ? 'the very same update' : `the very same ${n} updates`;
-      return phrase`${nodesOf(other, observation)} delivered ${same}${ofKey(observation.read.key)}, but the states differ,
-          ${formatValue(other.state)} and ${formatValue(observation.state)}: see ${describeOp(history, other.read.event)} and
+      const same = n === 0 ? 'no updates' : n === 1 ? 'the same update' : `the same ${n} updates`;
+      return phrase`${nodesOf(other, observation)} delivered ${same}${ofKey(observation.read.key)}, but returned the different states
+      ${formatValue(other.state)} and ${formatValue(observation.state)}. See ${describeOp(history, other.read.event)} and
           ${describeOp(history, observation.read.event)}.`;
     };
     findings.add('divergence', [other.read.event, observation.read.event], explain, observation.read.key);
@@ -121,7 +120,7 @@ function reportDivergence(
 
 function nodesOf(a: Observation, b: Observation): string {
   const [one, two] = [placeOf(a.read), placeOf(b.read)];
-  return one === two ? `${one} had twice` : `${one} and ${two} had both`;
+  return one === two ? `In two reads, ${one} had` : `${one} and ${two} had both`;
 }
 
 /** Serializes a value as JSON with sorted fields. */
@@ -165,9 +164,9 @@ function reportUndelivered(
     const explain = () => {
       const known =
         op.f === 'read'
-          ? phrase`${describeOp(history, op.event)} holds the update ${formatValue(update)}`
-          : phrase`${describeOp(history, op.event)} was acknowledged as the update ${formatValue(update)}`;
-      return phrase`${known}, but once every update and every fault were over it never reached ${nodes}: see
+          ? phrase`${describeOp(history, op.event)} contains update ${formatValue(update)}`
+          : phrase`${describeOp(history, op.event)} was acknowledged as update ${formatValue(update)}`;
+      return phrase`${known}, but that update had still not reached ${nodes} after all updates and faults had ended. See
           ${describeOp(history, last.event)}.`;
     };
     const isLost = isComplete && without.length === finals.length;

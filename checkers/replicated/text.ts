@@ -66,7 +66,7 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
       findings.add(
         'duplicated',
         [op.event],
-        () => phrase`${shows()} shows ${formatValue(element)} more than once.`,
+        () => phrase`${shows()} contains ${formatValue(element)} more than once.`,
       );
     shown.add(id);
   }
@@ -79,7 +79,7 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
     const deleted = deletes.find(delivered);
     if (isShown && deleted !== undefined) {
       const explain = () =>
-        phrase`${shows()} shows ${formatValue(element)}, though its replica had delivered ${describeOp(history, deleted.op.event)}.`;
+        phrase`${shows()} contains ${formatValue(element)}, though its replica had delivered ${describeOp(history, deleted.op.event)}.`;
       findings.add('resurrected', [insert.op.event, deleted.op.event, op.event], explain);
     } else if (!isShown && deleted === undefined && mayBeDeleted-- <= 0) {
       const explain = () =>
@@ -91,7 +91,7 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
   for (const id of shown) {
     if (maybe.some(({ f, argument }) => f === 'insert' && identity(elementOf(argument)) === id)) continue;
     const explain = () =>
-      phrase`${shows()} shows ${formatValue(id)}, but its replica had delivered no insert of it.`;
+      phrase`${shows()} contains ${formatValue(id)}, but its replica had delivered no insert of it.`;
     findings.add('thin-air', [op.event], explain);
   }
 }
@@ -105,7 +105,7 @@ function judgePlace(object: Case, observation: Observation): void {
   const due = Math.min(at, state.length - 1);
   if (place < 0 || place === due) return;
   const explain = () =>
-    phrase`${describeOp(history, observation.op.event)} put ${formatValue(element)} at place ${place} of its own replica's text instead of ${due}.`;
+    phrase`${describeOp(history, observation.op.event)} put ${formatValue(element)} at position ${place} on its own replica, instead of position ${due}.`;
   findings.add('misplaced', [observation.op.event], explain);
 }
 

@@ -107,15 +107,14 @@ function reportDecision(
 ): void {
   if ('cycle' in decision) {
     const ops = decision.cycle.flatMap(({ from, to, read }) => (read < 0 ? [from, to] : [from, to, read]));
-    const explain = () =>
-      phrase`No sequence of the operations explains every read: ${cycleText(sessions, stepsOf(sessions, decision.cycle))}.`;
+    const explain = () => phrase`${cycleText(sessions, stepsOf(sessions, decision.cycle))}.`;
     const evidence = () => ({ edges: edgesOf(sessions, stepsOf(sessions, decision.cycle)) });
     findings.add('nonsequential', eventsOf(sessions, ops), explain, undefined, evidence);
     return;
   }
   const explain = () =>
-    phrase`No sequence of the operations explains every read. The longest that keeps the order of each process can go on with
-      none of these: ${joined(
+    phrase`No order of the operations that respects process order explains every read. The longest valid prefix cannot be
+      extended by any of these operations: ${joined(
         decision.stuckAt.map((op) => describe(sessions, op)),
         '; ',
       )}.`;
@@ -132,11 +131,11 @@ function reportCore(
   const events = [...new Set(sessions.event)].sort((a, b) => a - b);
   const explain = () => {
     const why =
-      'cycle' in decision ? phrase`: ${cycleText(sessions, stepsOf(sessions, decision.cycle))}` : '';
+      'cycle' in decision ? phrase`. ${cycleText(sessions, stepsOf(sessions, decision.cycle))}` : '';
     const [only] = events;
     if (events.length === 1 && only !== undefined)
-      return phrase`Nothing explains ${describe(sessions, 0)}${why}.`;
-    return phrase`No sequence of these ${events.length} operations, in the order of each process, explains every read${why}.`;
+      return phrase`No order of the operations explains ${describe(sessions, 0)}${why}.`;
+    return phrase`No order of these ${events.length} operations both respects process order and explains every read${why}.`;
   };
   const wanted = new Map(events.map((i) => [sessions.history.origin(i), i]));
   /** Maps events of the minimized history to events of `history`. */
@@ -160,19 +159,19 @@ function stepsOf(sessions: Sessions, cycle: readonly Must[]): Step[] {
 function whyBefore(sessions: Sessions, { why, read }: Must): Pick<Step, 'kind' | 'why'> {
   switch (why) {
     case 'session':
-      return { kind: 'process', why: ' in its process' };
+      return { kind: 'process', why: ', by process order' };
     case 'read':
       return { kind: 'wr', why: ', which read its value' };
     case 'initial':
-      return { kind: 'rw', why: ', as the first saw no value' };
+      return { kind: 'rw', why: ', because the former saw the initial value' };
     case 'overwritten': {
       const reader = describe(sessions, read);
       return {
         kind: 'ww',
-        why: phrase`, whose value ${reader} returned though the first comes before it too`,
+        why: phrase`, because ${reader} comes after both and returned the latter's value`,
       };
     }
     case 'read-first':
-      return { kind: 'rw', why: ', which must come after the write that the first has read' };
+      return { kind: 'rw', why: ', which overwrote the value that the former read' };
   }
 }

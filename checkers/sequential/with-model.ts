@@ -1,7 +1,8 @@
 import type { History } from '../../histories/history.ts';
 import type { Anomaly, Budget, Verdict } from '../checker.ts';
+import { counterexample } from '../glossary/guarantees.ts';
 import { describeOp } from '../history/describe.ts';
-import { listed, phrase, sentences } from '../history/phrase.ts';
+import { listed, phrase } from '../history/phrase.ts';
 import { intervalsOf, NEVER } from '../linearizable/intervals.ts';
 import type { AnyModel } from '../linearizable/model.ts';
 import { type ModelProblem, modelProblems } from '../linearizable/search/model-problem.ts';
@@ -144,11 +145,11 @@ function interleave(
 
 function anomalyOf(history: History, { longest, stuckAt }: Found, operations: number): Anomaly {
   const named = stuckAt.slice(0, MAX_NAMED).map(({ call }) => describeOp(history, call));
-  const text = phrase`No sequence of the operations that keeps the order of each process fits the model. The longest has ${longest} of
-      ${operations}, and can go on with none of these: ${listed(named)}.`;
+  const text = phrase`No order of the operations both respects process order and satisfies the model. The longest valid prefix has ${longest} of
+    ${operations} operations, and cannot be extended by any of these: ${listed(named)}.`;
   return {
     kind: 'nonsequential',
-    ...sentences(text),
+    ...counterexample('nonsequential', text),
     ops: stuckAt.map(({ event }) => history.origin(event)),
   };
 }

@@ -84,10 +84,10 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
     if (!hasFinalRead(ops)) unfinished.push(key);
   }
   const vacuous: string[] = [];
-  if (sets === 0) vacuous.push('no add and no read');
+  if (sets === 0) vacuous.push('no client performed an add or a read');
   if (unfollowed > 0)
     vacuous.push(
-      `${count(unfollowed, 'element')} not followed, being removed again; --model set judges those too`,
+      `this checker ignores elements that a client removes (${unfollowed} in this run); --model set checks them`,
     );
   if (unfinished.length > 0) vacuous.push(describeUnfinished(unfinished, sets));
   return findings.verdict('set-full', {
@@ -109,16 +109,16 @@ function reportInvalidReads(
   if (duplicated !== undefined) {
     const { read, times } = duplicated;
     const ops = [...element.adds.slice(0, 4).map((add) => add.event), read.event];
-    const explain = () => phrase`${describeOp(history, read.event)} holds ${value} ${times} times.`;
+    const explain = () => phrase`${describeOp(history, read.event)} contains ${value} ${times} times.`;
     findings.add('duplicated', ops, explain, key);
   }
   if (unexpected !== undefined) {
     const add = element.adds[0] ?? element.failed;
     const explain = () => {
-      const observation = phrase`${describeOp(history, unexpected.event)} holds ${value}, `;
-      if (add === undefined) return phrase`${observation}which nobody added.`;
-      const why = add === element.failed ? 'surely had no effect' : 'began only later';
-      return phrase`${observation}though ${describeOp(history, add.event)} ${why}.`;
+      const observation = phrase`${describeOp(history, unexpected.event)} contains ${value}, `;
+      if (add === undefined) return phrase`${observation}which no client added.`;
+      const why = add === element.failed ? 'definitely failed' : 'began only after that';
+      return phrase`${observation}but ${describeOp(history, add.event)} ${why}.`;
     };
     findings.add(
       'unexpected',
@@ -133,8 +133,8 @@ function reportLost(history: History, findings: Findings, key: Key | undefined, 
   const missed = element.lastMissed!;
   const known = howKnown(history, element);
   const explain = () =>
-    phrase`${known.sentence()}, yet ${describeOp(history, missed.event)}, which began after that,
-      does not hold it, and no later read does: ${formatValue(element.value)} was lost.`;
+    phrase`${known.sentence()}, but ${describeOp(history, missed.event)}, which began after that,
+      does not contain ${formatValue(element.value)}, and neither does any later read.`;
   findings.add('lost', [...known.ops, missed.event], explain, key);
 }
 
@@ -149,8 +149,8 @@ function reportStale(
   const seen = element.lastSeen!;
   const known = howKnown(history, element);
   const explain = () =>
-    phrase`${known.sentence()}, yet ${describeOp(history, missed.event)}, which began ${formatTime(latency)} after
-      that, does not hold it, though ${describeOp(history, seen.event)} does: the read that missed it was stale.`;
+    phrase`${known.sentence()}, but ${describeOp(history, missed.event)}, which began ${formatTime(latency)} after
+      that, does not contain ${formatValue(element.value)}. The element was not lost: ${describeOp(history, seen.event)} contains it.`;
   findings.add('stale', [...known.ops, missed.event, seen.event], explain, key);
 }
 
@@ -183,7 +183,7 @@ function hasFinalRead(ops: readonly Operation[]): boolean {
 }
 
 function describeUnfinished(keys: readonly (Key | undefined)[], sets: number): string {
-  const missing = 'no read succeeded that began after the last acknowledged add';
+  const missing = 'no successful read began after the last acknowledged add';
   if (sets === 1 && keys[0] === undefined) return missing;
-  return `of ${keys.length} of ${count(sets, 'set')}, ${missing} (key ${formatValue(keys[0])} for one)`;
+  return `${missing} in ${keys.length} of ${count(sets, 'set')}, such as key ${formatValue(keys[0])}`;
 }

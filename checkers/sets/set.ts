@@ -60,7 +60,7 @@ function checkSet(history: History): Verdict {
     counts.ok += fate.ok;
     counts.recovered += fate.recovered;
   }
-  if (sets === 0) vacuous.push('no add and no read');
+  if (sets === 0) vacuous.push('no client performed an add or a read');
   return findings.verdict('set', { compared: { count: counts.ok, unit: 'element' }, counts, vacuous });
 }
 
@@ -84,7 +84,7 @@ function reportLost({ history, findings, key, last, held }: LastRead, adds: read
     if (add.outcome !== 'ok' || add.end > last.begin || held.has(identity(add.argument))) continue;
     const explain = () =>
       phrase`${describeOp(history, add.event)} was acknowledged, but the last read, ${describeOp(history, last.event)},
-        does not hold ${formatValue(add.argument)}.`;
+        does not contain ${formatValue(add.argument)}.`;
     findings.add('lost', [add.event, last.event], explain, key);
   }
 }
@@ -107,7 +107,7 @@ function reportResurrected(
     if (removal === undefined) continue;
     const explain = () =>
       phrase`${describeOp(history, removal.event)} was acknowledged after every add of ${formatValue(element)},
-        but the last read, ${describeOp(history, last.event)}, still holds it.`;
+        but the last read, ${describeOp(history, last.event)}, still contains it.`;
     findings.add('resurrected', [removal.event, last.event], explain, key);
   }
 }
@@ -132,9 +132,9 @@ function reportUnexpected(
       continue;
     }
     const explain = () => {
-      const observation = phrase`The last read, ${describeOp(history, last.event)}, holds ${formatValue(element)}, `;
-      if (add === undefined) return phrase`${observation}which nobody added.`;
-      return phrase`${observation}though ${describeOp(history, add.event)} ${add.outcome === 'fail' ? 'surely had no effect' : 'began only later'}.`;
+      const observation = phrase`The last read, ${describeOp(history, last.event)}, contains ${formatValue(element)}, `;
+      if (add === undefined) return phrase`${observation}which no client added.`;
+      return phrase`${observation}but ${describeOp(history, add.event)} ${add.outcome === 'fail' ? 'definitely failed' : 'began only after that'}.`;
     };
     findings.add('unexpected', add === undefined ? [last.event] : [add.event, last.event], explain, key);
   }

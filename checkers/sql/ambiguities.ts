@@ -1,7 +1,8 @@
 import type { History } from '../../histories/history.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
+import { counterexample } from '../glossary/guarantees.ts';
 import { describeOp } from '../history/describe.ts';
-import { Phrase, phrase, sentences } from '../history/phrase.ts';
+import { Phrase, phrase } from '../history/phrase.ts';
 import { type Ambiguity, type Assumptions, listOf } from './member-lists.ts';
 
 /** The search may check this many events in all, and at least `MIN_CHECKS` histories. */
@@ -56,11 +57,11 @@ function eitherWay(history: History, { event, member }: Ambiguity, early: Anomal
   const { key, writes } = member;
   const change = writes[1]!;
   const words = phrase`A select in ${describeOp(history, event)} did not return member ${key}, so it either missed the insert of that row or saw its
-    ${change.f}. Neither is possible. Suppose that it missed the insert of member ${key}. ${wordsOf(early)} Suppose instead that it saw the
+    ${change.f}. Both cases lead to a violation. Case 1: the select missed the insert of member ${key}. ${wordsOf(early)} Case 2: the select saw the
     ${change.f} of member ${key}. ${wordsOf(late)}`;
   return {
     kind: 'phantom',
-    ...sentences(words),
+    ...counterexample('phantom', words),
     ops: [...new Set([history.origin(event), ...early.ops, ...late.ops])].sort((a, b) => a - b),
     keys: [listOf(key)],
   };

@@ -4,7 +4,7 @@ import type { ListStep, MemberStep, TransactionEvent } from './steps.ts';
 
 /** The sentence that explains the lists of members in a counterexample. */
 export const MEMBER_LISTS =
-  ' The list of a member holds the writes to that row, and the list of its updates omits the insert: a select reads the writes that explain its result.';
+  ' (Each row is modelled as the list of writes to it, and a select as a read of the writes that explain its result. "Updates of member" is that list without the insert.)';
 
 /** A row that a select did not return, either because it missed the row's insert or because it saw the row's change. */
 export interface Ambiguity {

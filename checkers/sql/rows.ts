@@ -43,7 +43,8 @@ function checkScan(
   for (const [key] of rows) {
     const explain = (what: string) => () =>
       phrase`${describeOp(history, event)} scanned keys ${low} to ${high} and got key ${key} ${what}.`;
-    if (key < low || key > high) findings.add('unexpected', [event], explain('from outside that range'), key);
+    if (key < low || key > high)
+      findings.add('unexpected', [event], explain('although it is outside that range'), key);
     else if (seen.has(key)) findings.add('duplicated', [event], explain('twice'), key);
     seen.add(key);
   }

@@ -47,7 +47,7 @@ function checkDirtyReads(history: History): Verdict {
         const write = failed.get(value);
         if (write === undefined) continue;
         const explain = () =>
-          phrase`${describeOp(history, read.event)} holds ${formatValue(write.argument)}, though
+          phrase`${describeOp(history, read.event)} contains ${formatValue(write.argument)}, but
             ${describeOp(history, write.event)} was rolled back.`;
         findings.add('failed-write-read', [write.event, read.event], explain, read.key);
       }
@@ -57,7 +57,7 @@ function checkDirtyReads(history: History): Verdict {
   if (counts.reads === 0) vacuous.push('no read succeeded');
   const { inconsistent } = counts;
   if (inconsistent > 0)
-    vacuous.push(`${count(inconsistent, 'read')} saw rows that differ, which weak isolation permits`);
+    vacuous.push(`${count(inconsistent, 'read')} saw rows with different values, which this checker permits`);
   return findings.verdict('dirty-reads', {
     compared: { count: counts.reads, unit: 'read' },
     counts,

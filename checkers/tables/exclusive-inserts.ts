@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, ofKey } from '../history/describe.ts';
+import { describeOp } from '../history/describe.ts';
 import { operationsByKey } from '../history/operations.ts';
 import { listed, phrase } from '../history/phrase.ts';
 
@@ -37,8 +37,8 @@ function checkInserts(history: History): Verdict {
     if (inserts.length > 1) contested++;
     if (done.length > 1) {
       const explain = () =>
-        phrase`${listed(done.slice(0, 2).map(({ event }) => describeOp(history, event)))} both succeeded${ofKey(key)}, though
-          each was to insert only if there was nothing yet: neither saw the other.`;
+        phrase`${listed(done.slice(0, 2).map(({ event }) => describeOp(history, event)))} both succeeded, although each may insert a row only if
+          none exists. So neither transaction saw the other's row, and no serial order explains that.`;
       findings.add(
         'G2',
         done.slice(0, 2).map(({ event }) => event),
@@ -49,7 +49,7 @@ function checkInserts(history: History): Verdict {
     for (const { f, outcome, result, event } of ops) {
       if (f !== 'read' || outcome !== 'ok' || !Array.isArray(result) || result.length < 2) continue;
       const explain = () =>
-        phrase`${describeOp(history, event)} holds ${result.length} rows, and there may be one at most.`;
+        phrase`${describeOp(history, event)} returned ${result.length} rows, but at most one may exist.`;
       findings.add('duplicated', [event], explain, key);
     }
   }

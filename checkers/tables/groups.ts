@@ -41,7 +41,7 @@ function checkGroups(history: History): Verdict {
       checkRead(history, findings, addOf, read);
     }
   }
-  const vacuous = counts.groups === 0 ? ['nothing was added'] : [];
+  const vacuous = counts.groups === 0 ? ['no add succeeded'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
   return findings.verdict('groups', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
@@ -64,11 +64,11 @@ function checkRead(
     const add = addOf.get(id);
     if (held.has(id)) {
       const explain = () =>
-        phrase`${describeOp(history, read.event)} holds ${formatValue(element)} more than once.`;
+        phrase`${describeOp(history, read.event)} contains ${formatValue(element)} more than once.`;
       findings.add('duplicated', [read.event], explain, read.key);
     } else if (add === undefined) {
       const explain = () =>
-        phrase`${describeOp(history, read.event)} holds ${formatValue(element)}, which nobody added.`;
+        phrase`${describeOp(history, read.event)} contains ${formatValue(element)}, which no client added.`;
       findings.add('unexpected', [read.event], explain, read.key);
     } else seen.add(add);
     held.add(id);
@@ -77,7 +77,7 @@ function checkRead(
     const missing = (add.argument as readonly unknown[]).filter((element) => !held.has(identity(element)));
     if (missing.length === 0) continue;
     const explain = () =>
-      phrase`${describeOp(history, read.event)} holds a part of what ${describeOp(history, add.event)} added together, and not
+      phrase`${describeOp(history, read.event)} contains some elements of ${describeOp(history, add.event)}, but not
         ${formatValue(missing)}.`;
     findings.add('fractured-read', [add.event, read.event], explain, read.key);
   }

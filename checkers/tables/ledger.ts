@@ -47,8 +47,8 @@ function checkLedger(history: History): Verdict {
     if (balance >= 0) continue;
     const withdrawals = counted.filter(({ amount }) => amount < 0).map(({ op }) => op);
     const explain = () =>
-      phrase`Account ${formatValue(own[0]!.account)} is at ${balance} after ${count(withdrawals.length, 'withdrawal')}, the last
-        ${describeOp(history, last(withdrawals).event)}: not all of them can have found enough.`;
+      phrase`Account ${formatValue(own[0]!.account)} has a balance of at most ${balance} after ${count(withdrawals.length, 'withdrawal')}, most recently
+        ${describeOp(history, last(withdrawals).event)}. In any serial order, a withdrawal would have been rejected.`;
     findings.add(
       'negative-balance',
       withdrawals.map(({ event }) => event),
@@ -57,7 +57,7 @@ function checkLedger(history: History): Verdict {
   }
   const done = transfers.filter(({ op }) => op.outcome === 'ok');
   const counts = { transfers: done.length };
-  const vacuous = done.some(({ amount }) => amount < 0) ? [] : ['nothing was taken out'];
+  const vacuous = done.some(({ amount }) => amount < 0) ? [] : ['no withdrawal succeeded'];
   return findings.verdict('ledger', { compared: { count: done.length, unit: 'transfer' }, counts, vacuous });
 }
 

@@ -37,13 +37,13 @@ function checkRecords(history: History): Verdict {
   for (const { op, found } of read) {
     if (op.key !== undefined && found.length > 1) {
       const explain = () =>
-        phrase`${describeOp(history, op.event)} found ${found.length} records of one key.`;
+        phrase`${describeOp(history, op.event)} returned ${found.length} records for one key.`;
       findings.add('duplicated', [op.event], explain, op.key);
     }
     const partial = found.find((record) => !isWhole(record, names, op));
     if (partial === undefined) continue;
     const explain = () =>
-      phrase`${describeOp(history, op.event)} found a record that is not whole: ${formatValue(partial)}.`;
+      phrase`${describeOp(history, op.event)} returned an incomplete record: ${formatValue(partial)}.`;
     findings.add('partial-record', [op.event], explain, op.key);
   }
   const counts = { reads: reads.length, records: read.reduce((sum, { found }) => sum + found.length, 0) };

@@ -46,7 +46,8 @@ function checkStrongReads(history: History): Verdict {
       if (without !== undefined) report(history, findings, { ...found, without, holder });
     }
   }
-  const vacuous = counts.strongReads === 0 ? ['no strong read succeeded, so nothing could be missed'] : [];
+  const vacuous =
+    counts.strongReads === 0 ? ['no strong read succeeded, so lost and dirty writes could go unnoticed'] : [];
   return findings.verdict('strong-reads', {
     compared: { count: counts.strongReads, unit: 'strong read' },
     counts,
@@ -88,15 +89,15 @@ function report(history: History, findings: Findings, { record, op, without, hol
   const value = () => formatValue(record);
   if (holder !== undefined) {
     const explain = () =>
-      phrase`In the end the clients do not agree about ${value()}: ${describeOp(history, holder.event)} holds it, and ${missing()} does not.`;
+      phrase`The final strong reads disagree about ${value()}: ${describeOp(history, holder.event)} contains it, but ${missing()} does not.`;
     findings.add('unconverged', [op.event, holder.event, without.event], explain, op.key);
   } else if (op.f === 'write') {
     const explain = () =>
-      phrase`${event()} was acknowledged, yet no strong read holds ${value()}, as ${missing()} shows.`;
+      phrase`${event()} was acknowledged, but no final strong read contains ${value()}. See ${missing()}.`;
     findings.add('lost', [op.event, without.event], explain, op.key);
   } else {
     const explain = () =>
-      phrase`${event()} found ${value()}, which no strong read holds, as ${missing()} shows: it was never committed.`;
+      phrase`${event()} found ${value()}, but no final strong read contains it, so it was never committed. See ${missing()}.`;
     findings.add('dirty-read', [op.event, without.event], explain, op.key);
   }
 }

@@ -42,8 +42,8 @@ function checkVersions(history: History): Verdict {
       if (known === undefined) first.set(identity(version), { read, value });
       else if (identity(known.value) !== identity(value)) {
         const explain = () =>
-          phrase`Version ${formatValue(version)} was ${formatValue(known.value)} for ${describeOp(history, known.read.event)}, and
-            ${formatValue(value)} for ${describeOp(history, read.event)}.`;
+          phrase`Version ${formatValue(version)} had the value ${formatValue(known.value)} in ${describeOp(history, known.read.event)}, but
+        ${formatValue(value)} in ${describeOp(history, read.event)}.`;
         findings.add('version-divergence', [known.read.event, read.event], explain, read.key);
       }
     }

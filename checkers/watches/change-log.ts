@@ -157,7 +157,7 @@ export class ChangeLog {
 /** `the deletion of "k1" at revision 7, shown by process 2's delete("k1") ...` */
 export function describeChange(history: History, { revision, key, value, witness }: Change): Phrase {
   const what = value === null ? 'the deletion of' : `the write of ${formatValue(value)} to`;
-  return phrase`${what} ${formatValue(key)} at revision ${revision}, shown by ${describeOp(history, witness.event)}`;
+  return phrase`${what} ${formatValue(key)} at revision ${revision} (see ${describeOp(history, witness.event)})`;
 }
 
 /** The events that a successful operation delivered. */

@@ -88,7 +88,7 @@ export class KeyStates {
     const last = this.log.upTo(claim.revision, claim.key);
     if (last === undefined) return { events: [], words: phrase`that key had not been written by then` };
     const known = claim.version === undefined ? undefined : this.versions.get(last);
-    const version = known === undefined || known === claim.version ? '' : `, which made version ${known}`;
+    const version = known === undefined || known === claim.version ? '' : `, which created version ${known}`;
     return {
       events: [last.witness.event],
       words: phrase`the last change up to then was ${describeChange(history, last)}${version}`,

@@ -100,7 +100,7 @@ class RevisionCheck {
   private checkUniqueness(): void {
     const { history, findings, log } = this;
     for (const [pairs, what] of [
-      [log.conflicts, 'One revision names changes of two writes'],
+      [log.conflicts, 'Two writes have the same revision'],
       [log.repeats, 'One write has two revisions'],
     ] as const)
       for (const [one, other] of pairs)
@@ -146,7 +146,7 @@ class RevisionCheck {
     if (entries.some(([key], i) => i > 0 && key <= entries[i - 1]![0]))
       wrong = 'returned keys twice or out of order';
     else if (total < least || total > most)
-      wrong = `counted ${count(total, 'key')} at revision ${revision}, but the changes up to then leave ${least === most ? least : `${least} to ${most}`}`;
+      wrong = `counted ${count(total, 'key')} at revision ${revision}, but the changes up to that revision leave ${least === most ? least : `${least} to ${most}`}`;
     else if (entries.length !== Math.min(limit, total))
       wrong = `returned ${count(entries.length, 'key')} instead of ${Math.min(limit, total)}`;
     if (wrong !== undefined)
@@ -174,7 +174,7 @@ class RevisionCheck {
         [first.witness.event, op.event],
         () =>
           phrase`${describeOp(history, op.event)} returned revision ${revisionOf(op)}. No known write accounts for ${count(unknown, 'revision')}
-            since ${describeChange(history, first)}, and ${count(begun, 'write')} with an unknown outcome had begun by then.`,
+            since ${describeChange(history, first)}, and ${count(begun, 'indeterminate write')} had begun by then.`,
       );
       return;
     }

@@ -164,8 +164,7 @@ class WatchCheck {
         .at(revision)
         .find((change) => watches(position, change.key) && !keys.has(change.key));
       if (missing !== undefined) {
-        const why = () =>
-          phrase`that message lacks ${describeChange(this.history, missing)}. A revision must be delivered in one message`;
+        const why = () => phrase`that message lacks ${describeChange(this.history, missing)}`;
         this.reject('watch-split', position, revision, [missing.witness, op], why);
         return;
       }
@@ -185,28 +184,30 @@ class WatchCheck {
     const { start, reached, opened } = position;
     const reject = (kind: Kind, ops: readonly Operation[], why: () => Phrase, about?: string): void =>
       this.reject(kind, position, revision, [...ops, op], why, about);
-    const change = () => `it sets ${formatValue(key)} to ${formatValue(value)}`;
+    const change = () => `the event sets ${formatValue(key)} to ${formatValue(value)}`;
     const skipped = this.log.after(position.covered, position.key);
     if (reached !== undefined && reached.revision > start.revision && revision <= reached.revision)
       reject(
         ['watch-order', 'old revision'],
         [reached.by],
-        () => phrase`it had reached revision ${reached.revision}: ${describeOp(history, reached.by.event)}`,
+        () =>
+          phrase`it had reached revision ${reached.revision} earlier, in ${describeOp(history, reached.by.event)}`,
       );
     else if (revision <= start.revision)
       reject(
         ['watch-order', 'before its start'],
         [opened],
-        () => phrase`it was to start at revision ${start.revision + 1}: ${describeOp(history, opened.event)}`,
+        () =>
+          phrase`it was to start at revision ${start.revision + 1}, according to ${describeOp(history, opened.event)}`,
       );
     else if (isRepeated)
       reject(
         ['watch-order', 'duplicate'],
         [],
-        () => phrase`that message has the change of ${formatValue(key)} twice`,
+        () => phrase`that message contains the change of ${formatValue(key)} twice`,
       );
     else if (!watches(position, key))
-      reject('unexpected', [], () => phrase`${change()}, a key that it does not watch`);
+      reject('unexpected', [], () => phrase`${change()}, and the watch does not cover that key`);
     else if ((this.log.writersOf(key, value)[0]?.begin ?? op.end) >= op.end)
       reject('unexpected', [], () => phrase`${change()}, and no client had made that change`);
     else if (skipped !== undefined && skipped.revision < revision)
@@ -282,7 +283,7 @@ class WatchCheck {
       phrase`${position.name} was cancelled in ${describeOp(history, op.event)} because the revisions before ${oldest} were compacted`;
     if (oldest <= revision + 1) {
       const message = () =>
-        phrase`${cancelled()}, but it needed only those from ${revision + 1} on: ${describeOp(history, by.event)}.`;
+        phrase`${cancelled()}, but the watch needed only revisions from ${revision + 1} on. See ${describeOp(history, by.event)}.`;
       this.findings.add('wrong-compaction', [by.event, op.event], message);
     } else if (!this.compactions.mayHaveKeptFrom(oldest, op)) {
       const message = () => phrase`${cancelled()}, but no such compaction had begun. ${UNRECORDED}`;
@@ -302,7 +303,7 @@ class WatchCheck {
       const where = () =>
         reached.by === op ? 'earlier in that poll' : phrase`in ${describeOp(history, reached.by.event)}`;
       const message = () =>
-        phrase`${notified()}, but had already reached revision ${reached.revision} ${where()}. Progress must never go back.`;
+        phrase`${notified()}, but had already reached revision ${reached.revision} ${where()}.`;
       findings.add('progress-order', [reached.by.event, op.event], message);
     } else if (due !== undefined && due.revision <= revision) {
       const message = () => phrase`${notified()}, but had not delivered ${describeChange(history, due)}.`;
@@ -326,8 +327,8 @@ class WatchCheck {
       'watch-stalled',
       [position.opened.event, due.witness.event, op.event],
       () =>
-        phrase`${position.name} had still not delivered ${describeChange(history, due)}, in ${describeOp(history, op.event)}. Its stream was open,
-          and for ${formatTime(now - since)} it had delivered no event although no fault held it back; ${formatTime(within)} are allowed.`,
+        phrase`${position.name} had still not delivered ${describeChange(history, due)} in ${describeOp(history, op.event)}. Its stream was open
+        and unaffected by faults, but had delivered no event for ${formatTime(now - since)}. The limit is ${formatTime(within)}.`,
       due.key,
     );
   }

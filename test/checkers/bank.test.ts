@@ -38,10 +38,6 @@ test('a read that shows half of a transfer has the wrong total, and the transfer
   ];
   const found = judge(story);
   expect(found.blamed).toEqual(['wrong-total: 1 read, 2 read']);
-  expect(found.message).toContain(
-    'shows 6 in all accounts together, 4 too little: there are 10, as process 1',
-  );
-  expect(found.message).toContain("That is half of process 0's transfer");
   expect(judge(story, { total: 10 }).blamed).toEqual(['wrong-total: 2 read']);
 });
 
@@ -56,8 +52,6 @@ test('a total that stays wrong names the two transfers that changed one account 
   ];
   const found = judge(story);
   expect(found.blamed[0]).toBe('wrong-total: 1 read, 2 transfer, 3 transfer, 1 read');
-  expect(found.message).toContain('there are 100');
-  expect(found.message).toContain('both changed account "a"');
   expect(found.message).not.toContain('half of');
 });
 

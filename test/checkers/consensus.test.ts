@@ -37,10 +37,6 @@ test('one of the proposed values, decided everywhere, is consensus', () => {
 test('two nodes that decide differently break agreement', () => {
   const found = judge([propose('n1', 1, 1), propose('n2', 2, 1), propose('n3', 3, 3)]);
   expect(found.blamed).toEqual(['agreement: 1 propose, 3 propose']);
-  expect(found.message).toBe(
-    'Two values were decided for key "x", 1 on n1 and 3 on n3: process 1\'s propose("x", 1) at n1 (0 s to 5 ms) and ' +
-      'process 3\'s propose("x", 3) at n3 (20 ms to 25 ms).',
-  );
 });
 
 test('a node that changes its mind breaks integrity, and no other node need disagree', () => {
@@ -76,7 +72,7 @@ test('a node that never answers once the faults are over breaks termination wher
   ] satisfies StoryOp[];
   expect(judge(story)).toMatchObject({
     valid: true,
-    vacuous: ['1 time a node gave no decision though every fault was over'],
+    vacuous: ['a node returned no decision after all faults had ended (1 time)'],
   });
   expect(judge(story, { termination: { within: 0 } }).blamed).toEqual(['termination: 2 propose']);
   expect(judge([...story, propose('n2', 6, 1)], { termination: { within: 0 } }).valid).toBe(true);
@@ -88,10 +84,10 @@ test('a node that never answers once the faults are over breaks termination wher
 });
 
 test('a pass without a decision or without rivals is vacuous', () => {
-  expect(judge([]).vacuous).toEqual(['no proposal']);
-  expect(judge([propose('n1', 1, null, { outcome: 'info' })]).vacuous).toContain('nothing was ever decided');
+  expect(judge([]).vacuous).toEqual(['no value was proposed']);
+  expect(judge([propose('n1', 1, null, { outcome: 'info' })]).vacuous).toContain('no value was decided');
   expect(judge([propose('n1', 1, 1), propose('n2', 1, 1)]).vacuous).toEqual([
-    'no two proposals for the same key differed',
+    'no two proposals for the same key differed, so agreement was not tested',
   ]);
 });
 

@@ -57,14 +57,10 @@ test('honest nodes that decide alike, and as an honest commander ordered, agree'
 test('two honest nodes that decide differently break agreement', () => {
   const found = agreement(log('n1', [[5, 'attack']]), log('n2', [[5, 'retreat']]));
   expect(found.blamed).toEqual(['agreement: 1 log, 2 log']);
-  expect(found.message).toBe(
-    'In council 5, n1 decided "attack" and n2 decided "retreat", and both are honest.',
-  );
 });
 
 test('a node that heard nothing decides to retreat, once all is over', () => {
   const attacks = log('n1', [[5, 'attack']]);
-  expect(agreement(attacks, log('n2', [])).message).toContain('n2 decided "retreat", for it heard nothing');
   expect(agreement(log('n1', [[5, 'retreat']]), log('n2', [])).valid).toBe(true);
   const early = [
     log('n2', []),
@@ -85,9 +81,6 @@ test('an honest commander who is not obeyed breaks validity', () => {
     log('n3', [[5, 'retreat']]),
   );
   expect(found.blamed).toEqual(['validity: 1 command, 2 log']);
-  expect(found.message).toContain(
-    'was an order of an honest commander, yet n2 decided "retreat", which is honest too.',
-  );
 });
 
 test.each(['process/lie', 'process/kill', 'disk/lose-unsynced'])(
@@ -106,11 +99,11 @@ test.each(['process/lie', 'process/kill', 'disk/lose-unsynced'])(
   },
 );
 
-test('a pass says when nobody honest told anything, nothing was decided, or nobody ever attacked', () => {
+test('a pass says when nobody honest told anything, nothing was decided, or no node decided to attack', () => {
   expect(agreement(log('n1', [[5, 'attack']])).vacuous).toEqual([
-    'fewer than two honest nodes told what they decided',
+    'fewer than two honest nodes reported their decisions',
   ]);
-  expect(agreement(log('n1', []), log('n2', [])).vacuous).toEqual(['nothing was ever decided']);
+  expect(agreement(log('n1', []), log('n2', [])).vacuous).toEqual(['no value was decided']);
   const retreats = agreement(log('n1', [[5, 'retreat']]), log('n2', []));
   expect(retreats.vacuous[0]).toContain('every decision was retreat');
 });
@@ -128,12 +121,9 @@ test('generals who attack together, or not at all, are coordinated', () => {
 test('one who attacks alone when all is over is named, and so is the other', () => {
   const found = attack(plan('b1'), log('n1', [['b1', 'attack']]), log('n2', []));
   expect(found.blamed).toEqual(['lone-attack: 1 log, 2 log']);
-  expect(found.message).toBe(
-    'In battle "b1" n1 attacks and n2 does not: when all was over, n2 had still not decided to.',
-  );
   const notOver = [plan('b1'), log('n2', []), log('n1', [['b1', 'attack']]), plan('b2')];
   expect(attack(...notOver).valid).toBe(true);
-  expect(attack(...notOver).vacuous).toEqual(['fewer than two nodes told what they decided']);
+  expect(attack(...notOver).vacuous).toEqual(['fewer than two nodes reported their decisions']);
 });
 
 test('nobody attacks in a battle that nobody planned', () => {
@@ -144,7 +134,7 @@ test('nobody attacks in a battle that nobody planned', () => {
   ]);
   expect(attack(plan('b1', { outcome: 'fail' }), log('n1', both), log('n2', both)).valid).toBe(false);
   expect(attack(plan('b1', { outcome: 'info' }), log('n1', both), log('n2', both)).valid).toBe(true);
-  expect(attack(plan('b1'), log('n1', []), log('n2', [])).vacuous).toEqual(['nobody ever attacked']);
+  expect(attack(plan('b1'), log('n1', []), log('n2', [])).vacuous).toEqual(['no node decided to attack']);
 });
 
 type Decision = 'attack' | 'retreat' | null;

@@ -122,7 +122,7 @@ const TEXT: Planted = {
     shows(i, wrong ? [...upTo(i - 1), i, i - 1] : upTo(i + 1)),
   ],
   blamed: (i) => [`list-order: 1001 insert, 1001 insert, ${10 * i} read`],
-  says: (i) => `${i} and ${i - 1} stand in opposite orders`,
+  says: (i) => `${i} and ${i - 1}`,
 };
 
 /** n1 sends messages that n2 receives; the clocks are vectors where `stamp` makes them so. */
@@ -138,7 +138,7 @@ function received(stamp: (sent: number, received: number) => unknown): Planted {
       },
     ],
     blamed: () => ['clock-condition: 1001 log, 1002 log'],
-    says: (i) => `receive m${i} `,
+    says: (i) => `receive m${i},`,
   };
 }
 

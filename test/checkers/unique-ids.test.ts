@@ -73,6 +73,6 @@ test('ids that nobody got do not count, and fewer than two are vacuous', () => {
   );
   expect(check(uniqueIds(), history)).toMatchObject({
     valid: true,
-    vacuous: ['fewer than two ids were generated'],
+    vacuous: ['fewer than two IDs were generated'],
   });
 });

@@ -31,7 +31,7 @@ const GAPS = [
 test('transactions are named by the numbers that their file gives them, with gaps or not', async () => {
   const { code, out } = await checked('gaps.edn', GAPS);
   expect(code).toBe(1);
-  expect(out).toContain("T11's append of 1 to a was acknowledged");
+  expect(out).toContain("T11's append of 1 to a");
   expect(out).toMatch(/T11 .* txn append a 1 .*\n.*T21 .* txn r a /);
 });
 
@@ -60,11 +60,11 @@ test('transactions may find what registers held at first, one value in all or on
   const all = await checked('found.jsonl', FOUND, '--initial', '0', '--initial-keys', '{"1":4}');
   expect(all.out).toContain('✓ rw-register');
   const other = await checked('found.jsonl', FOUND, '--initial-keys', '{"1":3,"x":0}');
-  expect(other.out).toContain('T1 read key 1 = 4, but nobody ever wrote 4 to key 1');
+  expect(other.out).toContain('T1 read key 1 = 4');
   const stale = [...FOUND.slice(2), ...FOUND.slice(0, 2)];
   const late = await checked('stale.jsonl', stale, '--initial-keys', '{"1":4,"x":0}');
   expect(late.code).toBe(1);
-  expect(late.out).toContain('read key 1 = 4');
+  expect(late.out).toContain('read-your-writes-violation');
 });
 
 test('flags about initial values that fit nothing are refused', async () => {

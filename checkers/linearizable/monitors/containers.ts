@@ -59,15 +59,15 @@ function brokenValue(narrator: Narrator, violation: ValueViolation): Anomaly {
       return narrator.anomaly(
         'thin-air',
         [violation.take],
-        [phrase`${narrator.say(violation.take)} gave an element that nobody had put in${narrator.ofKey}.`],
+        [phrase`${narrator.say(violation.take)} returned an element that no client had inserted.`],
       );
     case 'taken-twice':
       return narrator.anomaly(
         'duplicate',
         [violation.put, violation.first, violation.second],
         [
-          phrase`${narrator.say(violation.first)} and ${narrator.say(violation.second)} gave the same element,`,
-          phrase`which was put in only once, by ${narrator.say(violation.put)}.`,
+          phrase`${narrator.say(violation.first)} and ${narrator.say(violation.second)} returned the same element,`,
+          phrase`which was inserted only once, by ${narrator.say(violation.put)}.`,
         ],
       );
     case 'taken-early':
@@ -75,7 +75,7 @@ function brokenValue(narrator: Narrator, violation: ValueViolation): Anomaly {
         'future-read',
         [violation.take, violation.put],
         [
-          phrase`${narrator.say(violation.take)} had returned before ${narrator.say(violation.put)} began, the only one to put it in.`,
+          phrase`${narrator.say(violation.take)} completed before the only insert of that element, ${narrator.say(violation.put)}, began.`,
         ],
       );
   }
@@ -85,14 +85,14 @@ function wrongOrder(narrator: Narrator, values: ContainerValues, { early, late }
   const { put, take } = values;
   const after =
     take[early]! < 0
-      ? `and ${narrator.element(put[early]!)} was never taken out`
-      : phrase`before ${narrator.say(take[early]!)} began`;
+      ? `succeeded, and ${narrator.element(put[early]!)} was never dequeued`
+      : phrase`completed before ${narrator.say(take[early]!)} began`;
   return narrator.anomaly(
     'wrong-order',
     [put[early]!, put[late]!, take[late]!, take[early]!],
     [
-      phrase`${narrator.say(put[early]!)} had returned before ${narrator.say(put[late]!)} began, so it is ahead.`,
-      phrase`But ${narrator.say(take[late]!)} was over ${after}.`,
+      phrase`${narrator.say(put[early]!)} completed before ${narrator.say(put[late]!)} began, so ${narrator.element(put[early]!)} must be dequeued first.`,
+      phrase`But ${narrator.say(take[late]!)} ${after}.`,
     ],
   );
 }
@@ -103,7 +103,7 @@ function coveredEmpty(narrator: Narrator, { put, take }: ContainerValues, violat
     'false-empty',
     [violation.take, ...rows],
     [
-      phrase`${narrator.say(violation.take)} found nothing, though at every moment of it something was inside:`,
+      phrase`${narrator.say(violation.take)} returned no element, but the container was nonempty throughout that operation. See`,
       phrase`${narrator.list(rows)}.`,
     ],
   );
@@ -127,11 +127,11 @@ function crossingPair(narrator: Narrator, values: ContainerValues, elements: rea
   const [under, above] = [narrator.element(put[lower]!), narrator.element(put[upper]!)];
   const late =
     take[upper]! < 0
-      ? `${above} was never taken out`
-      : phrase`that had returned before ${narrator.say(take[upper]!)} began`;
+      ? `succeeded, and ${above} was never popped`
+      : phrase`completed before ${narrator.say(take[upper]!)} began`;
   return [
-    phrase`${narrator.say(put[lower]!)} came before ${narrator.say(put[upper]!)}, so ${above} lay above ${under} while both were inside.`,
-    phrase`But ${narrator.say(take[lower]!)} took out the one below, and ${late}.`,
+    phrase`${narrator.say(put[lower]!)} completed before ${narrator.say(put[upper]!)} began, and both elements were on the stack together, so ${above} must be popped before ${under}.`,
+    phrase`But ${narrator.say(take[lower]!)} ${late}.`,
   ];
 }
 
@@ -143,8 +143,8 @@ function crossingMany(
 ): Words[] {
   const names = elements.map((v) => narrator.element(values.put[v]!)).join(', ');
   return [
-    `One of the elements ${names} must have been below the others, as they were inside together;`,
-    'but each was pushed after another was in already, or popped while another was still in:',
+    `The elements ${names} overlapped on the stack, so one of them must have been pushed first and popped last.`,
+    'But each was either pushed after another of them or popped before another. See',
     phrase`${narrator.list(rows)}.`,
   ];
 }

@@ -1,8 +1,9 @@
 import type { Key } from '../../../histories/op.ts';
 import type { Anomaly } from '../../checker.ts';
 import type { AnomalyName } from '../../glossary/anomalies.ts';
-import { describeOp, formatValue, ofKey } from '../../history/describe.ts';
-import { joined, listed, type Phrase, sentences, type Words } from '../../history/phrase.ts';
+import { counterexample } from '../../glossary/guarantees.ts';
+import { describeOp, formatValue } from '../../history/describe.ts';
+import { listed, type Phrase, type Words } from '../../history/phrase.ts';
 import { type Intervals, NEVER } from '../intervals.ts';
 
 /** Describes the operations of one object in counterexamples. A row is an operation's index in `Intervals`. */
@@ -13,11 +14,6 @@ export class Narrator {
   constructor(intervals: Intervals, key: Key | undefined) {
     this.intervals = intervals;
     this.key = key;
-  }
-
-  /** ` of key "x"`, or nothing. */
-  get ofKey(): string {
-    return ofKey(this.key);
   }
 
   /** Describes an operation, such as `process 3's enqueue(7) (1 ms to 2 ms)`. */
@@ -41,7 +37,7 @@ export class Narrator {
     );
     return {
       kind,
-      ...sentences(joined(all, ' ')),
+      ...counterexample('nonlinearizable', ...all),
       ops,
       ...(this.key === undefined ? {} : { key: this.key }),
     };

@@ -104,7 +104,7 @@ function checkElement(intervals: Intervals, element: Element, narrator: Narrator
     return narrator.anomaly(
       'thin-air',
       [first],
-      [phrase`${narrator.say(first)} found an element that nobody had added.`],
+      [phrase`${narrator.say(first)} found an element that no client had added.`],
     );
   }
   if (call[insert]! > ret[first]!) {
@@ -112,7 +112,7 @@ function checkElement(intervals: Intervals, element: Element, narrator: Narrator
       'future-read',
       [first, insert],
       [
-        phrase`${narrator.say(first)} found the element inside and had returned before ${narrator.say(insert)} began, the only one to add it.`,
+        phrase`${narrator.say(first)} found the element, but completed before its only add, ${narrator.say(insert)}, began.`,
       ],
     );
   }
@@ -121,7 +121,7 @@ function checkElement(intervals: Intervals, element: Element, narrator: Narrator
       'stale-read',
       [remove, last],
       [
-        phrase`${narrator.say(remove)} had returned before ${narrator.say(last)} began, which still found the element inside; nobody added it again.`,
+        phrase`${narrator.say(remove)} completed before ${narrator.say(last)} began. The later operation still found the element, although no client added it again.`,
       ],
     );
   }
@@ -130,14 +130,14 @@ function checkElement(intervals: Intervals, element: Element, narrator: Narrator
   if (missed === undefined) return 'valid';
   const until =
     end === NEVER
-      ? 'and nobody ever removed it'
-      : phrase`and ${narrator.say(call[last] === end ? last : maybeRemove)} shows that it was there until later`;
+      ? 'no client removed it'
+      : phrase`it stayed in the set until ${narrator.say(call[last] === end ? last : maybeRemove)} began`;
   return narrator.anomaly(
     'lost',
     [insert, first, missed, ...(end === NEVER ? [] : [last])],
     [
-      phrase`${narrator.say(missed)} found the element of ${narrator.say(insert)} absent,`,
-      phrase`though ${narrator.say(first)} had returned before that began, ${until}.`,
+      phrase`${narrator.say(missed)} did not find the element that ${narrator.say(insert)} added.`,
+      phrase`But the element was already in the set when ${narrator.say(first)} completed, and ${until}.`,
     ],
   );
 }

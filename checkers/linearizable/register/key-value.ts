@@ -119,7 +119,7 @@ class Strings {
   }
 
   effectOf(row: number): readonly [from: number, to: number] {
-    return this.effects.get(row) ?? [-1, this.add('something that nobody saw')];
+    return this.effects.get(row) ?? [-1, this.add('a value that no read returned')];
   }
 
   private add(text: string): number {

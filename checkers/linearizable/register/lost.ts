@@ -1,8 +1,9 @@
 import type { History } from '../../../histories/history.ts';
 import type { Anomaly } from '../../checker.ts';
+import { counterexample } from '../../glossary/guarantees.ts';
 import { describeOp, formatValue } from '../../history/describe.ts';
 import { healingOf } from '../../history/final-reads.ts';
-import { phrase, sentences } from '../../history/phrase.ts';
+import { phrase } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
 import { CAS, INITIAL, READ, type RegisterOperations, writerOf } from './encode.ts';
 
@@ -36,17 +37,20 @@ export function lostWrite(
   const old = formatValue(values[value[witness]!]);
   const found =
     kind[witness] === CAS
-      ? `found ${old} and replaced it`
-      : `found ${old}, as every read did after the faults were healed`;
+      ? `succeeded on the older value ${old}`
+      : `returned the older value ${old}, and no read after the last fault returned a newer one`;
   const first =
     replaces || before < 0
       ? phrase`${describe(lost)} was acknowledged`
-      : phrase`${describe(lost)} came after ${describe(before)} and was acknowledged`;
+      : phrase`${describe(lost)} overwrote ${describe(before)} and was acknowledged`;
   const proof = [...(before < 0 ? [] : [before]), lost, witness].map((op) => ret[op]!);
   return {
     kind: 'lost',
-    ...sentences(phrase`${first}. But ${describe(witness)}, which began later, ${found}.
-      Nobody found ${formatValue(values[newer])} again.`),
+    ...counterexample(
+      'lost',
+      phrase`${first}. But ${describe(witness)}, which began later, ${found}.
+      No later operation saw ${formatValue(values[newer])}.`,
+    ),
     ops: proof,
     ...(ops.key === undefined ? {} : { key: ops.key }),
   };

@@ -2,9 +2,10 @@ import type { History } from '../../../histories/history.ts';
 import { FAIL } from '../../../histories/op.ts';
 import type { Anomaly, Edge } from '../../checker.ts';
 import type { AnomalyName } from '../../glossary/anomalies.ts';
+import { counterexample } from '../../glossary/guarantees.ts';
 import { describeOp, formatValue, ofKey } from '../../history/describe.ts';
 import { identity } from '../../history/identity.ts';
-import { joined, listed, type Phrase, phrase, sentences, type Words } from '../../history/phrase.ts';
+import { listed, type Phrase, phrase, sentences, type Words } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
 import type { Chains, ClusterViolation } from './chains.ts';
 import { READ, type RegisterOperations, writerOf } from './encode.ts';
@@ -68,7 +69,7 @@ function anomaly(
   const { key } = evidence.ops;
   return {
     kind,
-    ...sentences(joined(all, ' ')),
+    ...counterexample('nonlinearizable', ...all),
     ops: events,
     ...(key === undefined ? {} : { key }),
     ...more,
@@ -79,24 +80,29 @@ function anomaly(
 function withoutSource(evidence: Evidence, reader: number): Anomaly {
   const { history, ops, whole, values } = evidence;
   const id = ops.value[reader]!;
-  const saw = phrase`${describe(evidence, reader)} found the value ${value(evidence, id)}${ofKey(ops.key)}`;
+  const saw = phrase`${describe(evidence, reader)} saw the value ${value(evidence, id)}`;
   const event = eventOf(evidence, reader);
   const key = ops.key === undefined ? {} : { key: ops.key };
   const writer = whole.call[writerOf(whole, id)];
   if (writer !== undefined) {
-    const text = phrase`${saw} and had returned before ${describeOp(history, writer)} began, the only operation that wrote it.`;
-    return { kind: 'future-read', ...sentences(text), ops: [event, writer], ...key };
+    const text = phrase`${saw}, but completed before the only write of that value, ${describeOp(history, writer)}, began.`;
+    return { kind: 'future-read', ...counterexample('nonlinearizable', text), ops: [event, writer], ...key };
   }
   const failed = failedWrite(evidence, values[id]);
   if (failed < 0)
     return {
       kind: 'thin-air-read',
-      ...sentences(phrase`${saw}, which nobody ever wrote.`),
+      ...counterexample('nonlinearizable', phrase`${saw}, which no client wrote.`),
       ops: [event],
       ...key,
     };
-  const text = phrase`${saw}, which only ${describeOp(history, failed)} tried to write, and that surely had no effect.`;
-  return { kind: 'failed-write-read', ...sentences(text), ops: [failed, event], ...key };
+  const text = phrase`${saw}, but the only attempt to write that value, ${describeOp(history, failed)}, definitely failed.`;
+  return {
+    kind: 'failed-write-read',
+    ...counterexample('nonlinearizable', text),
+    ops: [failed, event],
+    ...key,
+  };
 }
 
 /** The completion of a failed operation that would have installed `wanted`, or -1. */
@@ -118,15 +124,15 @@ function doubleCas(evidence: Evidence, first: number, second: number): Anomaly {
   const writer = evidence.chains.writer[evidence.chains.ofValue[id]!]!;
   const once =
     writer < 0
-      ? `${value(evidence, id)} was there only at the start`
+      ? `${value(evidence, id)} was the initial value and was never written again`
       : phrase`${value(evidence, id)} was written only once, by ${describe(evidence, writer)}`;
   return anomaly(
     evidence,
     'lost-update',
     [writer, first, second],
     [
-      phrase`${describe(evidence, first)} and ${describe(evidence, second)} both found ${value(evidence, id)} and replaced it.`,
-      phrase`But ${once}: whichever came second can't have found it.`,
+      phrase`${describe(evidence, first)} and ${describe(evidence, second)} both found ${value(evidence, id)} and succeeded.`,
+      phrase`But ${once}, so only one of them can have seen it.`,
     ],
   );
 }
@@ -135,7 +141,7 @@ function casCycle(evidence: Evidence, clusters: readonly number[]): Anomaly {
   const ops = clusters.map((c) => evidence.chains.writer[c]!);
   const edges = clusters.map((c, i): Edge => {
     const next = ops[(i + 1) % ops.length]!;
-    const text = phrase`${describe(evidence, next)} found ${value(evidence, evidence.chains.value[c]!)}, which only ${describe(evidence, ops[i]!)} installed.`;
+    const text = phrase`${describe(evidence, next)} saw ${value(evidence, evidence.chains.value[c]!)}, which only ${describe(evidence, ops[i]!)} wrote.`;
     return {
       from: eventOf(evidence, ops[i]!),
       to: eventOf(evidence, next),
@@ -144,8 +150,8 @@ function casCycle(evidence: Evidence, clusters: readonly number[]): Anomaly {
     };
   });
   const text = [
-    phrase`Each of these needs the value that another of them installs: ${listed(ops.map((op) => describe(evidence, op)))}.`,
-    'None of them can have come first.',
+    phrase`Each of these operations expected a value that only another of them wrote: ${listed(ops.map((op) => describe(evidence, op)))}.`,
+    'So none of them can have taken effect first.',
   ];
   return anomaly(evidence, 'cas-cycle', ops, text, { edges });
 }
@@ -161,17 +167,15 @@ function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): 
   const { chains } = evidence;
   const links = linksBetween(evidence, to, from);
   const old = value(evidence, chains.value[to]!);
-  const replaced = phrase`The value ${old} was replaced by ${listed(links.map((op) => describe(evidence, op)))}`;
-  const seen = links.includes(early)
-    ? ', which'
-    : phrase`, and ${describe(evidence, early)}, which found the new value,`;
+  const replaced = phrase`The value ${old} was overwritten by ${listed(links.map((op) => describe(evidence, op)))}`;
+  const seen = links.includes(early) ? ', which' : phrase`. ${describe(evidence, early)} saw the result, and`;
   return anomaly(
     evidence,
     evidence.ops.kind[late] === READ ? 'stale-read' : 'nonlinearizable',
     [...links, early, late],
     [
-      phrase`${replaced}${seen} had returned before ${describe(evidence, late)} began.`,
-      `Yet the later operation still found ${old}, which was written only once.`,
+      phrase`${replaced}${seen} completed before ${describe(evidence, late)} began.`,
+      `That last operation still saw ${old}, although no client wrote ${old} again.`,
     ],
   );
 }
@@ -220,13 +224,21 @@ function overlapAnomaly(evidence: Evidence, old: Zone, young: Zone): Anomaly {
   const links = [...chainLinks(evidence, old), ...chainLinks(evidence, young)];
   const proof = [old.first, young.last, young.first, old.last, ...links];
   const core = proof.length;
-  const then = young.first === young.last ? 'the second operation' : describe(evidence, young.first);
+  const then =
+    young.first === young.last
+      ? `That ${evidence.history.fName(evidence.ops.call[young.first]!)}`
+      : describe(evidence, young.first);
   const text = [
     firstHalf(evidence, old, young),
-    phrase`But ${then} had returned before ${describe(evidence, old.last)} began,`,
-    stale ? `which still found ${before}.` : `so ${before} came after ${after} as well.`,
+    phrase`${then} completed before ${describe(evidence, old.last)} began,`,
+    stale && links.length === 0
+      ? `yet that read returned ${before}, which no client had written again.`
+      : `so the register held ${after} before ${before}.`,
     ...(links.length === 0 ? [] : [linkSentence(evidence, links)]),
     ...writers(evidence, [old, young], proof),
+    ...(stale && links.length === 0
+      ? []
+      : ['No value was written twice, so no order satisfies all of this.']),
   ];
   const witnesses = proof.slice(core).map((op) => eventOf(evidence, op));
   const more = witnesses.length === 0 ? {} : { witnesses };
@@ -237,9 +249,9 @@ function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
   const early = value(evidence, evidence.chains.value[old.firstCluster]!);
   const late = value(evidence, evidence.chains.value[young.lastCluster]!);
   if (old.first < 0) {
-    return phrase`The register${ofKey(evidence.ops.key)} held ${early} at the start, before ${describe(evidence, young.last)}.`;
+    return phrase`The register${ofKey(evidence.ops.key)} initially held ${early}, and later ${late}, as shown by ${describe(evidence, young.last)}.`;
   }
-  return phrase`${describe(evidence, old.first)} had returned before ${describe(evidence, young.last)} began, so ${early} came before ${late}.`;
+  return phrase`${describe(evidence, old.first)} completed before ${describe(evidence, young.last)} began, so the register held ${early} before ${late}.`;
 }
 
 function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): number[] {
@@ -251,7 +263,7 @@ function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): nu
 }
 
 function linkSentence(evidence: Evidence, links: readonly number[]): Phrase {
-  return phrase`Nothing comes between the value that one of these found and the one that it left: ${listed(links.map((op) => describe(evidence, op)))}.`;
+  return phrase`But no other value can come between the old and the new value of ${listed(links.map((op) => describe(evidence, op)))}.`;
 }
 
 /** Describes the writers of values that the counterexample only reads, and adds them to `proof`. */
@@ -273,17 +285,16 @@ function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): P
 function coveredCas(evidence: Evidence, { failed, before, after }: Covered): Anomaly {
   const [blamed, ...earlier] = failed as [number, ...number[]];
   const expected = value(evidence, evidence.ops.value[blamed]!);
-  const since =
-    before < 0 ? 'from the start' : phrase`before it began, as ${describe(evidence, before)} shows`;
+  const since = before < 0 ? 'from the start' : phrase`from ${describe(evidence, before)} on`;
   const text = [
-    phrase`${describe(evidence, blamed)} was refused, so the value wasn't ${expected} at some moment of it.`,
+    phrase`${describe(evidence, blamed)} reported a mismatch, so the register must have held a value other than ${expected} at some point during that operation.`,
     after < 0
-      ? phrase`But ${expected} was there ${since}, and nothing else was written that could have replaced it by then.`
-      : phrase`But ${expected} was there ${since}, and was still there after it, as ${describe(evidence, after)} shows.`,
+      ? phrase`But it held ${expected} ${since}, and no write could have replaced that value in time.`
+      : phrase`But it held ${expected} ${since}, and still did in ${describe(evidence, after)}.`,
     ...(earlier.length === 0
       ? []
       : [
-          phrase`It can't have come sooner, as ${listed(earlier.map((op) => describe(evidence, op)))} had been refused before it.`,
+          phrase`The operation cannot have taken effect earlier, because of the mismatches of ${listed(earlier.map((op) => describe(evidence, op)))}.`,
         ]),
   ];
   return anomaly(evidence, 'false-mismatch', [before, ...failed, after], text);

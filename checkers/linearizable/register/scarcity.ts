@@ -1,4 +1,5 @@
 import type { Anomaly } from '../../checker.ts';
+import { counterexample } from '../../glossary/guarantees.ts';
 import { count, formatValue, ofKey } from '../../history/describe.ts';
 import { NEVER } from '../intervals.ts';
 import { CAS, installs, READ, type RegisterOperations } from './encode.ts';
@@ -115,13 +116,13 @@ function shortageAnomaly(
   { reappearances, writers }: Shortage,
 ): Anomaly {
   const message =
-    `The register${ofKey(key)} held ${formatValue(value)} again after another value ${count(reappearances.length, 'time')}, one after another, ` +
-    `but only ${count(writers.length, 'operation')} could have put it there, unanswered ones among them.`;
+    `The register${ofKey(key)} changed back to ${formatValue(value)} at least ${count(reappearances.length, 'time')}, ` +
+    `but only ${count(writers.length, 'operation')} could have written that value in that period, including indeterminate operations.`;
   const involved = [...reappearances.flatMap(({ other, again }) => [other, again]), ...writers];
   const events = [...new Set(involved)].map((op) => (ret[op] === NEVER ? call[op]! : ret[op]!));
   return {
     kind: 'nonlinearizable',
-    message,
+    ...counterexample('nonlinearizable', message),
     ops: events.sort((a, b) => a - b),
     ...(key === undefined ? {} : { key }),
   };

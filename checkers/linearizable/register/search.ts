@@ -34,7 +34,7 @@ export function registerTask(history: History, registers: Registers, n: number):
       const unseen = unseenValues(ops, problem.ret[outcome.stuck]!).map((id) => formatValue(values[id]));
       const describe = (state: number) => {
         if (names[state] !== UNSEEN) return formatValue(values[names[state]!]);
-        return unseen.length <= MAX_UNSEEN ? unseen.join(' or ') : 'a value that nobody saw';
+        return unseen.length <= MAX_UNSEEN ? unseen.join(' or ') : 'a value that no read returned';
       };
       const sourceOf = (call: number) => sourceOfRead(ops, call);
       return explainSearch(history, key, problem, outcome, { describe, sourceOf });

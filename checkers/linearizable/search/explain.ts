@@ -1,8 +1,9 @@
 import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
 import type { Anomaly } from '../../checker.ts';
-import { describeOp, ofKey } from '../../history/describe.ts';
-import { joined, listed, phrase, sentences } from '../../history/phrase.ts';
+import { counterexample } from '../../glossary/guarantees.ts';
+import { count, describeOp, ofKey } from '../../history/describe.ts';
+import { joined, listed, phrase } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
 import { operationsThatMatter } from './minimal.ts';
 import type { SearchProblem } from './problem.ts';
@@ -43,11 +44,11 @@ export function explainSearch(
       phrase`No order of the operations${ofKey(key)} explains ${describeRow(stuck)}.`,
       ...(source === undefined
         ? []
-        : [phrase`What it found came from ${describeOp(history, source)} alone.`]),
-      `Before it was over, the state could only be ${possible(states, describe)}.`,
+        : [phrase`Only ${describeOp(history, source)} wrote the value that it saw.`]),
+      `While it ran, the state could only be ${possible(states, describe)}.`,
       named.length === 0
-        ? 'That is so even if each of the others took effect only where that helps.'
-        : phrase`This follows from ${listed([...(omitted > 0 ? [`${omitted} earlier operations`] : []), ...named])}, even if each of the others took effect only where that helps.`,
+        ? 'No other operation changes that, whether or not it took effect.'
+        : phrase`This follows from ${listed([...(omitted > 0 ? [count(omitted, 'earlier operation')] : []), ...named])}, whether or not any other operation took effect.`,
     ],
     ' ',
   );
@@ -56,7 +57,7 @@ export function explainSearch(
   const witnesses = event === undefined || ops.includes(event) ? [] : [event];
   return {
     kind: 'nonlinearizable',
-    ...sentences(text),
+    ...counterexample('nonlinearizable', text),
     ops: [...witnesses, ...ops],
     ...(key === undefined ? {} : { key }),
     ...(witnesses.length === 0 ? {} : { witnesses }),

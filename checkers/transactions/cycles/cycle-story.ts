@@ -12,8 +12,6 @@ import type { Cycle } from './cycles.ts';
 export interface Reason {
   readonly text: Words;
   readonly shownBy: readonly number[];
-  /** Replaces the common name of a cycle of writes that contains this dependency. */
-  readonly lead?: string;
 }
 
 /** Workload-specific explanations of dependencies. */
@@ -23,7 +21,7 @@ export interface Reasons {
   rw(edge: CycleEdge): Reason;
   /**
    * Describes an anti-dependency as a missed write: what `edge.to` did, and what `edge.from` saw ("read x =
-   * [1, 2] without it").
+   * [1, 2] and missed that append").
    */
   missed(edge: CycleEdge): { readonly did: Words; readonly saw: string };
   /** The write of transaction `t` to the key of read `o`: "appended 4 to x". */
@@ -42,26 +40,13 @@ export interface ExplainedEdge extends CycleEdge {
   readonly text: Words;
 }
 
-/** Common names of the kinds of cycle. */
-const LEADS: Readonly<Record<string, string>> = {
-  G0: 'Writes in a circle',
-  G1c: 'Information flows in a circle',
-  'G-single-item': 'Read skew',
-  'G-nonadjacent-item': 'A long fork',
-  'prefix-violation': 'A long fork',
-  'PRAM-violation': 'Other sessions seen in the wrong order',
-  'lost-update': 'A lost update',
-  'update-atomic-violation': 'A transaction overwrote what it had not seen',
-  'G-update': 'Write skew or the like',
-  'G2-item': 'Write skew or the like',
-};
-
-export function leadOf(kind: string): string {
-  return LEADS[kind.replace(/-(process|realtime)$/, '')] ?? kind;
+/** The conclusion of an argument that orders transactions in a cycle. */
+export function cycleConclusion(first: Words): Phrase {
+  return phrase`So ${first} would have to precede itself, and no valid order exists.`;
 }
 
 /** Explains a cycle step by step. */
-export function explainCycle(txns: Transactions, { kind, edges }: Cycle, reasons: Reasons): Story {
+export function explainCycle(txns: Transactions, { edges }: Cycle, reasons: Reasons): Story {
   const steps = edges.map((edge) => ({ ...edge, ...reasonOf(txns, edge, reasons) }));
   const shownBy = steps.flatMap((step) => step.shownBy);
   const stale = staleRead(txns, edges, reasons);
@@ -71,9 +56,7 @@ export function explainCycle(txns: Transactions, { kind, edges }: Cycle, reasons
     steps.map(({ text }) => text),
     ' ',
   );
-  const close = phrase`So ${first} must come before itself: no order of these transactions works.`;
-  const lead = (kind.startsWith('G0') && steps.find((step) => step.lead)?.lead) || leadOf(kind);
-  return cycleStory(txns, phrase`${lead}. ${text} ${close}`, steps, shownBy);
+  return cycleStory(txns, phrase`${text} ${cycleConclusion(first)}`, steps, shownBy);
 }
 
 /** Builds the counterexample for a cycle. `shownBy` lists other transactions that are evidence for its edges. */
@@ -116,15 +99,15 @@ export function reasonOf(txns: Transactions, edge: CycleEdge, reasons: Reasons):
   if (edge.kind === COMMIT) {
     const reader = txnName(txns, txns.opTxn[edge.witness]!);
     return {
-      text: phrase`${reader} ${readText(txns, edge.witness)} of ${to} after ${from}, which ${reasons.wrote(edge.from, edge.witness)}: so ${from} came before ${to}.`,
+      text: phrase`${reader} ${readText(txns, edge.witness)} from ${to} after it had seen ${from}, which ${reasons.wrote(edge.from, edge.witness)}, so ${from} precedes ${to}.`,
       shownBy: [txns.opTxn[edge.witness]!],
     };
   }
   const why =
     edge.kind === SESSION
       ? `process ${processOf(txns, edge.from)} ran them in that order`
-      : phrase`it was acknowledged at ${endText(txns, edge.from)}, and ${to} began at ${beginText(txns, edge.to)}`;
-  return { text: phrase`${from} came before ${to}: ${why}.`, shownBy: [] };
+      : phrase`${from} was acknowledged at ${endText(txns, edge.from)} and ${to} began at ${beginText(txns, edge.to)}`;
+  return { text: phrase`${from} precedes ${to}, because ${why}.`, shownBy: [] };
 }
 
 function processOf(txns: Transactions, t: number): number {
@@ -147,10 +130,10 @@ export function staleRead(
   const { did, saw } = reasons.missed(missed);
   const reader = txnName(txns, missed.from);
   const done = endText(txns, missed.to);
-  const begun = txns.invoke[missed.from]! < 0 ? 'later' : `begun at ${beginText(txns, missed.from)}`;
+  const begun = txns.invoke[missed.from]! < 0 ? 'later' : `at ${beginText(txns, missed.from)}`;
   const who =
     order.kind === SESSION
-      ? `, of the same process ${processOf(txns, missed.from)} and ${begun},`
+      ? `, which the same process ${processOf(txns, missed.from)} began ${begun},`
       : `, which began at ${beginText(txns, missed.from)},`;
   return phrase`${did} was acknowledged at ${done}, but ${reader}${who} ${saw}.`;
 }

@@ -73,8 +73,8 @@ export function listDependencies(
       events(txns, members),
       () =>
         phrase`${txnName(txns, members[1]!)} ${readText(txns, o)} and then appended ${valueText(txns, own)} to
-          ${keyText(txns, o)}, but in between ${txnName(txns, members[0]!)} appended ${valueText(txns, wrote)} to it:
-          an update made without knowing of the other.`,
+          ${keyText(txns, o)}, but in between ${txnName(txns, members[0]!)} appended ${valueText(txns, wrote)} to it.
+          So ${txnName(txns, members[1]!)} updated a version that was no longer current.`,
       keyOf(txns, o),
     );
   }

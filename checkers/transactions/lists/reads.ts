@@ -72,7 +72,7 @@ function checkProgramOrder(
       events(txns, members),
       () =>
         phrase`${txnName(txns, members[0]!)} appended ${valueText(txns, before)} and then ${valueText(txns, write)} to
-          ${keyText(txns, o)}, but ${txnName(txns, members[1]!)} ${readText(txns, o)}, where that order isn't kept.`,
+          ${keyText(txns, o)}, but ${txnName(txns, members[1]!)} ${readText(txns, o)}, which does not preserve that order.`,
       keyOf(txns, o),
     );
   }
@@ -98,13 +98,13 @@ function checkElements(
       const ops = write < 0 ? [reader] : [txns.opTxn[write]!, reader];
       add('duplicate-elements', ops, () => {
         const by = write < 0 ? '' : phrase`, though ${txnName(txns, txns.opTxn[write]!)} appended it once`;
-        return phrase`${read()}, in which ${element()} stands twice${by}.`;
+        return phrase`${read()}, which contains ${element()} twice${by}.`;
       });
     } else if (write < 0) {
       add(
         'garbage-read',
         [reader],
-        () => phrase`${read()}, but nobody ever appended ${element()} to ${keyText(txns, o)}.`,
+        () => phrase`${read()}, but no transaction appended ${element()} to ${keyText(txns, o)}.`,
       );
     } else if (txns.status[txns.opTxn[write]!] === FAIL) {
       const writer = txns.opTxn[write]!;
@@ -113,8 +113,8 @@ function checkElements(
         'G1a',
         [writer, txns.opTxn[shown]!],
         () =>
-          phrase`${txnName(txns, txns.opTxn[shown]!)} ${readText(txns, shown)}, in which ${element()} was appended by
-            ${txnName(txns, writer)}, which failed and so should have left no trace.`,
+          phrase`${txnName(txns, txns.opTxn[shown]!)} ${readText(txns, shown)}, but ${element()} was appended by
+          ${txnName(txns, writer)}, which aborted.`,
       );
     }
     seen.add(id);
@@ -157,8 +157,8 @@ function dirtyUpdates(
         events(txns, members),
         () =>
           phrase`${txnName(txns, t)} appended ${valueText(txns, write)} to ${keyText(txns, o)} on top of
-            ${valueText(txns, under)}, which ${txnName(txns, members[0]!)} had appended and which failed:
-            ${txnName(txns, members[2]!)} ${readText(txns, o)}.`,
+            ${valueText(txns, under)}, because ${txnName(txns, members[2]!)} ${readText(txns, o)}. But ${valueText(txns, under)} was
+          appended by ${txnName(txns, members[0]!)}, which aborted.`,
         keyOf(txns, o),
       );
       dirty = -1;
@@ -187,7 +187,7 @@ function checkIntermediate(
     events(txns, [writer, reader]),
     () =>
       phrase`${txnName(txns, writer)} appended ${valueText(txns, write)} and then ${valueText(txns, later)} to
-        ${keyText(txns, o)}, but ${txnName(txns, reader)} ${readText(txns, o)}, a state from the middle of
+        ${keyText(txns, o)}, but ${txnName(txns, reader)} ${readText(txns, o)}, an intermediate state of
         ${txnName(txns, writer)}.`,
     keyOf(txns, o),
   );
@@ -205,8 +205,8 @@ function incompatibleOrder(
     'incompatible-order',
     events(txns, members),
     () =>
-      phrase`${txnName(txns, members[0]!)} ${readText(txns, other)}, but ${txnName(txns, members[1]!)} ${readText(txns, o)}:
-        neither is the beginning of the other, so the list did not grow in one order.`,
+      phrase`${txnName(txns, members[0]!)} ${readText(txns, other)}, but ${txnName(txns, members[1]!)} ${readText(txns, o)}.
+          Neither list is a prefix of the other, so no single order of the appends explains both reads.`,
     keyOf(txns, o),
   );
 }
@@ -229,14 +229,12 @@ function checkAgainstOwn(txns: Transactions, o: number, findings: Findings): voi
     own.every((element, i) => identity(element) === identity(list[kept + i])) &&
     (before < 0 || (lists[before]!.length === kept && isPrefix(lists[before]!, list)));
   if (!explained) {
-    const expected =
-      before < 0 ? `appended ${JSON.stringify(own)} itself` : `${readText(txns, before)} before`;
+    const expected = before < 0 ? `appended ${JSON.stringify(own)}` : readText(txns, before);
     const appended = before >= 0 && own.length > 0 ? ` and appended ${JSON.stringify(own)}` : '';
     findings.add(
       'internal',
       events(txns, [t]),
-      () =>
-        phrase`${txnName(txns, t)} ${readText(txns, o)}, though it had ${expected}${appended} in the same transaction.`,
+      () => phrase`${txnName(txns, t)} ${readText(txns, o)}, although it had already ${expected}${appended}.`,
       keyOf(txns, o),
     );
   }

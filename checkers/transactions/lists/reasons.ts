@@ -20,8 +20,8 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     const [early, late] = neighbours(edge, shownBy);
     if (isUnseen(late, shownBy)) return missing(edge, early, late, shownBy);
     return {
-      text: phrase`${name(edge.to)} appended ${valueText(txns, late)} to ${keyText(txns, late)} after ${name(edge.from)}
-          appended ${valueText(txns, early)}, as ${name(txns.opTxn[shownBy]!)} shows, which ${readText(txns, shownBy)}.`,
+      text: phrase`${name(edge.from)} precedes ${name(edge.to)}, because they appended ${valueText(txns, early)} and ${valueText(txns, late)} to ${keyText(txns, late)},
+        and ${name(txns.opTxn[shownBy]!)} ${readText(txns, shownBy)}.`,
       shownBy: [txns.opTxn[shownBy]!],
     };
   }
@@ -35,9 +35,9 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     const acknowledged = txns.status[to] === OK ? 'acknowledged ' : '';
     return {
       text: phrase`${name(to)}'s ${acknowledged}append of ${valueText(txns, late)} to ${keyText(txns, late)} is missing:
-          ${name(reader)} ${readText(txns, read)}. Unless it was lost, it came after ${name(from)} appended ${valueText(txns, early)}.`,
+          ${name(reader)} ${readText(txns, read)}. Unless that append was lost, it happened after ${name(from)} appended ${valueText(txns, early)},
+        so ${name(from)} precedes ${name(to)}.`,
       shownBy: [reader],
-      lead: 'An append is lost or out of order',
     };
   }
 
@@ -55,24 +55,24 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     const length = externalLength(txns, writes, versions, witness);
     const element = JSON.stringify(txns.lists[witness]![length - 1]);
     return {
-      text: phrase`${name(to)} ${readText(txns, witness)}, of which ${element} is ${name(from)}'s.`,
+      text: phrase`${name(from)} precedes ${name(to)}, because ${name(to)} ${readText(txns, witness)} and ${name(from)} appended ${element}.`,
       shownBy: [],
     };
   }
 
   function rw({ from, to, witness }: CycleEdge): Reason {
     return {
-      text: phrase`${name(from)} ${readText(txns, witness)}, without ${name(to)}'s append of ${valueText(txns, overlooked(to, witness))}.`,
+      text: phrase`${name(from)} precedes ${name(to)}, because ${name(from)} ${readText(txns, witness)} and missed ${name(to)}'s append of ${valueText(txns, overlooked(to, witness))}.`,
       shownBy: [],
     };
   }
 
   function missed({ to, witness }: CycleEdge): { did: Words; saw: string } {
     const append = overlooked(to, witness);
-    const never = position[append]! < 0 ? ', and no read ever saw it' : '';
+    const never = position[append]! < 0 ? '. No other read saw it either' : '';
     return {
       did: phrase`${name(to)}'s append of ${valueText(txns, append)} to ${keyText(txns, append)}`,
-      saw: `${readText(txns, witness)} without it${never}`,
+      saw: `${readText(txns, witness)} and missed that append${never}`,
     };
   }
 

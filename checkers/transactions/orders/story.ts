@@ -1,7 +1,7 @@
 import type { Key } from '../../../histories/op.ts';
 import { joined, type Phrase, phrase, type Words } from '../../history/phrase.ts';
 import type { ExplainedEdge, Reasons, Story } from '../cycles/cycle-story.ts';
-import { cycleStory, keysOf, leadOf, reasonOf, staleRead, storyOf } from '../cycles/cycle-story.ts';
+import { cycleConclusion, cycleStory, keysOf, reasonOf, staleRead, storyOf } from '../cycles/cycle-story.ts';
 import { cycleAmong } from '../cycles/cycles.ts';
 import { type Graph, GraphBuilder, RW, WR, WW } from '../graph/graph.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
@@ -33,7 +33,7 @@ export function explainRefutation(
 ): Story {
   const argument = argumentFor(problem, kind, refutation, reasons);
   const members = argument.members.map((i) => problem.nodes[i]!);
-  const message = phrase`${leadOf(kind.kind)}. ${joined(argument.sentences, ' ')}`;
+  const message = joined(argument.sentences, ' ');
   return argument.cycle === undefined
     ? { ...storyOf(problem.txns, message, members), keys: argument.keys }
     : cycleStory(problem.txns, message, argument.cycle, members);
@@ -59,7 +59,7 @@ function argumentFor(
     sentences: [
       phrase`Suppose that ${olderText(problem, choice, reasons)}.`,
       ...ifSo.sentences,
-      phrase`Suppose then that ${olderText(problem, reversed, reasons)}.`,
+      phrase`Suppose instead that ${olderText(problem, reversed, reasons)}.`,
       ...ifNot.sentences,
     ],
     members: [...ifSo.members, ...ifNot.members],
@@ -88,7 +88,7 @@ function cycleArgument(state: OrderState, kind: OrderClass, reasons: Reasons): A
   const steps = edges.map((edge) => ({ ...edge, ...reasonOf(problem.txns, edge, reasons) }));
   const first = txnName(problem.txns, edges[0]!.from);
   const local = new Map(Array.from(problem.nodes, (t, i) => [t, i]));
-  const close = phrase`So ${first} must come before itself.`;
+  const close = cycleConclusion(first);
   return {
     sentences: [
       ...[...lemmas.values()].flatMap(({ sentences }) => sentences),
@@ -199,7 +199,7 @@ function olderText(
   const { writers, key: name } = keys[key]!;
   const [a, b] = [nodes[writers[before]!]!, nodes[writers[after]!]!];
   const did = (t: number) => reasons.wrote(t, firstWrite(txns, t, name));
-  return phrase`${txnName(txns, a)}, which ${did(a)}, came before ${txnName(txns, b)}, which ${did(b)}`;
+  return phrase`${txnName(txns, a)}, which ${did(a)}, precedes ${txnName(txns, b)}, which ${did(b)}`;
 }
 
 /** The dependency graph implied by a prefix of the trail and an optional extra decision. */

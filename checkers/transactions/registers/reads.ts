@@ -37,11 +37,11 @@ export function registerReads(
         'garbage-read',
         [opTxn[o]!],
         o,
-        () => `but nobody ever wrote ${valueText(txns, o)} to ${keyText(txns, o)}.`,
+        () => `but no transaction wrote ${valueText(txns, o)} to ${keyText(txns, o)}.`,
       );
     } else if (opTxn[write] === opTxn[o]) {
       if (write > o) {
-        report('future-read', [opTxn[o]!], o, () => 'but it wrote that only after the read.');
+        report('future-read', [opTxn[o]!], o, () => 'but it wrote that value only after the read.');
       }
     } else if (status[opTxn[write]!] === FAIL) {
       const writer = opTxn[write]!;
@@ -49,7 +49,7 @@ export function registerReads(
         'G1a',
         [writer, opTxn[o]!],
         o,
-        () => phrase`which ${txnName(txns, writer)} wrote, which failed and so should have left no trace.`,
+        () => phrase`but that value was written by ${txnName(txns, writer)}, which aborted.`,
       );
     } else if (readsProveCommits || status[opTxn[write]!] === OK) {
       source[o] = write;
@@ -80,8 +80,7 @@ function reportInternal(txns: Transactions, before: number, o: number, findings:
   findings.add(
     'internal',
     events(txns, [t]),
-    () =>
-      phrase`${txnName(txns, t)} ${readText(txns, o)}, though it had ${did} before in the same transaction.`,
+    () => phrase`${txnName(txns, t)} ${readText(txns, o)}, although it had already ${did}.`,
     keyOf(txns, o),
   );
 }
@@ -95,7 +94,7 @@ function reportIntermediate(txns: Transactions, write: number, o: number, findin
     events(txns, members),
     () =>
       phrase`${txnName(txns, members[0]!)} wrote ${valueText(txns, write)} and then ${valueText(txns, later)} to
-        ${keyText(txns, o)}, but ${txnName(txns, members[1]!)} ${readText(txns, o)}, a state from the middle of
+        ${keyText(txns, o)}, but ${txnName(txns, members[1]!)} ${readText(txns, o)}, an intermediate state of
         ${txnName(txns, members[0]!)}.`,
     keyOf(txns, o),
   );
@@ -125,8 +124,8 @@ export function registerLostUpdates(
         events(txns, members),
         () =>
           phrase`${txnName(txns, members[0]!)} and ${txnName(txns, members[1]!)} both ${readText(txns, o)} and then wrote
-            ${valueText(txns, firstWrite(txns, members[0]!, opKey[o]!))} and ${valueText(txns, own)} to it: whichever came
-            second was made without knowing of the other.`,
+            ${valueText(txns, firstWrite(txns, members[0]!, opKey[o]!))} and ${valueText(txns, own)} to it. Neither saw
+          the other's write, so one update is lost.`,
         keyOf(txns, o),
       );
     }

@@ -11,18 +11,21 @@ export function registerReasons(txns: Transactions): Reasons {
 
   function ww({ from, to, witness }: CycleEdge): Reason {
     const key = txns.opKey[witness]!;
-    const text = phrase`${name(to)} wrote ${written(to, key)} to ${keyText(txns, witness)} after ${name(from)} wrote ${written(from, key)}.`;
+    const text = phrase`${name(from)} precedes ${name(to)}, because ${name(to)} wrote ${written(to, key)} to ${keyText(txns, witness)} after ${name(from)} wrote ${written(from, key)}.`;
     return { text, shownBy: [] };
   }
 
   function wr({ from, to, witness }: CycleEdge): Reason {
-    return { text: phrase`${name(to)} ${readText(txns, witness)}, which is ${name(from)}'s.`, shownBy: [] };
+    return {
+      text: phrase`${name(from)} precedes ${name(to)}, because ${name(to)} ${readText(txns, witness)}, which ${name(from)} wrote.`,
+      shownBy: [],
+    };
   }
 
   function rw({ from, to, witness }: CycleEdge): Reason {
     const value = written(to, txns.opKey[witness]!);
     return {
-      text: phrase`${name(from)} ${readText(txns, witness)}, which ${name(to)} overwrote with ${value}.`,
+      text: phrase`${name(from)} precedes ${name(to)}, because ${name(from)} ${readText(txns, witness)}, which ${name(to)} overwrote with ${value}.`,
       shownBy: [],
     };
   }
@@ -30,7 +33,7 @@ export function registerReasons(txns: Transactions): Reasons {
   function missed({ to, witness }: CycleEdge): { did: Words; saw: string } {
     return {
       did: phrase`${name(to)}'s write of ${written(to, txns.opKey[witness]!)} to ${keyText(txns, witness)}`,
-      saw: `${readText(txns, witness)}, which is older`,
+      saw: `${readText(txns, witness)}, an older value`,
     };
   }
 

@@ -149,7 +149,7 @@ function reportClash(
   const { ended: endedA, began: beganA } = extremes(txns, readsFrom, a);
   const { ended: endedB, began: beganB } = extremes(txns, readsFrom, b);
   const shows = (end: number, begin: number) =>
-    phrase`${describeAccess(txns, end)}, was done before ${describeAccess(txns, begin)}, began`;
+    phrase`${describeAccess(txns, end)}, completed before ${describeAccess(txns, begin)}, began`;
   const proofs = [shows(endedA, beganB), ...(isOlder(b, a) ? [shows(endedB, beganA)] : [])];
   const ops = [endedA, beganB, ...(isOlder(b, a) ? [endedB, beganA] : [])];
   findings.add(
@@ -158,7 +158,8 @@ function reportClash(
       txns,
       ops.map((o) => txns.opTxn[o]!),
     ),
-    () => phrase`${keyText(txns, endedA)} is not linearizable by itself: ${joined(proofs, '; but ')}.`,
+    () =>
+      phrase`No linearizable order of the versions of ${keyText(txns, endedA)} exists. ${joined(proofs, '. But ')}.`,
     keyOf(txns, endedA),
   );
 }
@@ -229,11 +230,11 @@ function processOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findin
         shown.map((o) => txns.opTxn[o]!),
       ),
       () =>
-        phrase`${keyText(txns, shown[0]!)} is not sequentially consistent by itself: processes wrote or read its versions in
-          contradicting orders, as ${joined(
-            shown.map((o) => describeAccess(txns, o)),
-            ', and ',
-          )}.`,
+        phrase`No sequentially consistent order of the versions of ${keyText(txns, shown[0]!)} exists, because processes saw them in
+        contradictory orders. See ${joined(
+          shown.map((o) => describeAccess(txns, o)),
+          ', and ',
+        )}.`,
       keyOf(txns, shown[0]!),
     );
   }

@@ -6,18 +6,12 @@ import { events, READ, type Transactions } from '../input/micro-operations.ts';
 import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 import type { SessionViolation } from './session-violation.ts';
 
-const LEADS: Readonly<Record<SessionGuarantee, string>> = {
-  'read-your-writes': 'A session did not read its own writes',
-  'monotonic-reads': 'A session read backwards in time',
-  'monotonic-writes': "A session's writes seen in the wrong order",
-  'writes-follow-reads': 'A write seen without what it followed',
-};
-
 const WHY: Readonly<Record<SessionGuarantee, string>> = {
-  'read-your-writes': 'its own process had written that before',
-  'monotonic-reads': 'its process had seen that, or something newer, before',
-  'monotonic-writes': 'its process had seen what the same process wrote after that',
-  'writes-follow-reads': 'its process had seen what was written by a process that had read that before',
+  'read-your-writes': 'the reading process had made that write itself',
+  'monotonic-reads': 'the reading process had already seen that write or a newer one',
+  'monotonic-writes': 'the reading process had seen a later write by the same writer',
+  'writes-follow-reads':
+    'the reading process had seen a later write by a process that had read the missed write',
 };
 
 /** Explains a violation: what a session read, what it should have seen, and why. */
@@ -35,14 +29,15 @@ export function explainSessionViolation(
     const members = core.map((o) => txns.opTxn[o]!);
     const others = because.map((o) => txns.opTxn[o]!).filter((t) => !members.includes(t));
     return {
-      ...storyOf(txns, phrase`${LEADS[guarantee]}. ${text}.`, [...members, ...others]),
+      ...storyOf(txns, phrase`${text}.`, [...members, ...others]),
       keys: all.flatMap((o) => keyOf(txns, o) ?? []),
       witnesses: events(txns, others),
     };
   };
   if ('cycle' in violation) {
     const { cycle } = violation;
-    const text = phrase`${listed(cycle.map(access))}: the process of each had read or written the one before it, and of the first the last`;
+    const text = phrase`${listed(cycle.map(access))}. Each of these writes must follow the previous one, which its process had already read or made.
+      The first must likewise follow the last, so no valid order exists`;
     return story(text, cycle);
   }
   const { read } = violation;
@@ -55,7 +50,7 @@ export function explainSessionViolation(
   }
   const { missed, because } = violation;
   const shown = because.length === 0 ? '' : phrase`: ${listed(because.map(access))}`;
-  const text = phrase`${access(read)}, as if ${access(missed)} only later or never; but ${WHY[guarantee]}${shown}`;
+  const text = phrase`${access(missed)}. ${access(read)}, which misses that write or has it out of order. But ${WHY[guarantee]}${shown}`;
   return story(text, [read, missed], because);
 }
 

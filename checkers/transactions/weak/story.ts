@@ -1,6 +1,6 @@
 import { joined, type Phrase, phrase, type Words } from '../../history/phrase.ts';
 import type { ExplainedEdge, Reason, Reasons, Story } from '../cycles/cycle-story.ts';
-import { cycleStory, reasonOf } from '../cycles/cycle-story.ts';
+import { cycleConclusion, cycleStory, reasonOf } from '../cycles/cycle-story.ts';
 import { COMMIT, type Graph, RW, SESSION, WR } from '../graph/graph.ts';
 import { type CycleEdge, PathSearch } from '../graph/path-search.ts';
 import { Steps } from '../graph/steps.ts';
@@ -31,7 +31,6 @@ export class WeakStories {
 
   explain(violation: WeakViolation): Story {
     const { txns } = this;
-    const lead = LEADS[violation.model.kind.replace(/-process$/, '')] ?? violation.model.kind;
     if ('read' in violation) {
       const { visible, read } = violation;
       const { text, path, missed } = this.missed(violation.model, visible, read);
@@ -42,7 +41,7 @@ export class WeakStories {
         witness: read,
         text: phrase`${missed}.`,
       };
-      return cycleStory(txns, phrase`${lead}. ${text}.`, [...path, back], []);
+      return cycleStory(txns, phrase`${text}.`, [...path, back], []);
     }
     const steps = violation.cycle.map((edge) => ({ ...edge, ...this.step(violation.model, edge) }));
     const text = joined(
@@ -51,7 +50,7 @@ export class WeakStories {
     );
     const shownBy = steps.flatMap((step) => step.shownBy);
     const first = txnName(txns, violation.cycle[0]!.from);
-    return cycleStory(txns, phrase`${lead}. ${text} So ${first} must come before itself.`, steps, shownBy);
+    return cycleStory(txns, phrase`${text} ${cycleConclusion(first)}`, steps, shownBy);
   }
 
   private step(model: WeakModel, edge: CycleEdge): Reason {
@@ -59,7 +58,7 @@ export class WeakStories {
     const [from, to] = [txnName(this.txns, edge.from), txnName(this.txns, edge.to)];
     const { text, path } = this.missed(model, edge.from, edge.witness);
     const shownBy = [...path.map((step) => step.from), this.txns.opTxn[edge.witness]!];
-    return { text: phrase`${text}: so ${from} came before ${to}.`, shownBy };
+    return { text: phrase`${text}, so ${from} precedes ${to}.`, shownBy };
   }
 
   /** Explains how `visible` became visible to the transaction of `read`, which still read another version. */
@@ -75,8 +74,8 @@ export class WeakStories {
     });
     const [name, seen] = [txnName(txns, reader), txnName(txns, visible)];
     const source = sourceTxn(txns, readsFrom, read);
-    const of = source < 0 ? '' : phrase` of ${txnName(txns, source)}`;
-    const missed = phrase`${name} had thus seen ${seen}, which ${reasons.wrote(visible, read)}, and still it ${readText(txns, read)}${of}`;
+    const of = source < 0 ? '' : phrase` from ${txnName(txns, source)}`;
+    const missed = phrase`So ${name} must see ${seen}, which ${reasons.wrote(visible, read)}. Yet ${name} ${readText(txns, read)}${of}`;
     return {
       text: phrase`${joined(
         path.map(({ text }) => text),
@@ -101,10 +100,3 @@ export class WeakStories {
     );
   }
 }
-
-const LEADS: Readonly<Record<string, string>> = {
-  'observed-transaction-vanishes': 'A transaction was seen and then vanished',
-  'fractured-read': 'A transaction was seen in part',
-  'causality-violation': 'Cause and effect in the wrong order',
-  'PRAM-violation': "A session's writes seen in part",
-};

@@ -81,7 +81,7 @@ export class Checks {
     return [...this.replaced].map((name) =>
       blindSpot(
         `caught-violation:${name}`,
-        `${name} found a violation that the test caught, and passed on a longer history`,
+        `${name} found a violation, but the test caught the error and a later check(...) passed`,
       ),
     );
   }

@@ -44,7 +44,7 @@ test('what begins later than the bound after the last fault must be answered', (
 test('before the bound nobody is accused, and a pass that tried nothing later says so', () => {
   const early = judge(cut(0), heal(50), read(140, { outcome: 'info' }));
   expect(early.valid).toBe(true);
-  expect(early.vacuous[0]).toContain('no operation began later than 100 ms after the last fault');
+  expect(early.vacuous[0]).toContain('may take 100 ms after the last fault');
   expect(early.notes?.at(-1)).toContain('1 of 1 operation got no answer although all faults had ended');
 });
 
@@ -84,7 +84,7 @@ test('to yield is an answer as long as somebody has his way', () => {
 test('where faults were expected and none came, a pass proves little; otherwise that is only told', () => {
   const quiet = historyWith(heal(0), read(200));
   expect(check(progress({ within: WITHIN, faultsExpected: true }), quiet).vacuous).toEqual([
-    'no fault came before progress was due',
+    'no fault was injected, so recovery was not checked',
   ]);
   const verdict = check(progress({ within: WITHIN }), quiet);
   expect(verdict.vacuous).toEqual([]);

@@ -79,7 +79,7 @@ describe('reads that never saw a value', () => {
 });
 
 describe('a fault that nothing felt', () => {
-  const unfelt = 'no operation was under way during any network/cut';
+  const unfelt = 'no operation was in progress during any network/cut';
 
   test('is named when operations ended before and began after', () => {
     expect(warningsOf(write, read, cut, heal, finalRead)).toEqual([unfelt]);
@@ -99,7 +99,7 @@ describe('a fault that nothing felt', () => {
   test('is named though another kind was felt, and not when one of its kind was', () => {
     const kill: StoryOp = { process: 'nemesis', f: 'process/kill', argument: { node: 'n1' }, from: 70 };
     expect(warningsOf(write, read, cut, during, heal, finalRead, kill)).toEqual([
-      'no operation was under way during any process/kill',
+      'no operation was in progress during any process/kill',
       expect.stringContaining('no read succeeded after the last fault'),
     ]);
     expect(warningsOf(write, read, cut, during, heal, finalRead, { ...cut, from: 70 })).toEqual([
@@ -191,7 +191,7 @@ describe('faults that hit nothing', () => {
   test('such as cuts of links over which nobody talked', () => {
     const healed = (lost: number) => fault('heal', { lostToCuts: lost }, 50);
     expect(warningsOf(write, read, cut, during, healed(0), finalRead)).toEqual([
-      'nobody sent anything over a link while it was cut',
+      'no message was sent over a link while it was cut',
     ]);
     expect(warningsOf(write, read, cut, during, healed(2), finalRead)).toEqual([]);
   });

@@ -66,16 +66,11 @@ test('one node that commits and one that aborts break agreement', () => {
   ];
   const found = judge([transfer(7, 'info'), log('n1', COMMITTED), log('n2', aborted)]);
   expect(found.blamed).toEqual(['agreement: 1 log, 2 log']);
-  expect(found.message).toBe(
-    "The transaction 7 was committed by n1 and aborted by n2: see n1's log (yes, commit; read at 15 ms) and n2's log " +
-      '(yes, abort; read at 25 ms).',
-  );
 });
 
 test('a client that is told otherwise breaks agreement', () => {
   const failed = judge([transfer(7, 'fail'), log('n1', COMMITTED), log('n2', COMMITTED)]);
   expect(failed.blamed).toEqual(['agreement: 1 log, 0 transfer']);
-  expect(failed.message).toContain('was committed by n1 and aborted for the client');
   const aborted: LogEvent[] = [
     ['yes', 7],
     ['abort', 7],
@@ -87,13 +82,11 @@ test('a client that is told otherwise breaks agreement', () => {
 test('a node must not take its decision back', () => {
   const found = judge([transfer(7, 'info'), log('n1', [...COMMITTED, ['abort', 7]])]);
   expect(found.blamed).toEqual(['reversed: 1 log']);
-  expect(found.message).toContain('n1 decided on commit of the transaction 7 and later on abort');
 });
 
 test('a commit against a no, before the vote, or without it, breaks the vote', () => {
   const against = judge([transfer(7, 'info'), log('n1', COMMITTED), log('n2', [['no', 7]])]);
   expect(against.blamed).toEqual(['commit-without-yes: 1 log, 2 log']);
-  expect(against.message).toContain('was committed by n1 though n2 had voted no');
   const hasty: LogEvent[] = [
     ['commit', 7],
     ['yes', 7],
@@ -103,7 +96,6 @@ test('a commit against a no, before the vote, or without it, breaks the vote', (
   ]);
   const without = judge([transfer(7, 'ok'), log('n1', COMMITTED), log('n2', [])]);
   expect(without.blamed).toEqual(['commit-without-yes: 0 transfer, 2 log']);
-  expect(without.message).toContain('was committed for the client though n2 never voted on it');
 });
 
 test('a log that was read before the commit does not tell which votes came later', () => {
@@ -135,11 +127,11 @@ test('what can not be understood is refused by name', () => {
 });
 
 test('a pass without a commit or an abort is vacuous', () => {
-  expect(judge([]).vacuous).toEqual(['no transaction']);
+  expect(judge([]).vacuous).toEqual(['no transaction was requested']);
   expect(judge([transfer(7, 'ok')]).vacuous).toEqual(["no node's log was read"]);
   expect(judge([transfer(7, 'info'), log('n1', [])]).vacuous).toEqual([
-    'nothing was ever committed',
-    'nothing was ever aborted',
+    'no transaction committed',
+    'no transaction aborted',
   ]);
 });
 

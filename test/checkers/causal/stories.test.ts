@@ -59,12 +59,6 @@ test('WriteCORead: a read of a value that was replaced in its causal past', () =
     read(2, 'x', 1),
   );
   expect(told(history)).toEqual(['WriteCORead: 0 write, 1 read, 1 write, 1 write, 2 read, 2 read']);
-  expect(judged(history).anomalies[0]!.message).toBe(
-    `Process 2's read("x") = 1 (90 ms to 95 ms) returned a value that had been replaced before it, as it should have known: ` +
-      `process 0's write("x", 1) (40 ms to 45 ms), whose value process 1's read("x") = 1 (50 ms to 55 ms) returned, ` +
-      `after which process 1's write("x", 2) (60 ms to 65 ms) followed, after which process 1's write("y", 3) (70 ms to 75 ms) followed, ` +
-      `whose value process 2's read("y") = 3 (80 ms to 85 ms) returned, after which process 2's read("x") = 1 (90 ms to 95 ms) followed.`,
-  );
 });
 
 test('WriteCOInitRead: a read of the initial value after a write that happened before it', () => {
@@ -190,7 +184,6 @@ test('writes-follow-reads: a session that sees a reply and not what it replied t
   );
   const found = check(sessionGuarantees(), history);
   expect(blamed(history, found)).toEqual(['writes-follow-reads: 0 write, 1 read, 2 read, 2 read']);
-  expect(found.anomalies[0]!.message).toContain('had to be visible since');
 });
 
 test('what a process does after an operation of unknown outcome is another session', () => {

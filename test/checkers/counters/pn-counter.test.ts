@@ -87,10 +87,10 @@ test('so many uncertain adds that their sums are too many are judged by their bo
 
 test('a pass says when it is vacuous', () => {
   expect(check(pnCounter(), historyWith(cut, add('n1', 1), read('n1', 0))).vacuous).toEqual([
-    'faults were injected and never healed, so nothing had to converge',
+    'faults were never healed, so convergence was not checked',
   ]);
   expect(check(pnCounter(), historyWith(add('n1', 1))).vacuous).toEqual([
-    'no final read: none succeeded after the healing and the last add',
+    'no read succeeded after the last add and the last fault, so convergence was not checked',
   ]);
-  expect(check(pnCounter(), historyWith(read('n1', 0))).vacuous).toEqual(['nothing was ever added']);
+  expect(check(pnCounter(), historyWith(read('n1', 0))).vacuous).toEqual(['no add succeeded']);
 });

@@ -68,7 +68,7 @@ test('lost-write: an acknowledged message that nobody polled, though a later one
   expect(unseen).toMatchObject({
     valid: true,
     counts: { unseen: 1 },
-    vacuous: ['1 acknowledged message never polled'],
+    vacuous: ['no consumer polled 1 acknowledged message, so loss could go unnoticed'],
   });
 });
 

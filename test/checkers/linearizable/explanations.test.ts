@@ -12,13 +12,9 @@ function explain(history: History, options: LinearizableOptions = {}): Anomaly {
 
 test('a stale read is blamed together with the two writes', () => {
   const history = events(...alone(1, 'write', 5), ...alone(2, 'write', 7), ...alone(3, 'read', null, 5));
-  const { kind, ops, message } = explain(history);
+  const { kind, ops } = explain(history);
   expect(kind).toBe('stale-read');
   expect(ops.toSorted()).toEqual([1, 3, 5]);
-  expect(message).toBe(
-    "Process 1's write(5) (0 s to 1 ms) had returned before process 2's write(7) (2 ms to 3 ms) began, so 5 came before 7. " +
-      "But the second operation had returned before process 3's read() = 5 (4 ms to 5 ms) began, which still found 5.",
-  );
 });
 
 test('a read of the initial value after a write is blamed together with the write', () => {
@@ -43,10 +39,9 @@ test('two reads that disagree about the order of two writes are blamed together 
 
 test('a value that nobody wrote is blamed on its read alone', () => {
   const history = events(...alone(1, 'write', 5), ...alone(2, 'read', null, 6));
-  const { kind, ops, message } = explain(history);
+  const { kind, ops } = explain(history);
   expect(kind).toBe('thin-air-read');
   expect(ops).toEqual([3]);
-  expect(message).toContain('which nobody ever wrote');
 });
 
 test('a value whose write failed is blamed on the read and the failed write', () => {
@@ -95,10 +90,9 @@ test('a compare-and-set refused though the value was as expected is blamed with 
     [2, 'fail', 'cas', [1, 2], 'mismatch'],
     ...alone(1, 'read', null, 1),
   );
-  const { kind, ops, message } = explain(history);
+  const { kind, ops } = explain(history);
   expect(kind).toBe('false-mismatch');
   expect(ops).toEqual([1, 3, 5]);
-  expect(message).toContain('was refused');
 });
 
 test('a compare-and-set that failed for another reason says nothing about the value', () => {

@@ -174,7 +174,7 @@ test('a violation of an easy key is found though a hard key exhausts the budget'
 });
 
 test('a pass that means little says so', () => {
-  expect(check(events()).vacuous).toContain('there are no operations');
+  expect(check(events()).vacuous).toContain('no client performed an operation');
   expect(check(events([1, 'invoke', 'write', 1], [1, 'info', 'write', 1])).vacuous).toContain(
     'no operation ever succeeded',
   );

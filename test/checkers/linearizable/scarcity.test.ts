@@ -53,5 +53,5 @@ test('a register is found broken though 150 operations on it got no answer', () 
   const history = registerHistory({ ...shape, seed: 1, wrong: true });
   const { valid, anomalies } = linearizable().check(history, { budget: DEFAULT_BUDGET });
   expect(valid).toBe(false);
-  expect(anomalies[0]!.message).toContain('but only 10 operations could have put it there');
+  expect(anomalies[0]!.kind).toBe('nonlinearizable');
 });

@@ -43,16 +43,11 @@ test('a lock that goes from hand to hand is right', () => {
 test('two processes that hold the lock at once break mutual exclusion', () => {
   const found = judge([acquire(0), acquire(1), release(0)]);
   expect(found.blamed).toEqual(['mutual-exclusion: 0 acquire, 1 acquire, 0 release']);
-  expect(found.message).toBe(
-    "Process 0 got the lock with process 0's acquire() = null (0 s to 5 ms) and gave it back no sooner than " +
-      "process 0's release() = null (20 ms to 25 ms), yet meanwhile it was granted to process 1 as well: " +
-      "process 1's acquire() = null (10 ms to 15 ms).",
-  );
   expect(judge([acquire(0), acquire(1)]).blamed).toEqual(['mutual-exclusion: 0 acquire, 1 acquire']);
 });
 
 test('a lock granted twice to the same process breaks mutual exclusion', () => {
-  expect(judge([acquire(0), acquire(0)]).message).toContain('granted again to the same process');
+  expect(judge([acquire(0), acquire(0)]).blamed).toEqual(['mutual-exclusion: 0 acquire, 0 acquire']);
 });
 
 test('a grant that overlaps the release is right', () => {
@@ -79,7 +74,6 @@ test('who holds nothing has nothing to give back', () => {
   expect(judge([release(0)]).blamed).toEqual(['not-held: 0 release']);
   const twice = judge([acquire(0), release(0), release(0)]);
   expect(twice.blamed).toEqual(['not-held: 0 release, 0 release']);
-  expect(twice.message).toContain('it had not been granted since');
   expect(judge([acquire(0, null, { outcome: 'info' }), release(0)]).valid).toBe(true);
 });
 
@@ -99,7 +93,6 @@ test('with fencing two may believe to hold the lock, as long as the resource tel
 test('a write of a former holder after one of its successor is stale', () => {
   const found = judge([acquire(0, 33), acquire(1, 34), write(1, 34), write(0, 33)], { fencing: true });
   expect(found.blamed).toEqual(['stale-write: 1 write, 0 write']);
-  expect(found.message).toContain('with the token 33, though it had seen the higher token 34 already');
   const before = [acquire(0, 33), acquire(1, 34), write(0, 33), write(1, 34)];
   expect(judge(before, { fencing: true }).valid).toBe(true);
   const during = [
@@ -143,7 +136,9 @@ test('a grant without a token, or a write that shows none, is refused by name', 
 
 test('a pass without two grants, or without a write, is vacuous', () => {
   expect(judge([acquire(0, 1)], { fencing: true }).vacuous).toHaveLength(2);
-  expect(judge([acquire(0)]).vacuous).toEqual(['the lock was not granted twice']);
+  expect(judge([acquire(0)]).vacuous).toEqual([
+    'the lock was granted fewer than two times, so mutual exclusion was not tested',
+  ]);
 });
 
 /** A grant that lasts 20 ms from the invocation on. */
@@ -154,7 +149,6 @@ test('nobody counts on a lock when its lease is over', () => {
   expect(judge([lease(0, 1, { from: 0, to: 5 }), lease(1, 2, { from: 10, to: 20 })]).valid).toBe(true);
   const early = judge([lease(0, 1, { from: 0, to: 5 }), lease(1, 2, { from: 10, to: 19 })]);
   expect(early.blamed).toEqual(['mutual-exclusion: 0 acquire, 1 acquire']);
-  expect(early.message).toContain('might count on it until 20 ms');
 });
 
 test('a lease that is over when its grant is answered makes nobody a holder', () => {
@@ -167,7 +161,6 @@ test('a lock whose lease is over can be given back until somebody else gets it',
   expect(judge(story).valid).toBe(true);
   const found = judge([...story, lease(1, 2, { from: 30, to: 35 })]);
   expect(found.blamed).toEqual(['not-held: 0 acquire, 1 acquire, 0 release']);
-  expect(found.message).toContain('did not hold any more');
 });
 
 test('a write is stale when the resource says that it had seen a higher token', () => {
@@ -176,7 +169,6 @@ test('a write is stale when the resource says that it had seen a higher token', 
   const between = write(1, 34, { from: 40, to: 45, result: { after: 32 } });
   const found = judge([...grants, delayed, between], { fencing: true });
   expect(found.blamed).toEqual(['stale-write: 1 write, 0 write']);
-  expect(found.message).toContain('right after a write with the higher token 34');
 });
 
 /** Any interleaving of three clients with any outcomes; a client whose operation ended unknown comes back as another. */

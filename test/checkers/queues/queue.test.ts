@@ -101,10 +101,14 @@ test('as many lost elements are forgiven as dequeues of unknown outcome may have
 
 test('a queue that was never seen empty is vacuous, and nothing is called lost', () => {
   const why = (...story: StoryOp[]): readonly string[] => check(totalQueue(), historyWith(...story)).vacuous;
-  expect(why(enqueue(0, 7))).toEqual(['the queue was never seen empty after the last enqueue']);
-  expect(why(drain(1, []), enqueue(0, 7))).toEqual(['the queue was never seen empty after the last enqueue']);
-  expect(why(drain(1, []))).toEqual(['nothing was ever enqueued']);
-  expect(check(queue(), historyWith(enqueue(0, 7))).vacuous).toEqual(['nothing was ever dequeued']);
+  expect(why(enqueue(0, 7))).toEqual([
+    'the queue was not drained after the last enqueue, so lost elements could go unnoticed',
+  ]);
+  expect(why(drain(1, []), enqueue(0, 7))).toEqual([
+    'the queue was not drained after the last enqueue, so lost elements could go unnoticed',
+  ]);
+  expect(why(drain(1, []))).toEqual(['no element was enqueued']);
+  expect(check(queue(), historyWith(enqueue(0, 7))).vacuous).toEqual(['no element was dequeued']);
 });
 
 /** A right run of a queue: enqueues and dequeues at random, then a drain of the rest. */

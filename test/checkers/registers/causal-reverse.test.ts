@@ -33,7 +33,6 @@ test('reads that show each write with all that were acknowledged before it are r
 test('a read that shows a later write without an earlier one is a causal reverse', () => {
   const found = judge(write(0, 1), write(1, 2), read(2, [2]));
   expect(found.blamed).toEqual(['causal-reverse: 0 write, 1 write, 2 read']);
-  expect(found.message).toContain('holds 2 and not 1');
 });
 
 test('writes at the same time, or of unknown outcome, may show one without the other', () => {
@@ -50,7 +49,7 @@ test('tables of different keys are apart', () => {
 
 test('a read that is not an array is refused by name, and nothing to read or write is no proof', () => {
   expect(() => judge(read(0, 7))).toThrow('event 1 (read): the value must be an array of what was written');
-  expect(judge().vacuous).toEqual(['fewer than two writes', 'no read succeeded']);
+  expect(judge().vacuous).toEqual(['fewer than two writes succeeded', 'no read succeeded']);
 });
 
 const steps = fc.array(

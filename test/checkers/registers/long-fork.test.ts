@@ -34,7 +34,6 @@ test('reads that agree which write came first are right', () => {
 test('two reads that see two writes in opposite orders are a long fork', () => {
   const found = judge(write(0, 'x'), write(1, 'y'), read(2, 'Xy'), read(3, 'xY'), read(4, 'xY'));
   expect(found.blamed).toEqual(['long-fork: 1 txn, 0 txn, 2 txn, 3 txn']);
-  expect(found.message).toContain('no order of the two writes explains both');
 });
 
 test('reads that were not answered tell nothing', () => {

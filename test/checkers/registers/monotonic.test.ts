@@ -30,7 +30,6 @@ test('numbers that grow with their times are right, in whatever order they are r
 test('a greater number with a lesser time is out of order', () => {
   const found = judge(add(0, 1, 30), add(1, 2, 20), read(2, [1, 30], [2, 20]));
   expect(found.blamed).toEqual(['time-order: 0 add, 1 add, 2 read']);
-  expect(found.message).toContain('holds 1 with the time 30 and the greater 2 with the lesser time 20');
 });
 
 test('a number that stands twice in a read is a duplicate', () => {

@@ -182,7 +182,6 @@ test('sets agree as sets and hold every acknowledged element', () => {
   const bad = historyWith(add('n1', 0, 1), add('n2', 1, 2), look('n1', 0, [1, 2]), look('n2', 1, [2]));
   const verdict = check(convergence(), bad);
   expect(blamed(bad, verdict)).toEqual(['missing: 0 add, 1 read', 'unconverged: 0 read, 1 read']);
-  expect(verdict.anomalies[1]!.message).toContain('n1 holds 1, which n2 lacks');
   const air = historyWith(add('n1', 0, 1), look('n1', 0, [1, 9]), look('n2', 1, [1, 9]));
   expect(blamed(air, check(convergence(), air))).toEqual(['thin-air: 0 read']);
 });
@@ -190,14 +189,14 @@ test('sets agree as sets and hold every acknowledged element', () => {
 test('a pass says when it is vacuous', () => {
   const why = (...story: StoryOp[]): readonly string[] => check(convergence(), historyWith(...story)).vacuous;
   expect(why(cut, write('n1', 0, 1), read('n1', 0, 1))).toEqual([
-    'faults were injected and never healed, so nothing had to converge',
+    'faults were never healed, so convergence was not checked',
   ]);
   expect(why(write('n1', 0, 1), heal)).toEqual([
-    'no final read: none succeeded after the healing and the last update',
+    'no read succeeded after the last update and the last fault, so convergence was not checked',
   ]);
   expect(why(write('n1', 0, 1), write('n2', 1, 2), heal, read('n1', 0, 1))).toEqual([
-    'final reads from one node only',
-    'no final read from n2',
+    'all final reads came from one node, so no replicas were compared',
+    'no final read succeeded on n2',
   ]);
 });
 

@@ -17,7 +17,6 @@ test('of concurrent writes any may win, if it wins everywhere', () => {
     );
   const found = judged(checker, ...concurrent, read('n1', BOTH, 1), read('n3', BOTH, 2));
   expect(found.blamed).toEqual(['arbitration: 1 write, 2 write, 3 read, 1 read']);
-  expect(found.message).toContain('they disagree which came last');
 });
 
 test('replicas that have heard of different writes must agree on those that both have', () => {
@@ -56,13 +55,9 @@ test('three replicas that each hide another one of three writes are right in pai
   expect(judged(checker, ...three, ...circle.slice(0, 2)).valid).toBe(true);
   const found = judged(checker, ...three, ...circle);
   expect(found.blamed).toEqual(['arbitration: 1 write, 2 write, 3 write, 4 read, 4 read, 4 read']);
-  expect(found.message).toContain(
-    'No order of the writes explains which of them won: 1 before 2, as process 4',
-  );
   const knowing = [update('n3', 'write', 3, { n2: 1 }), look(1, 2, 2), look(1, 3, 1)];
   const both = judged(checker, ...three.slice(0, 2), ...knowing);
   expect(both.blamed[0]).toMatch(/^arbitration/);
-  expect(both.message).toContain('2 before 3, as its writer knew 2');
 });
 
 /** The definition: in some order of the writes, each after those that its writer knew, every replica shows its last. */

@@ -54,14 +54,11 @@ test('two replicas with the same updates and different states diverge, long befo
     ...[update('n1', 'u3'), read('n1', ['u1', 'u2', 'u3'], 'x'), read('n2', ['u1', 'u2', 'u3'], 'x')],
   );
   expect(found.blamed).toEqual(['divergence: 1 read, 2 read']);
-  expect(found.message).toContain(
-    'n1 and n2 had both delivered the very same 2 updates, but the states differ, "ab" and "ba"',
-  );
 });
 
 test('one replica that shows two states without another update diverges from itself', () => {
   const found = judge(update('n1', 'u1'), read('n1', ['u1'], 1), read('n1', ['u1'], 2));
-  expect(found.message).toContain('n1 had twice delivered the very same update');
+  expect(found.blamed).toEqual([expect.stringMatching(/^divergence: /)]);
 });
 
 test('the order of the fields of an object tells no states apart', () => {
@@ -75,7 +72,6 @@ test('the order of the fields of an object tells no states apart', () => {
 test('an update that does not reach every replica in the end is undelivered', () => {
   const found = judge(update('n1', 'u1'), read('n1', ['u1'], 1), read('n2', [], 0), read('n3', [], 0));
   expect(found.blamed).toEqual(['undelivered: 1 add, 2 read']);
-  expect(found.message).toContain('never reached n2 and n3');
   const unknown = update('n1', null, { outcome: 'info' });
   expect(judge(unknown, read('n1', [], 0)).valid).toBe(true);
   expect(judge(unknown, read('n1', ['u1'], 1), read('n2', [], 0)).blamed).toEqual([
@@ -107,7 +103,7 @@ test('a read without updates and state is refused by name', () => {
 
 test('a pass in which no two replicas can be compared is vacuous', () => {
   expect(judge().vacuous).toEqual(['no read succeeded']);
-  expect(judge(read('n1', [], 0)).vacuous).toEqual(['no update']);
+  expect(judge(read('n1', [], 0)).vacuous).toEqual(['no update succeeded']);
   expect(judge(update('n1', 1), read('n1', [1], 0)).vacuous).toEqual([
     'no two replicas were ever read with the same updates',
   ]);

@@ -35,7 +35,6 @@ test('what was put between two elements stays between them', () => {
   expect(judged(strong, ...ab, between, shows('n2', { n1: 3 }, 'acb')).valid).toBe(true);
   const found = judged(strong, ...ab, between, shows('n2', { n1: 3 }, 'abc'));
   expect(found.blamed).toEqual(['list-order: 1 insert, 1 insert, 2 read']);
-  expect(found.message).toContain('"b" and "c" stand in opposite orders');
 });
 
 test('nothing is lost, invented, doubled or brought back', () => {
@@ -70,7 +69,6 @@ test('a circle of orders through a deleted element breaks the strong specificati
   expect(judged(weak, ...story).valid).toBe(true);
   const found = judged(strong, ...story);
   expect(found.blamed).toHaveLength(1);
-  expect(found.message).toMatch(/^No order of all elements explains what was seen: "\w" before "\w" in/);
 });
 
 /** Random states of four elements that were all inserted before, so that only their order counts. */

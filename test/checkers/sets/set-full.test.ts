@@ -103,7 +103,7 @@ test('sets of different keys are apart', () => {
 test('without a read after the last acknowledged add a pass is vacuous', () => {
   expect(check(setFull(), historyWith(add(0, 1), read(1, [1]), add(0, 2))).vacuous).toHaveLength(1);
   expect(check(setFull(), historyWith(add(0, 1))).vacuous).toHaveLength(1);
-  expect(check(setFull(), historyWith()).vacuous).toEqual(['no add and no read']);
+  expect(check(setFull(), historyWith()).vacuous).toEqual(['no client performed an add or a read']);
 });
 
 test('a read that is not an array is refused by name', () => {

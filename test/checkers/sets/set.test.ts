@@ -47,7 +47,7 @@ test('an element that was removed may be missing, unless it was added again; it 
   const history = historyWith(add(0, 1), add(0, 2), read(1, [1, 2]), remove(1), read(1, [2]));
   expect(check(setFull(), history)).toMatchObject({
     valid: true,
-    vacuous: [expect.stringMatching(/^1 element not followed/)],
+    vacuous: [expect.stringMatching(/^this checker ignores .*\(1 in this run/)],
   });
 });
 
@@ -86,7 +86,7 @@ test('without a read a pass is vacuous', () => {
     valid: true,
     vacuous: ['no read ever succeeded'],
   });
-  expect(check(set(), historyWith()).vacuous).toEqual(['no add and no read']);
+  expect(check(set(), historyWith()).vacuous).toEqual(['no client performed an add or a read']);
 });
 
 test('a read that is not an array is refused by name', () => {

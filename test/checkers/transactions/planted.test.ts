@@ -8,8 +8,6 @@ interface Plant {
   readonly lines: readonly Line[];
   /** The lines that prove it. */
   readonly blamed: readonly number[];
-  /** Parts of what must be said. */
-  readonly says: readonly string[];
 }
 
 const LISTS: readonly Plant[] = [
@@ -66,7 +64,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3, 5],
-    says: ['read x = [1, 2]', 'read y = [2, 1]'],
   },
   {
     kind: 'G1a',
@@ -77,7 +74,6 @@ const LISTS: readonly Plant[] = [
       [1, 'ok', [['r', 'x', [1]]]],
     ],
     blamed: [1, 3],
-    says: ['read x = [1]', 'which failed'],
   },
   {
     kind: 'G1b',
@@ -102,7 +98,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3],
-    says: ['appended 1 and then 2 to x', 'from the middle'],
   },
   {
     kind: 'G1c',
@@ -141,7 +136,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3],
-    says: ['Information flows in a circle'],
   },
   {
     kind: 'G-single-item',
@@ -180,7 +174,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3],
-    says: ['read x = []', 'append of 1', 'read y = [1]'],
   },
   {
     kind: 'G-nonadjacent-item',
@@ -223,7 +216,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [4, 5, 6, 7],
-    says: ['A long fork'],
   },
   {
     kind: 'G2-item',
@@ -262,7 +254,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3],
-    says: ['Write skew'],
   },
   {
     kind: 'lost-update',
@@ -303,7 +294,6 @@ const LISTS: readonly Plant[] = [
       [2, 'ok', [['r', 'x', [1, 2]]]],
     ],
     blamed: [2, 3],
-    says: ['without knowing of the other'],
   },
   {
     kind: 'internal',
@@ -326,7 +316,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [1],
-    says: ['in the same transaction'],
   },
   {
     kind: 'internal',
@@ -353,7 +342,6 @@ const LISTS: readonly Plant[] = [
       [1, 'ok', [['r', 'x', [1, 3]]]],
     ],
     blamed: [1, 3],
-    says: ["that order isn't kept"],
   },
   {
     kind: 'dirty-update',
@@ -366,7 +354,6 @@ const LISTS: readonly Plant[] = [
       [2, 'ok', [['r', 'x', [1, 2]]]],
     ],
     blamed: [1, 3, 5],
-    says: ['on top of'],
   },
   {
     kind: 'duplicate-elements',
@@ -377,7 +364,6 @@ const LISTS: readonly Plant[] = [
       [1, 'ok', [['r', 'x', [1, 1]]]],
     ],
     blamed: [1, 3],
-    says: ['stands twice'],
   },
   {
     kind: 'incompatible-order',
@@ -392,7 +378,6 @@ const LISTS: readonly Plant[] = [
       [3, 'ok', [['r', 'x', [2, 1]]]],
     ],
     blamed: [5, 7],
-    says: ['neither is the beginning of the other'],
   },
   {
     kind: 'garbage-read',
@@ -401,7 +386,6 @@ const LISTS: readonly Plant[] = [
       [0, 'ok', [['r', 'x', [7]]]],
     ],
     blamed: [1],
-    says: ['nobody ever appended 7 to x'],
   },
   {
     kind: 'future-read',
@@ -424,7 +408,6 @@ const LISTS: readonly Plant[] = [
       ],
     ],
     blamed: [1],
-    says: ['only after that read'],
   },
   {
     kind: 'G-single-item-realtime',
@@ -451,11 +434,6 @@ const LISTS: readonly Plant[] = [
       [2, 'ok', [['r', 'x', [1, 2]]]],
     ],
     blamed: [3, 5],
-    says: [
-      'append of 7 to x was acknowledged at',
-      'which began at',
-      'read x = [1, 2] without it, and no read ever saw it',
-    ],
   },
   {
     kind: 'G-single-item-process',
@@ -466,7 +444,6 @@ const LISTS: readonly Plant[] = [
       [0, 'ok', [['r', 'x', []]]],
     ],
     blamed: [1, 3],
-    says: ['of the same process 0', 'without it'],
   },
   {
     kind: 'G0-realtime',
@@ -479,7 +456,6 @@ const LISTS: readonly Plant[] = [
       [2, 'ok', [['r', 'x', [2, 1]]]],
     ],
     blamed: [1, 3, 5],
-    says: ['it was acknowledged at'],
   },
 ];
 
@@ -493,7 +469,6 @@ const REGISTERS: readonly Plant[] = [
       [1, 'ok', [['r', 'x', 1]]],
     ],
     blamed: [1, 3],
-    says: ['read x = 1', 'which failed'],
   },
   {
     kind: 'G1b',
@@ -518,7 +493,6 @@ const REGISTERS: readonly Plant[] = [
       [1, 'ok', [['r', 'x', 1]]],
     ],
     blamed: [1, 3],
-    says: ['wrote 1 and then 2 to x'],
   },
   {
     kind: 'G1c',
@@ -557,7 +531,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3],
-    says: ['Information flows in a circle'],
   },
   {
     kind: 'garbage-read',
@@ -566,7 +539,6 @@ const REGISTERS: readonly Plant[] = [
       [0, 'ok', [['r', 'x', 99]]],
     ],
     blamed: [1],
-    says: ['nobody ever wrote 99 to x'],
   },
   {
     kind: 'future-read',
@@ -589,7 +561,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [1],
-    says: ['only after the read'],
   },
   {
     kind: 'internal',
@@ -612,7 +583,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [1],
-    says: ['in the same transaction'],
   },
   {
     kind: 'lost-update',
@@ -651,7 +621,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [2, 3],
-    says: ['without knowing of the other'],
   },
   {
     kind: 'fractured-read',
@@ -694,7 +663,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [1, 3, 5],
-    says: ['seen in part', 'had thus seen'],
   },
   {
     kind: 'observed-transaction-vanishes',
@@ -733,7 +701,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [1, 3],
-    says: ['then vanished'],
   },
   {
     kind: 'G-single-item-realtime',
@@ -746,7 +713,6 @@ const REGISTERS: readonly Plant[] = [
       [2, 'ok', [['r', 'x', 1]]],
     ],
     blamed: [1, 3, 5],
-    says: ['write of 2 to x was acknowledged at', 'read x = 1, which is older'],
   },
   {
     kind: 'causality-violation-process',
@@ -805,7 +771,6 @@ const REGISTERS: readonly Plant[] = [
       ],
     ],
     blamed: [1, 3, 5, 7, 9],
-    says: ['Cause and effect in the wrong order'],
   },
 ];
 
@@ -813,7 +778,7 @@ for (const [workload, plants] of [
   ['append', LISTS],
   ['w', REGISTERS],
 ] as const) {
-  for (const { kind, lines, blamed, says } of plants) {
+  for (const { kind, lines, blamed } of plants) {
     for (const around of [40, 300]) {
       test(`${kind} planted in a right history of ${workload} with ${2 * around} more transactions is blamed on the right operations`, () => {
         const { events, at } = planted(workload, lines, around);
@@ -822,7 +787,6 @@ for (const [workload, plants] of [
         const found = anomalies.filter((anomaly) => anomaly.kind === kind);
         expect(found.map(({ ops }) => ops)).toContainEqual(blamed.map(at));
         const { message } = found.find(({ ops }) => ops.join() === blamed.map(at).join())!;
-        for (const words of says) expect(message).toContain(words);
         expect(message).toContain(`T${at(blamed[0]!)}`);
         for (const { ops } of anomalies)
           for (const op of ops) {

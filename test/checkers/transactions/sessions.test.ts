@@ -106,18 +106,16 @@ test('what single reads show to be out of order is no part of any order of trans
     expect(check(listAppend({ model }), turned).valid).toBe(false);
 });
 
-test('a session guarantee is told with what shows that it does not hold', () => {
-  const messages = (model: (typeof SESSION_GUARANTEES)[number], history: History): string[] =>
-    check(serializable({ model }), history).anomalies.map(({ message }) => message);
+test('the counterexample to a session guarantee includes the transactions that require the missed write', () => {
+  const found = (model: (typeof SESSION_GUARANTEES)[number], history: History) =>
+    check(serializable({ model }), history).anomalies;
   const backwards = txns([0, ['append', 'x', 1]], [1, ['r', 'x', [1]]], [1, ['r', 'x', []]]);
-  expect(messages('monotonic-reads', backwards)).toEqual([
-    'A session read backwards in time. T5 read x = [], as if T1 appended 1 to x only later or never; but its process had ' +
-      'seen that, or something newer, before: T3 read x = [1].',
+  expect(found('monotonic-reads', backwards)).toMatchObject([
+    { kind: 'monotonic-reads-violation', ops: [1, 3, 5], witnesses: [3] },
   ]);
   const out = txns([0, ['w', 'x', 1]], [0, ['w', 'y', 2]], [1, ['r', 'y', 2]], [1, ['r', 'x', null]]);
-  expect(messages('monotonic-writes', out)).toEqual([
-    "A session's writes seen in the wrong order. T7 read x = null, as if T1 wrote 1 to x only later or never; but its " +
-      'process had seen what the same process wrote after that: T5 read y = 2 and T3 wrote 2 to y.',
+  expect(found('monotonic-writes', out)).toMatchObject([
+    { kind: 'monotonic-writes-violation', ops: [1, 3, 5, 7], witnesses: [3, 5] },
   ]);
 });
 

@@ -15,61 +15,86 @@ import { momusTest, projectOf, verdictsOfAll } from './run-tests.ts';
 const CHECKED = 'await adds(); await read(); await check(counter());';
 
 const WEAK_PASSES = [
-  [
-    `await up(); await read(); await adds(); await check(counter());`,
-    '6 of 6 acknowledged writes had no later read',
-  ],
+  [`await up(); await read(); await adds(); await check(counter());`, 'unverified-writes'],
   [
     `await up(); await adds(); await read(); await host('s').restart(); await check(counter());`,
-    'no read succeeded after the last fault',
+    'unverified-writes',
   ],
-  [`await up(); await eventually('up', () => true); await adds();`, 'no checker examined 6 operations'],
+  [`await up(); await eventually('up', () => true); await adds();`, 'unchecked-operations'],
   [
-    `let n = 0; always('it', () => n++ === 0 || JSON.parse('{')); await sleep('1 s');`,
-    'gave no answer at the end of the test',
+    `let n = 0; always('it', () => n++ === 0 || Promise.reject(new Error('no response'))); await sleep('1 s');`,
+    'unanswered-invariant:it',
   ],
   [
     `await up(); await read(); await record('read', null, () => { throw new Error('lost update'); });`,
-    'although no fault had been injected on test: Error: lost update',
+    'ignored-error',
   ],
   [
     `await Promise.all([host('a').run(async () => { await sleep('9 s'); assert.fail(); }), sleep('1 s').then(() => host('a').kill())]);`,
-    'a function with assertions was killed with a',
+    'killed-assertions',
   ],
   [
     `await Promise.allSettled([host('a').run(async () => (await import('vitest')).expect(1).toBe(2))]);`,
-    'a failed assertion was caught on a',
+    'caught-assertion',
   ],
-  [`host('idle'); await faults({ for: '30 s', kill: ['idle'] });`, 'no process/kill hit a running process'],
-  [`console.assert(false, 'lost');`, 'Assertion failed: lost'],
-  [`return 1 === 2;`, 'the test returned false'],
-  ['await up(); await adds(); await read();', 'no checker examined 7 operations (add and read)'],
-  [`await up(); ${CHECKED} await adds(2);`, '2 operations (add) ended after the last check(...)'],
-  [`await up(); await record('Add', 1, () => 1); ${CHECKED}`, 'no checker examined 1 operation (Add)'],
-  [`await faults({ for: '3 s' });`, 'faults(...) names no nemesis'],
-  [`await up(); await faults({ for: 10, kill: ['s'] });`, 'the kill nemesis injected no fault'],
-  [`await clients(2, { rate: 1, for: 5 }, assert.fail);`, 'for: 5 means 5 ms'],
-  [`if (Date.now() < 0) always('rare', false);`, '"rare" was never checked'],
-  [`await up(); await read(); await host('s').kill(); await adds(20);`, 'only 1 of 21 operations succeeded'],
-  [`setTimeout(assert.fail, 60_000);`, 'pending work (a timer) that had not finished 10s later'],
-  [`await up(); get('/hang').then(assert.fail);`, 'pending work (a network request)'],
-  [`setTimeout(() => fetch('http://nowhere/'), 50);`, 'work that the test left pending failed'],
-  [
-    `await Promise.allSettled([(async () => assert.equal(1, 2))()]);`,
-    'a failed assertion was caught on test',
-  ],
+  [`host('idle'); await faults({ for: '30 s', kill: ['idle'] });`, 'ineffective-fault:process/kill'],
+  [`console.assert(false, 'lost');`, 'uncaught-error'],
+  [`return 1 === 2;`, 'returned-false'],
+  ['await up(); await adds(); await read();', 'unchecked-operations'],
+  [`await up(); ${CHECKED} await adds(2);`, 'late-operations'],
+  [`await up(); await record('Add', 1, () => 1); ${CHECKED}`, 'unchecked-operations'],
+  [`await faults({ for: '3 s' });`, 'idle-nemesis'],
+  [`await up(); await faults({ for: 10, kill: ['s'] });`, 'idle-nemesis:kill'],
+  [`await clients(2, { rate: 1, for: 5 }, assert.fail);`, 'no-operations'],
+  [`if (Date.now() < 0) always('rare', false);`, 'unreached:rare'],
+  [`await up(); await read(); await host('s').kill(); await adds(20);`, 'failed-operations'],
+  [`setTimeout(assert.fail, 60_000);`, 'pending-work'],
+  [`await up(); get('/hang').then(assert.fail);`, 'pending-work'],
+  [`setTimeout(() => fetch('http://nowhere/'), 50);`, 'pending-work'],
+  [`await Promise.allSettled([(async () => assert.equal(1, 2))()]);`, 'caught-assertion'],
   [
     `await record('add', 1, () => {}); await record('read', null, () => []); await check(set()).catch(() => {});
      await record('read', null, () => [1]); await check(set());`,
-    'set found a violation that the test caught, and passed on a longer history',
+    'caught-violation:set',
+  ],
+  [`await up(); assert.ok(true); await host('s').kill();`, 'unchecked-fault'],
+  [
+    `assert.ok(true); await eventually('up', () => true); always('it', () => Promise.reject(new Error('no response'))); await sleep('1 s');`,
+    'unanswered-invariant:it',
+  ],
+  [`await record('read', null, () => []); await check(set());`, 'empty-reads'],
+  [
+    `await record('write', 1, () => {}); await record('read', 1, () => {}); await check(linearizable());`,
+    'missing-result:read',
+  ],
+  [
+    `class Cart { id = 1; #items = []; has() { return this.#items; } } const cart = new Cart();
+     await record('write', cart, () => {}); await record('read', null, () => cart); await check(linearizable());`,
+    'incomparable-values:Cart',
   ],
 ] as const;
-const weakVerdict = verdictsOfAll(WEAK_PASSES.map(([body]) => body));
+const weakVerdict = verdictsOfAll(
+  WEAK_PASSES.map(([body]) => body),
+  '--seed',
+  '1',
+);
 
-test.each(WEAK_PASSES)('%s passes with a blind spot', async (body, blindSpot) => {
-  const { code, blindSpots } = await weakVerdict(body);
-  expect(blindSpots.join('\n')).toContain(blindSpot);
+test.each(WEAK_PASSES)('%s passes with the blind spot %s', async (body, name) => {
+  const { code, blindSpotNames } = await weakVerdict(body);
+  expect(blindSpotNames).toContain(name);
   expect(code).toBe(0);
+});
+
+test('the sentences of these blind spots', async () => {
+  const lines = new Set<string>();
+  for (const [body, name] of WEAK_PASSES) {
+    const { blindSpots, blindSpotNames } = await weakVerdict(body);
+    for (const [i, text] of blindSpots.entries())
+      if (blindSpotNames[i] === name) lines.add(`- ${text} \`[${name}]\`\n`);
+  }
+  await expect(`# Blind spots of function tests\n\n${[...lines].join('')}`).toMatchFileSnapshot(
+    '../../sentences/blind-spots-of-tests.md',
+  );
 });
 
 const MODEL = (rejection: string) =>

@@ -130,7 +130,10 @@ test('the test decides about a command that fails because its child crashed', as
 test('an ordinary error that a worker thread passes to its parent is a blind spot', async () => {
   const files = parentOf(`new Worker('./child.mjs').on('error', () => {});`);
   const { code, blindSpots } = await verdictOf(`await host('a').run('parent.mjs');`, files);
-  expect([code, blindSpots]).toEqual([0, [expect.stringMatching(/a worker thread crashed on a: .*boom/)]]);
+  expect([code, blindSpots]).toEqual([
+    0,
+    [expect.stringMatching(/a worker thread crashed \(host a\): .*boom/)],
+  ]);
 });
 
 test.skipIf(cannotTrace)(

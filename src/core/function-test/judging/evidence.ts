@@ -26,7 +26,7 @@ export function evidenceVerdicts(
     .map(([name, error]) =>
       blindSpot(
         `unanswered-invariant:${name}`,
-        `the function of "${name}" never returned an answer: ${error}`,
+        `the condition of "${name}" always threw or timed out: ${error}`,
       ),
     );
   // Acknowledged but unverified writes are reported in more detail by the `vacuity` checker, so do not report them twice.

@@ -28,8 +28,8 @@ export function missedFaults(
   const more = missed.size > MAX_NAMED ? ' ...' : '';
   const text =
     missed.size === scripted.length
-      ? 'no fault of the script was injected: none falls into the time of a faults(...) of the test'
-      : `${missed.size} of ${scripted.length} faults of the script were not injected, since they fall into the time of no faults(...) of the test: ${names.join(', ')}${more}`;
+      ? 'no fault of the script was injected: none was due during a call of faults(...)'
+      : `${missed.size} of ${scripted.length} faults of the script were not injected, because they were due outside any call of faults(...): ${names.join(', ')}${more}`;
   return blindSpotVerdicts('vacuity', [blindSpot('ineffective-fault:script', text)]);
 }
 

@@ -336,7 +336,7 @@ function runOnHost<R>(
     if (ASSERTION_CALL.test(source))
       backend.blindSpot(
         'killed-assertions',
-        `a function with assertions was killed with ${name} before it ended`,
+        `host ${name} was killed while it ran a function with assertions, so those assertions may not have run`,
       );
     killed();
   });

@@ -128,7 +128,7 @@ export function createPromises(
       else if (isLast)
         backend.blindSpot(
           `unanswered-invariant:${name}`,
-          `the function of "${name}" gave no answer at the end of the test: ${result.why}`,
+          `the condition of "${name}" threw or timed out at the end of the test: ${result.why}`,
         );
     };
     watched.add(check);

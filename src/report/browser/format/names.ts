@@ -11,6 +11,6 @@ export const REASONS: Readonly<Record<string, string>> = {
   wr: 'was read by',
   ww: 'was overwritten by',
   process: 'same client, then',
-  realtime: 'was over before',
+  realtime: 'completed before',
   causal: 'led to',
 };
