@@ -48,9 +48,9 @@ export class Calls {
         throw new HistoryFileError(
           this.path,
           line,
-          `process ${process} calls ${f}, but its ${call.f} of line ${call.line} is still open; a process has one open call ` +
-            'at a time: complete that one (as info if it got no answer), or let momus check --concurrent-processes give ' +
-            'each call a process of its own',
+          `process ${process} calls ${f}, but its ${call.f} on line ${call.line} is still open; a process has one open call ` +
+            'at a time: complete that one (as info if it got no response), or let momus check --concurrent-processes give ' +
+            'each call its own process',
         );
       if (this.firstUnpaired !== undefined) throw this.firstUnpaired;
       this.invokedFunctions.add(f);
@@ -73,11 +73,11 @@ export class Calls {
   }
 
   private onUnpairedCompletion({ process, type, f }: EventLine, call: Call | null, line: number): void {
-    const open = call === null ? 'no call is open' : `what is open is its ${call.f} of line ${call.line}`;
+    const open = call === null ? 'no call is open' : `its open call is the ${call.f} on line ${call.line}`;
     const error = new HistoryFileError(
       this.path,
       line,
-      `process ${process} completes ${f}, but ${open}; add the invocation that is missing, or delete the line`,
+      `process ${process} completes ${f}, but ${open}; add the missing invocation, or delete the line`,
     );
     if (call !== null || (type !== 'info' && this.invokedFunctions.size > 0)) throw error;
     if (type !== 'info') this.firstUnpaired ??= error;

@@ -53,13 +53,13 @@ export class Collector {
     const earlier = this.calls?.end() ?? [];
     if (untimed > 0)
       this.warn(
-        `${untimed === builder.length ? 'the' : `${untimed} of ${builder.length}`} events have no time; their indices stand for it`,
+        `${untimed === builder.length ? 'the' : `${untimed} of ${builder.length}`} events have no timestamps; their indices are used instead`,
       );
     const history = builder.build();
     if (earlier.length === 0) return { history, warnings: this.warnings, byMomus };
     const calls = earlier.length === 1 ? 'a call was' : `${earlier.length} calls were`;
     this.warn(
-      `${calls} made before the history begins; a read of what was stored by then looks wrong, unless --initial gives it`,
+      `${calls} made before the history begins; reads of earlier values look invalid unless you declare them with --initial`,
     );
     return { history: withEarlierCalls(history, earlier), warnings: this.warnings, byMomus };
   }
@@ -93,7 +93,9 @@ export class Collector {
     if (!fitsOtherScheme) throw this.outOfOrder(index, line);
     this.numbering = numbering;
     this.builder.forgetNumbers();
-    this.warn('the indices count calls or the events of each process; the places in the file stand for them');
+    this.warn(
+      'the indices number calls or the events of each process, so positions in the file are used instead',
+    );
   }
 
   private outOfOrder(index: number, line: number): HistoryFileError {
@@ -109,7 +111,7 @@ export class Collector {
     if (this.hasGap || (index === 1 && this.lastIndex < 0)) return;
     this.hasGap = true;
     const where = this.lastIndex < 0 ? `begin at ${index}` : `jump from ${this.lastIndex} to ${index}`;
-    this.warn(`indices ${where}: this is a part of a history, or lines are missing`, line);
+    this.warn(`indices ${where}: the history is partial, or lines are missing`, line);
   }
 }
 

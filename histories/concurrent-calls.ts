@@ -64,7 +64,7 @@ function callsEndedBy(history: History, open: readonly number[], i: number, path
   );
   if (distinctCalls.size === 1) return candidates;
   const why =
-    distinctCalls.size === 0 ? 'no open call of that function' : 'several open calls that it may end';
+    distinctCalls.size === 0 ? 'no open call of that function' : 'several open calls that could match';
   throw new HistoryFileError(
     path,
     undefined,

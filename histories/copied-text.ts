@@ -47,7 +47,7 @@ export class CopiedText {
       if (text.slice(0, text.length - rest.length).trim() === '') return text;
       this.isFenced = lines.slice(0, linesAbove).some((above) => above.trim().startsWith('```'));
       const what = linesAbove === 1 ? 'the first line is' : `the first ${linesAbove} lines are`;
-      this.warnings.push({ message: `${what} not part of a history, and left out` });
+      this.warnings.push({ message: `${what} not part of a history, and ignored` });
       return '\n'.repeat(linesAbove) + this.cleaned(rest);
     }
     return text;

@@ -23,17 +23,17 @@ export class HistoryTooLarge extends HistoryFileError {
     super(
       path,
       undefined,
-      `${megabytes} MB of it read, and memory is nearly used up; give node more: NODE_OPTIONS=--max-old-space-size=16000`,
+      `almost out of memory after reading ${megabytes} MB; raise the heap limit: NODE_OPTIONS=--max-old-space-size=16000`,
     );
   }
 }
 
 const HINTS: Readonly<Record<string, string>> = {
-  ENOENT: 'no such file or folder; check the path',
-  EACCES: 'permission denied; check who owns the file and its folder',
-  EPERM: 'not permitted; check who owns the file and its folder',
-  EISDIR: 'is a folder; name a file in it',
-  ENOTDIR: 'a part of the path is not a folder; check the path',
+  ENOENT: 'no such file or directory; check the path',
+  EACCES: 'permission denied; check who owns the file and its directory',
+  EPERM: 'not permitted; check who owns the file and its directory',
+  EISDIR: 'is a directory; name a file in it',
+  ENOTDIR: 'a part of the path is not a directory; check the path',
   ENOSPC: 'the disk is full; free some space or write elsewhere',
   EDQUOT: 'the disk quota is used up; free some space or write elsewhere',
   EROFS: 'the file system is read-only; write elsewhere',

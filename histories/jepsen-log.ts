@@ -114,7 +114,7 @@ export class JepsenLogDecoder implements Decoder {
       return [reader.next() < 0 ? null : reader.value(), reader.next() < 0 ? undefined : reader.value()];
     } catch (error) {
       if (error !== INCOMPLETE && !(error instanceof EdnSyntaxError)) throw error;
-      const problem = error === INCOMPLETE ? 'it ends too early' : (error as Error).message;
+      const problem = error === INCOMPLETE ? 'it is truncated' : (error as Error).message;
       throw new HistoryFileError(
         this.collector.path,
         line,

@@ -61,7 +61,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
       return decode();
     } catch (error) {
       if (guessReason === undefined || !(error instanceof HistoryFileError)) throw error;
-      const guess = `${guessReason}; if it is another format, name that with --format`;
+      const guess = `${guessReason}; if it is another format, specify it with --format`;
       throw new HistoryFileError(name, error.line, `${error.problem} (${guess})`, { cause: error });
     }
   };

@@ -31,5 +31,5 @@ export function whyTooNew(format: StoredFormat, data: unknown): string | undefin
   const version = (data as { readonly formatVersion?: unknown } | null | undefined)?.formatVersion;
   const supported = STORED_VERSIONS[format];
   if (typeof version !== 'number' || version <= supported) return undefined;
-  return `a newer Momus wrote this, in version ${version} of its format; this one reads up to version ${supported}. It was left as it is: open it with the newer one`;
+  return `a newer Momus wrote this, in version ${version} of its format; this release reads up to version ${supported}. The file is unchanged; open it with the newer release`;
 }

@@ -15,7 +15,7 @@ export function writeHistory(path: string, history: History): void {
     throw new HistoryFileError(
       path,
       undefined,
-      'the name does not say in which format to write it; end it in .jsonl, .jsonl.gz, .edn or .edn.gz',
+      'unknown output format; use a file name that ends in .jsonl, .jsonl.gz, .edn or .edn.gz',
     );
   const [encode, version] =
     format === 'edn' ? ([encodeEdn, ', :formatVersion '] as const) : ([encodeEvent, undefined] as const);

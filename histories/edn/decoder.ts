@@ -109,9 +109,9 @@ export class EdnDecoder implements Decoder {
       throw new HistoryFileError(
         this.collector.path,
         this.line,
-        'a bracket or quote that is opened in this operation is never closed; repair or delete the operation',
+        'a bracket or quote in this operation is never closed; repair or delete the operation',
       );
-    this.collector.warn('the last operation is torn; it is left out', this.line);
+    this.collector.warn('the last operation is truncated and was ignored', this.line);
   }
 }
 

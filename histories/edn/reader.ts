@@ -196,7 +196,7 @@ export class EdnReader {
       return this.token().replace(/^-?Inf$/, '$&inity');
     }
     const tag = this.token();
-    if (tag === '') throw new EdnSyntaxError(at, 'a "#" that no form follows');
+    if (tag === '') throw new EdnSyntaxError(at, 'a "#" without a form after it');
     if (tag.startsWith(':') && this.next() === OPEN_MAP) return this.map(`${tag.replace(/^:+/, '')}/`);
     return this.value();
   }
@@ -241,7 +241,7 @@ export class EdnReader {
       const match = pattern.exec(text);
       if (match === null) {
         if (text.length < i + 6) throw INCOMPLETE;
-        throw new EdnSyntaxError(i, 'an escape in a string that EDN does not know');
+        throw new EdnSyntaxError(i, 'an invalid escape sequence in a string');
       }
       const [all, hex, octal, letter] = match;
       if (hex !== undefined) out += String.fromCharCode(Number.parseInt(hex, 16));

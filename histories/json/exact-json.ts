@@ -17,7 +17,7 @@ export class ExactJson {
   warning(): string | undefined {
     if (this.largeIntegers === 0) return undefined;
     const which = this.largeIntegers === 1 ? 'an integer' : `${this.largeIntegers} integers`;
-    return `${which} beyond 2^53, which a number can't hold exactly, are kept as text`;
+    return `${which} beyond 2^53, which a number can't represent exactly, are read as strings`;
   }
 
   /** Quotes the integers that would be rounded, so that distinct values stay distinct. Times may be rounded. */

@@ -42,10 +42,10 @@ export class JsonArrayDecoder implements Decoder {
       throw new HistoryFileError(
         this.collector.path,
         after,
-        'the list of events ends here, and more text follows; put all events into one list, or one a line without a list',
+        'the list of events ends here, and more text follows; put all events into one list, or one per line without a list',
       );
     if (torn !== undefined)
-      this.collector.warn('the list of events is never closed; what is torn at its end is left out', torn);
+      this.collector.warn('the list of events is never closed; its truncated end was ignored', torn);
     for (const warning of [this.json.warning(), this.leftOut.warning()])
       if (warning !== undefined) this.collector.warn(warning);
     return this.collector.finish();

@@ -54,7 +54,7 @@ export class JsonlDecoder implements Decoder {
       throw new HistoryFileError(
         this.collector.path,
         this.lines.count,
-        `this is not JSON (${whyNotJson(text)}); a history has one JSON event a line: repair or delete the line`,
+        `this is not JSON (${whyNotJson(text)}); a history has one JSON event per line: repair or delete the line`,
       );
   }
 

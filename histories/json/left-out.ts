@@ -31,7 +31,7 @@ export class LeftOut {
   /** Returns a warning if processes had to be filled in. */
   warning(): string | undefined {
     return this.hasMissingProcess
-      ? 'operations have no process; those that take turns are taken to be of one'
+      ? 'operations have no process; alternating invocations and completions are assigned to one process'
       : undefined;
   }
 

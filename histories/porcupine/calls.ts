@@ -108,7 +108,7 @@ function functionOf(inputFields: Readonly<Record<string, unknown>>, isSet: boole
         : String(op).toLowerCase();
   if (f !== undefined && KNOWN_OPERATIONS.includes(f)) return f;
   throw new Error(
-    `an input like ${JSON.stringify(inputFields)} is of no known kind; its "op" is ${KNOWN_OPERATIONS.join(', ')}, or a number: 0 get, 1 put, 2 append`,
+    `an input like ${JSON.stringify(inputFields)} is not recognized; its "op" must be ${KNOWN_OPERATIONS.join(', ')}, or a number: 0 get, 1 put, 2 append`,
   );
 }
 

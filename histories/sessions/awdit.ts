@@ -14,7 +14,7 @@ export function parseAwdit(text: string): RecordedTransaction[] {
       micros = undefined;
     } else if (row !== '') {
       const match = LINE.exec(row);
-      if (match === null) throw new SessionsError(i + 1, `this is no "r key value" or "w key value": ${row}`);
+      if (match === null) throw new SessionsError(i + 1, `expected "r key value" or "w key value": ${row}`);
       if (micros === undefined) {
         micros = [];
         transactions.push({ session, committed: true, micros, line: i + 1 });

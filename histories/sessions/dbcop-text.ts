@@ -13,7 +13,7 @@ export function parseDbcopText(text: string): RecordedTransaction[] {
     if (/^-+$/.test(row)) session++;
     if (row === '' || row.startsWith('//') || /^-+$/.test(row)) return;
     if (row.replace(TRANSACTION, '').trim() !== '')
-      throw new SessionsError(line, `this is no transaction like [x:=1 y==2]: ${row}`);
+      throw new SessionsError(line, `expected a transaction like [x:=1 y==2]: ${row}`);
     for (const [, events, aborted] of row.matchAll(TRANSACTION)) {
       const micros = events!
         .trim()

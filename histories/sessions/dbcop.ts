@@ -27,7 +27,7 @@ function microOf(event: unknown, transactionName: string): Micro | undefined {
   const invalidEvent = () =>
     new SessionsError(
       undefined,
-      `an event of ${transactionName} is no {"Read":{"variable":0,"version":1}} or {"Write":{...}}: ${JSON.stringify(event)}`,
+      `an event of ${transactionName} is neither {"Read":{"variable":0,"version":1}} nor {"Write":{...}}: ${JSON.stringify(event)}`,
     );
   if (Array.isArray(event)) return micro(event[0], event[1], event[2], invalidEvent);
   const kind = ['Read', 'Write'].find((each) => fieldOf(event, each) !== undefined);
@@ -54,7 +54,10 @@ function micro(f: unknown, key: unknown, value: unknown, invalidEvent: () => Err
 
 function listOf(value: unknown, what: string): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  throw new SessionsError(undefined, `${what} must be a list, as dbcop has it, not ${JSON.stringify(value)}`);
+  throw new SessionsError(
+    undefined,
+    `${what} must be a list in dbcop's format, not ${JSON.stringify(value)}`,
+  );
 }
 
 function fieldOf(value: unknown, name: string): unknown {

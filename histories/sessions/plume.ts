@@ -13,7 +13,7 @@ export function parsePlume(text: string): RecordedTransaction[] {
     if (row.trim() === '') return;
     const match = LINE.exec(row.trim());
     if (match === null)
-      throw new SessionsError(line, `this is no r(key,value,session,transaction) or w(...): ${row.trim()}`);
+      throw new SessionsError(line, `expected r(key,value,session,transaction) or w(...): ${row.trim()}`);
     const [key, value, session, transaction] = match.slice(2).map(Number) as [number, number, number, number];
     const committed = transaction !== ABORTED;
     const name = committed ? `${session}:${transaction}` : `aborted:${line}`;

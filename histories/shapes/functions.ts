@@ -31,7 +31,7 @@ export function withUsualNames(read: Decoded): Decoded {
   if (changed.length === 0) return read;
   const fNames = history.fNames.map((name) => standard!.get(name) ?? name);
   if (new Set(fNames).size < fNames.length) return read;
-  const message = `functions have other names here: ${changed.map((name) => `${name} is ${standard!.get(name)}`).join(', ')}`;
+  const message = `functions were mapped to their standard names: ${changed.map((name) => `${name} is ${standard!.get(name)}`).join(', ')}`;
   return {
     ...read,
     history: new History({ ...history.columns, fNames }),

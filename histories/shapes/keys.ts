@@ -11,7 +11,7 @@ type Keyed = readonly [key: Key, value: unknown];
 const KEY_STYLES = {
   tuple: 'values look like independent tuples [key value] and are read as such',
   fields: 'values have a field "key" or "lock" which is used as the key of the operation',
-  locks: 'acquire and release are called with names, each of which is read as a lock of its own',
+  locks: 'acquire and release are called with names; each name is treated as a separate lock',
 } as const;
 
 /**

@@ -32,7 +32,7 @@ export function withRefusals(read: Decoded): Decoded {
     refused.add(history.fName(i));
   }
   if (refused.size === 0) return read;
-  const message = `each ${[...refused].join(' and ')} that was answered with false is read as failed`;
+  const message = `each ${[...refused].join(' and ')} that returned false is treated as failed`;
   return {
     ...read,
     history: new History({ ...columns, type, errors }),

@@ -1,5 +1,5 @@
 /** The warning for a truncated last line. */
-export const TORN = 'the last line is torn, as when its writer is killed; it is left out';
+export const TORN = 'the last line is truncated, perhaps because its writer was killed, and was ignored';
 
 /** Matches a final name or number that no quote or bracket terminates. */
 const LAST_TOKEN = /(?<=\s)[\w:.+-]+$/;
@@ -22,6 +22,6 @@ export class LineEnds {
     const end = LAST_TOKEN.exec(line)?.[0];
     const longer = end && [...this.ends].find((other) => other.length > end.length && other.startsWith(end));
     if (!longer) return undefined;
-    return `the last line has no line break, so ${end} may be the beginning of ${longer}: it is left out; if it is whole, end it with a line break`;
+    return `the last line has no line break, so ${end} may be the beginning of ${longer} and was ignored; if it is complete, end it with a line break`;
   }
 }

@@ -123,7 +123,7 @@ test('a torn last line is left out of a check, and said', async () => {
   appendFileSync(torn, '{"index":99');
   const { code, err } = await momus('check', torn);
   expect(code).toBe(1);
-  expect(err).toMatch(/torn/);
+  expect(err).toMatch(/truncated/);
 });
 
 test('a run that passes prints its verdict and keeps its record', async () => {

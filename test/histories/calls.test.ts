@@ -39,7 +39,7 @@ const twoOpenReads: readonly Line[] = [
 
 test('a process that calls while its call is open is refused with both lines', async () => {
   expect(await refusalOf(...twoOpenReads)).toMatch(
-    /^h\.jsonl:4: process 1 calls read, but its read of line 3 is still open;.*--concurrent-processes/,
+    /^h\.jsonl:4: process 1 calls read, but its read on line 3 is still open;.*--concurrent-processes/,
   );
 });
 
@@ -51,7 +51,7 @@ test('a completion that no call of its process precedes is refused with its line
     /^h\.jsonl:2: process 1/,
   );
   expect(await refusalOf([1, 'invoke', 'write', 1], [1, 'ok', 'read', 1])).toMatch(
-    /^h\.jsonl:2: process 1 completes read, but what is open is its write of line 1;/,
+    /^h\.jsonl:2: process 1 completes read, but its open call is the write on line 1;/,
   );
   expect(
     await refusalOf([1, 'info', 'write', 1], [1, 'info', 'write', 1], [0, 'invoke', 'write', 2]),
@@ -110,7 +110,7 @@ test('completions find the calls that have their values', async () => {
   expect(await judge(...writes, [1, 'invoke', 'read'], [1, 'ok', 'read', 1])).toBe(true);
   expect(await judge(...writes, [1, 'invoke', 'read'], [1, 'ok', 'read', null])).toBe(false);
   await expect(judge(...writes.slice(0, 2), [0, 'ok', 'write', null])).rejects.toThrow(
-    'h.jsonl: event 2: process 0 completes write, but has several open calls that it may end',
+    'h.jsonl: event 2: process 0 completes write, but has several open calls that could match',
   );
 });
 

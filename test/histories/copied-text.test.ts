@@ -24,12 +24,12 @@ test.each(Object.entries(FILES))('%s may have a title, a fence, and other line e
   for (const copied of [blank + text, `\`\`\`edn\n${text}\`\`\`\n`]) {
     expect(await read(copied, name), copied).toEqual({
       events: 2,
-      warnings: expect.stringContaining('left out'),
+      warnings: expect.stringContaining('ignored'),
     });
   }
   for (const end of ['\r', '\r\n'])
     expect((await read(text.replaceAll('\n', end), name)).events, end).toBe(2);
-  expect((await read(text, name)).warnings).not.toContain('left out');
+  expect((await read(text, name)).warnings).not.toContain('ignored');
 });
 
 test('a first event that is damaged is no title', async () => {

@@ -40,7 +40,7 @@ test('operations of a later log are read, with their errors', () => {
 
 test('a value that can not be read is an error with its line; a log without operations is told', () => {
   expect(() => decode('x\nINFO  jepsen.util - 0\t:ok\t:read\t[1\n')).toThrow(
-    "jepsen.log:2: can't read the operation's value: it ends too early",
+    "jepsen.log:2: can't read the operation's value: it is truncated",
   );
   expect(() => decode('INFO  jepsen.core - bye\n')).toThrow(/jepsen\.log: no line holds an operation/);
 });

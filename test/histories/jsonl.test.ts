@@ -143,7 +143,7 @@ describe.each(['h.jsonl', 'h.jsonl.gz'])('a file %s', (name) => {
 test('a torn last line is left out, with a warning that says which', () => {
   const { history, warnings } = decode([line(0), line(1).slice(0, -9)]);
   expect(history.length).toBe(1);
-  expect(warnings).toEqual([{ line: 2, message: expect.stringContaining('torn') }]);
+  expect(warnings).toEqual([{ line: 2, message: expect.stringContaining('truncated') }]);
 });
 
 test('a torn line cannot pass for an event: every prefix of a file reads as its whole lines', () => {
@@ -224,7 +224,7 @@ test('events without index and time are numbered, and a warning says that their 
 
 test('a file that is missing, or can not be written, is named with what to do', async () => {
   await expect(readHistory(path('none.jsonl'))).rejects.toThrow(/none\.jsonl: can't read it: no such file/);
-  await expect(readHistory(path('.'), { format: 'jsonl' })).rejects.toThrow(/is a folder/);
+  await expect(readHistory(path('.'), { format: 'jsonl' })).rejects.toThrow(/is a directory/);
   expect(() => new JsonlWriter(path('none/h.jsonl'))).toThrow(
     /none\/h\.jsonl: can't write it: no such file or folder/,
   );

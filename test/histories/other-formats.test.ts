@@ -62,7 +62,7 @@ test("elle-cli's list of JSON events", async () => {
   });
   const without = '[{"type":"ok","value":[["append","x",1]],"process":3}]';
   expect((await read(without)).events).toEqual([[3, 'ok', 'txn', [['append', 'x', 1]]]]);
-  expect((await read(text.slice(0, -30))).warnings.join()).toContain('what is torn at its end is left out');
+  expect((await read(text.slice(0, -30))).warnings.join()).toContain('its truncated end was ignored');
   expect(await problem(`${text}[]`)).toContain('history.txt:3: the list of events ends here');
   expect(await problem('[{"type":"ok"},\n\n{"type":"ok"}]')).toContain('history.txt:1: "f" must be');
 });
@@ -80,7 +80,9 @@ test("Elle's examples, which leave out :f and :process", async () => {
       ['r', 253, [1, 3]],
     ],
   ]);
-  expect(warnings).toContain('operations have no process; those that take turns are taken to be of one');
+  expect(warnings).toContain(
+    'operations have no process; alternating invocations and completions are assigned to one process',
+  );
   const alone = '[{:type :ok :value [[:w :x 1]]} {:type :ok :value [[:r :x 1]]}]';
   expect((await read(alone)).events.map(([process]) => process)).toEqual([1, 2]);
   expect(await problem(`${turns} {:type :invoke :value [[:r 1 nil]]} {:type :invoke :value []}`)).toContain(
@@ -181,7 +183,7 @@ test("AWDIT's test histories and dbcop's text", async () => {
 
 test('where a guess was wrong, it is named with the flag that says otherwise', async () => {
   expect(await problem('w(0,1,0,0)\nw(0;1,0,0)\n')).toBe(
-    'history.txt:2: this is no r(key,value,session,transaction) or w(...): w(0;1,0,0) (its content looks like plume; ' +
-      'if it is another format, name that with --format)',
+    'history.txt:2: expected r(key,value,session,transaction) or w(...): w(0;1,0,0) (its content looks like plume; ' +
+      'if it is another format, specify it with --format)',
   );
 });

@@ -129,7 +129,7 @@ test.each<[string, readonly Call[], boolean, readonly string[]]>([
   expect(await judge(lines.join('\n'))).toEqual({ valid, functions });
 });
 
-test("Porcupine's events, and inputs of no known kind", async () => {
+test("Porcupine's events, and inputs is not recognized", async () => {
   const event = (kind: boolean, value: unknown, id: number) =>
     JSON.stringify({ ClientId: 0, Kind: kind, Value: value, Id: id });
   const events = [
@@ -139,5 +139,5 @@ test("Porcupine's events, and inputs of no known kind", async () => {
     event(true, { value: '' }, 1),
   ];
   expect((await judge(`[${events.join()}]`)).valid).toBe(false);
-  await expect(judge(operations([[{ move: 'e4' }, null, 0, 1]]).join())).rejects.toThrow(/of no known kind/);
+  await expect(judge(operations([[{ move: 'e4' }, null, 0, 1]]).join())).rejects.toThrow(/is not recognized/);
 });

@@ -138,7 +138,7 @@ test('indices that begin at 1 are usual; those that count calls, or the events o
   ]) {
     const { history, warnings } = await read(text, 'h.jsonl');
     expect([...history].map(({ index }) => index)).toEqual([0, 1, 2, 3, 4]);
-    expect(warnings).toContain('the indices count');
+    expect(warnings).toContain('the indices number');
   }
   await expect(read(numbered([0, 'invoke', 3], [0, 'ok', 1]), 'h.jsonl')).rejects.toThrow(
     'index 1 comes after 3',
@@ -150,7 +150,7 @@ test('a last line that is cut within a number, or before it, is left out with a 
   for (const end of ['1\t:ok\t:read\t11', '1\t:ok\t:read', '1\t:ok\t:re', '1\t:ok\t:read\t[11']) {
     const { events, warnings } = await read(whole + end, 'history.txt');
     expect(events, end).toHaveLength(3);
-    expect(warnings).toContain('it is left out');
+    expect(warnings).toContain('and was ignored');
   }
   expect((await read(`${whole}1\t:ok\t:read\t1137`, 'history.txt')).events).toHaveLength(4);
   const sessions = 'w 1 137\n---\nr 1 137\n---\n';
@@ -192,7 +192,7 @@ test('functions may have other names, and a cas that answers false has failed, w
   const refused = [...call('write', 1), ...call('cas', [2, 3], false as never)];
   const { history, warnings } = await read(FORMATS['h.jsonl']!(refused), 'h.jsonl');
   expect(history.op(3)).toMatchObject({ type: 'fail', error: 'mismatch' });
-  expect(warnings).toContain('each cas that was answered with false is read as failed');
+  expect(warnings).toContain('each cas that returned false is treated as failed');
   const agreed = [...call('write', 1), ...call('cas', [1, 3], true as never)];
   expect((await read(FORMATS['h.jsonl']!(agreed), 'h.jsonl')).warnings).not.toContain('failed');
 });

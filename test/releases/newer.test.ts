@@ -9,7 +9,7 @@ import { temporaryFolder } from '../histories/temporary.ts';
 
 const RELEASE = fileURLToPath(new URL('stores/0.2.0/', import.meta.url));
 const RUN = 'raft-stale-leader-read-3';
-const TOO_NEW = 'a newer Momus wrote this, in version 2 of its format; this one reads up to version 1';
+const TOO_NEW = 'a newer Momus wrote this, in version 2 of its format; this release reads up to version 1';
 
 const temporary = temporaryFolder();
 let made = 0;

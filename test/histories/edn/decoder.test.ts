@@ -146,7 +146,7 @@ test('a torn last operation is left out with a warning; a vector that is not clo
   for (const text of [`${invoke}\n${ok.slice(0, -5)}`, `[${invoke}\n${ok.slice(0, 12)}`]) {
     const { history, warnings } = decode(text);
     expect(brief(history)).toEqual(written.slice(0, 1));
-    expect(warnings).toEqual([{ line: 2, message: expect.stringContaining('torn') }]);
+    expect(warnings).toEqual([{ line: 2, message: expect.stringContaining('truncated') }]);
   }
   expect(decode(`[${invoke}\n${ok}\n`).warnings).toEqual([
     { line: 3, message: expect.stringContaining('never closed') },
@@ -248,7 +248,7 @@ test('files convert by their names, zipped or not', async () => {
     expect(fingerprint(back.history)).toBe(fingerprint(history));
   }
   expect(() => writeHistory(path('a.txt'), history)).toThrow(
-    /a\.txt: the name does not say .* end it in \.jsonl/,
+    /a\.txt: unknown output format; .* ends in \.jsonl/,
   );
 });
 
