@@ -17,7 +17,7 @@ export function faultTable(proof: Proof, { paint, width }: Style, indent: string
     faultsTitle === undefined
       ? `, after ${moreFaults} earlier`
       : `, ${faults.length} of ${faults.length + moreFaults}`;
-  const title = `${faultsTitle ?? 'faults meanwhile'} (s)${moreFaults === 0 ? '' : omitted}`;
+  const title = `${faultsTitle ?? 'active faults'} (s)${moreFaults === 0 ? '' : omitted}`;
   const rows = faults.map(({ kind, value, begin, end, damage }) => {
     const time = `${seconds(begin)} - ${end === undefined ? 'the end' : seconds(end)}`;
     const damaged = damage === undefined ? '' : `; damaged ${damage.map(describeDamage).join(', ')}`;

@@ -47,7 +47,7 @@ function answerOf(result: Inevitability): string[] {
     return [cause, removalText(removal, `the failure (${violationText})`)];
   const doubt =
     result.certainty < MIN_CERTAINTY && removal === undefined
-      ? `Probably, though it may lie between ${range(result)}. `
+      ? `This moment is uncertain: it may lie between ${range(result)}. `
       : '';
   return [
     cause,

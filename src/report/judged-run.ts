@@ -46,7 +46,7 @@ function drawnBySwarm({ spec: { nemeses }, injected }: RunRecord): string | unde
 
 /** The number of messages between nodes, in total and per operation, as a measure of an algorithm's cost. */
 function messageCost(messages: number, operations: number): string {
-  const perOperation = operations === 0 ? '' : `, ${(messages / operations).toFixed(1)} an operation`;
+  const perOperation = operations === 0 ? '' : `, ${(messages / operations).toFixed(1)} per operation`;
   return `${counted(messages, 'message')}${perOperation}`;
 }
 

@@ -162,7 +162,7 @@ test('the faults at work during the proof are shown, and no others', () => {
     ...fault(6e9, 'process/kill', { node: 'n3' }),
   ]);
   expect(lines(faultTable(proof, STYLE, ''))).toEqual([
-    'faults meanwhile (s)',
+    'active faults (s)',
     '3.000 - the end  clock/step  n2 -1.500 s',
   ]);
 });

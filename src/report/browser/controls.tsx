@@ -23,10 +23,10 @@ export function Controls({ store }: { readonly store: Store }) {
           <button
             type="button"
             aria-pressed={lanes === 'proof'}
-            title="The proof (P)"
+            title="Counterexample (P)"
             onClick={() => store.open(store.view.finding)}
           >
-            The proof
+            Counterexample
           </button>
           <button type="button" aria-pressed={lanes === 'all'} onClick={() => store.set({ lanes: 'all' })}>
             All clients

@@ -3,7 +3,7 @@ import { KEYS } from './keyboard.ts';
 import type { Store } from './view/store.ts';
 
 const MOUSE: readonly (readonly [string, string])[] = [
-  ['wheel', 'zoom; over the names: scroll'],
+  ['wheel', 'zoom; over the lane names: scroll'],
   ['drag, shift + wheel', 'pan'],
   ['click', 'show details'],
 ];

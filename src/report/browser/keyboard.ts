@@ -9,12 +9,12 @@ export const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ['↑ ↓', 'previous or next operation of the counterexample'],
   ['A D', 'pan'],
   ['W S, + −', 'zoom'],
-  ['P', 'the proof'],
+  ['P', 'the counterexample'],
   ['0', 'the whole run'],
   ['N', 'next violation'],
   ['Esc', 'back to the violation'],
   ['T', 'light or dark'],
-  ['?', 'these keys'],
+  ['?', 'keyboard shortcuts'],
 ];
 
 /** Installs keyboard shortcuts for everything that the mouse can do. Returns a function that removes them. */

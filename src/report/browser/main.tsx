@@ -21,5 +21,5 @@ try {
   root.textContent =
     error instanceof NewerPageError
       ? `This report can't be shown here: ${error.message}. Open its own file, report.html in the directory of the run.`
-      : `This report can't be shown: ${error}. It needs a browser of 2023 or later.`;
+      : `This report can't be shown: ${error}. It needs a browser from 2023 or later.`;
 }

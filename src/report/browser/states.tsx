@@ -16,8 +16,8 @@ export function States({ store }: { readonly store: Store }) {
       <div class="stepper">
         <button
           type="button"
-          title="One event back (←)"
-          aria-label="One event back"
+          title="Previous event (←)"
+          aria-label="Previous event"
           onClick={() => store.step(-1)}
         >
           ‹
@@ -31,20 +31,13 @@ export function States({ store }: { readonly store: Store }) {
         >
           {isPlaying ? '❚❚' : '►'}
         </button>
-        <button
-          type="button"
-          title="One event on (→)"
-          aria-label="One event on"
-          onClick={() => store.step(1)}
-        >
+        <button type="button" title="Next event (→)" aria-label="Next event" onClick={() => store.step(1)}>
           ›
         </button>
         <output aria-live={isPlaying ? 'off' : 'polite'}>
           <b class="moment">{moment(cursor.time, 1e3)}</b>
           {event === undefined ? (
-            <span class="event soft">
-              ← and → go from event to event, a click into the picture sets the time
-            </span>
+            <span class="event soft">← and → step through events; click the diagram to set the time</span>
           ) : (
             <span class="event">
               <strong>{event.who}</strong> {event.what}

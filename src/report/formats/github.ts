@@ -73,7 +73,7 @@ function escapeProperty(text: string): string {
 export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
   const { noun = 'spec' } = suite;
   const passed = `${countOf(suite, 'passed') + countOf(suite, 'known')} of ${counted(suite.cases.length, noun)}`;
-  const title = `<h3>Momus: ${passed} in ${name(suite.name)} as they should be</h3>\n`;
+  const title = `<h3>Momus: ${passed} in ${name(suite.name)} had the expected result</h3>\n`;
   const failures = suite.cases.filter(isTrouble);
   const cases = [...failures, ...suite.cases.filter((testCase) => !isTrouble(testCase))];
   const explained = failures.filter(({ explanation }) => explanation !== '');

@@ -156,7 +156,7 @@ export class TraceTables {
     const before = clocks.get(fault.node) ?? 0;
     const by = 'by' in fault ? before + fault.by : fault.kind === 'clock/reset' ? 0 : before;
     const drift = fault.kind === 'clock/drift' ? `, drifts ${fault.ppm} ppm` : '';
-    const strobe = fault.kind === 'clock/strobe' ? ' and back, again and again' : '';
+    const strobe = fault.kind === 'clock/strobe' ? ' and back, repeatedly' : '';
     clocks.set(fault.node, fault.kind === 'clock/strobe' ? before : by);
     const offset = `${by < 0 ? '−' : '+'}${formatTime(Math.abs(by))}`;
     this.change(time, fault.node, {

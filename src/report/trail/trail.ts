@@ -102,7 +102,7 @@ function copySteps(copy: Copy): TrailStep[] {
     removed: `removes ${name}`,
     truncated: `truncates ${name}`,
     overwritten: `overwrites it in ${name}`,
-    replaced: `replaces ${name} by another file`,
+    replaced: `replaces ${name} with another file`,
   };
   const isRenamedFirst = renamed !== undefined && renamed.time < (synced ?? syncFailed ?? 0);
   return [

@@ -94,8 +94,8 @@ function wantedLanes({ view, proof }: Store): ReadonlySet<string> | null {
 
 function hintOf({ run, scene }: Frame, { arrows, hidden }: DrawnMessages): string {
   if (hidden > 0) return `zoom in to see ${hidden.toLocaleString('en')} more messages`;
-  if (run.header.near !== null && arrows.length === 0) return 'messages are kept near the violations only';
-  return scene.all > scene.shown ? 'scroll over the names to see more lanes' : '';
+  if (run.header.near !== null && arrows.length === 0) return 'messages are recorded only near violations';
+  return scene.all > scene.shown ? 'scroll over the lane names to see more lanes' : '';
 }
 
 /** A scroll bar at the right edge of the timeline, for when not all lanes fit. */

@@ -18,7 +18,7 @@ export function speak(run: Run, view: Pick<View, 'from' | 'to'>, proof: Finding 
   const isVisible = ({ begin, end }: { readonly begin: number; readonly end: number }) =>
     begin <= to && end >= from;
   const sentences = [
-    `From ${moment(Math.max(0, from))} to ${moment(Math.min(to, run.header.end))}: ${invocations} operations of clients begin.`,
+    `From ${moment(Math.max(0, from))} to ${moment(Math.min(to, run.header.end))}: ${invocations} client operations begin.`,
   ];
   const ops = proof?.ops.filter((op) => isVisible({ begin: start[op]!, end: run.end(op) })) ?? [];
   for (const op of ops.slice(0, MAX_ITEMS)) {

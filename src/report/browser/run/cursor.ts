@@ -136,13 +136,13 @@ function stepEvent(run: Run, index: number): Event {
     case STEP.synced:
       return { who, what: `disk synced ${run.text(id + 1)}` };
     case STEP.resumed:
-      return { who, what: 'goes on' };
+      return { who, what: 'resumes' };
     case STEP.log: {
       const [line] = run.text(run.log.text[id]!).split('\n');
       return { who, what: `${logPrefix(run.log.level[id]!)}${line}`, thing: { kind: 'log', id } };
     }
     default: {
-      if (id < 0) return { who, what: 'gets a message' };
+      if (id < 0) return { who, what: 'receives a message' };
       const name = run.header.messageKinds[run.message.kind[id]!] || 'a message';
       const what = `gets ${name} from ${run.endpoint(run.message.from[id]!)}`;
       return { who, what, thing: { kind: 'message', id } };

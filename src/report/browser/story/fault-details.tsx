@@ -19,7 +19,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
           ['began', moment(begin)],
           ['ended', moment(end)],
           ['lasted', duration(length)],
-          ['begun meanwhile', begunWithin(store.run, begin, end)],
+          ['operations invoked', begunWithin(store.run, begin, end)],
           ['messages lost', lostWithin(store.run, begin, end)],
         ]}
       />
@@ -29,7 +29,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
           class="plain"
           onClick={() => store.window(begin - length * 0.15, end + length * 0.15)}
         >
-          Show all of it
+          Zoom to this fault
         </button>
       </p>
     </>

@@ -8,7 +8,7 @@ import { Facts } from './facts.tsx';
 import { NodeLog } from './node-log.tsx';
 
 const FATES: Readonly<Record<number, string>> = {
-  [FATE.lost]: 'lost on the way',
+  [FATE.lost]: 'lost in transit',
   [FATE.unmet]: 'never received',
 };
 
@@ -29,7 +29,7 @@ export function MessageDetails({ store, id }: { readonly store: Store; readonly 
           ['to', run.endpoint(to)],
           ['sent', moment(sent, 1e3)],
           ['took', took === 0 ? '' : duration(took - 1)],
-          ['meanwhile', fate === undefined ? '' : <Cause store={store} time={sent} />],
+          ['active faults', fate === undefined ? '' : <Cause store={store} time={sent} />],
         ]}
       />
       <section>

@@ -170,7 +170,7 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
                 {run.clientOf(op)}
                 {node !== '' && node !== run.clientOf(op) && ` at ${node}`}, {moment(run.op.start[op]!)}
                 {isTimed() ? `, took ${duration(took)}` : ` to ${run.end(op)}`}
-                {witnesses.includes(op) && '; only shows the order of the others'}
+                {witnesses.includes(op) && '; shown only to order the other operations'}
               </span>
             </button>
           </li>
@@ -209,7 +209,7 @@ function LogEntries({ store, number, account, read }: LogEntriesProps) {
           disabled={time === null}
           onClick={() => store.set({ selected: { kind: 'node', id: node }, cursor: atTime(time!) })}
         >
-          <code>{text || 'nothing of it'}</code>
+          <code>{text || 'no matching entry'}</code>
           <span class="soft">{time !== null && moment(time)}</span>
         </button>
       ))}
@@ -265,10 +265,10 @@ function RelatedFaults({ store, finding }: { readonly store: Store; readonly fin
   if (during.length === 0) return null;
   const shown = during.slice(0, MAX_FAULTS).sort((a, b) => a.id - b.id);
   const more = during.length - shown.length;
-  const title = suspects?.title.replace(/^./, (first) => first.toUpperCase()) ?? 'Faults meanwhile';
+  const title = suspects?.title.replace(/^./, (first) => first.toUpperCase()) ?? 'Active faults';
   return (
     <section>
-      <h2>{isSingleEvent ? 'Faults until then' : title}</h2>
+      <h2>{isSingleEvent ? 'Earlier faults' : title}</h2>
       <ul class="faults">
         {shown.map(({ id, kind, text, begin: from, end: to }) => (
           <li key={id}>

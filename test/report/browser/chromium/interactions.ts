@@ -35,7 +35,7 @@ async function readProof(page: Page): Promise<void> {
   for (const number of named) expect(numbers).toContain(number);
   expect(named.size).toBeGreaterThan(0);
   const spoken = await page.locator('.lanes').first().getAttribute('aria-label');
-  expect(spoken).toMatch(/^From .* operations of clients begin\. 1: /);
+  expect(spoken).toMatch(/^From .* client operations begin\. 1: /);
   const call = (await operations.last().locator('code').textContent())!;
   await operations.last().click();
   expect(call).toContain((await page.locator('aside h1').textContent())!.split(' ')[0]);
