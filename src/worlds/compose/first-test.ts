@@ -109,13 +109,13 @@ ${
   entry === null
     ? ''
     : `
-  // The page that users open first. Ask for another, and compare more of it.
+  // Requests the start page. Change this to request other pages and compare more than the status.
   const ask = async () => (await fetch('http://${entry}/', { signal: AbortSignal.timeout(10_000) })).status;
   const before = await ask();
 `
 }
   for (const [name, service] of Object.entries(services)) {
-    // A service with a volume loses its power, and with that whatever it has not synced.
+    // A service with a volume loses power, which discards its unsynced writes.
     if ([${names}].includes(name)) await service.losePower();
     else await service.kill();
     await sleep('2 s');
@@ -127,13 +127,13 @@ ${
     await sleep('2 s');
   }
 
-  // A while later all are healthy again, and nobody has panicked.
+  // Every service must become healthy again, with no panic in its log.
   await sleep('10 s');
   for (const [name, service] of Object.entries(services)) {
     await service.ready();
     assert.doesNotMatch(service.output, /\\bpanic(ked)?\\b|segmentation fault|\\bcorrupted\\b/i, \`the log of \${name}\`);
   }
-${checks.length === 0 ? '' : `  // Reads every row: it fails where a power loss has damaged one.\n${checks.join('\n')}\n`}${entry === null ? '' : '  assert.equal(await ask(), before);\n'}});
+${checks.length === 0 ? '' : `  // Reads every row, and fails if a power loss has corrupted one.\n${checks.join('\n')}\n`}${entry === null ? '' : '  assert.equal(await ask(), before);\n'}});
 `;
 }
 

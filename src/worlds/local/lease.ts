@@ -48,7 +48,7 @@ export async function claimLease(): Promise<Lease> {
     return lease;
   }
   throw new UsageError(
-    `all ${NETWORKS} networks of 198.18.0.0/15 are in use; momus doctor --clean frees those of dead runs`,
+    `all ${NETWORKS} networks of 198.18.0.0/15 are in use; momus doctor --clean frees the networks of killed runs`,
   );
 }
 

@@ -16,7 +16,7 @@ umask 077
 runs=/run/momus-hosts
 mkdir -p "$runs" 2>/dev/null && [ -w "$runs" ] || runs=${'$'}{TMPDIR:-/tmp}/momus-hosts-$(id -u)
 # Scripts lie in it that the next run performs: nobody else may have made it.
-mkdir -p "$runs" && [ -O "$runs" ] && [ ! -h "$runs" ] || { echo "$runs belongs to somebody else" >&2; exit 1; }
+mkdir -p "$runs" && [ -O "$runs" ] && [ ! -h "$runs" ] || { echo "$runs is owned by another user" >&2; exit 1; }
 here=$runs/$run
 # Whether a process is the shell of that run, and not a later one with the same number.
 keeps() { kill -0 "$1" 2>/dev/null && { [ ! -e "/proc/$1/cmdline" ] || grep -qF "run=$2" "/proc/$1/cmdline"; }; }
@@ -52,7 +52,7 @@ trap : HUP INT TERM PIPE
 echo " $here"
 echo =0
 while IFS= read -r line; do
-  [ -d "$here" ] || { echo "no sign of life came from Momus for too long, so everything was undone" >&2; exit 1; }
+  [ -d "$here" ] || { echo "the heartbeat from Momus timed out, so all changes were undone" >&2; exit 1; }
   # Not ":", with which a full disk would end the shell.
   true >"$here/alive"
   [ -z "$line" ] && continue

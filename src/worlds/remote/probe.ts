@@ -79,7 +79,7 @@ const REJECT_DUPLICATE_MACHINE = `
 : >"$here/machine"
 name=${'$'}{here##*/}
 for other in "${'$'}{here%/*}/${'$'}{name%%-*}"-*/machine; do
-  [ "$other" = "$here/machine" ] || ${fail('another host of the test is the same machine: name it once')}
+  [ "$other" = "$here/machine" ] || ${fail('another host of the test is the same machine; list each machine once')}
 done`;
 
 /** Returns the probe script, whose output `traitsIn` parses. */

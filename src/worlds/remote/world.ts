@@ -40,7 +40,7 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
   const remotes = nodes.map((id, i) => [id, remoteAt(options.hosts[i] ?? '')] as const);
   for (const [id, { url, whyNoMachine }] of remotes)
     if (whyNoMachine !== undefined)
-      throw new UsageError(`${id}: Momus starts servers on machines that it reaches by ssh, not at ${url}`);
+      throw new UsageError(`${id}: Momus can start servers only over ssh, not at ${url}`);
   const hosts = await RemoteHosts.open(new Map(remotes), newRemoteRun());
   const paths = await pathsOn(hosts, nodes, deployment).catch(async (error) => {
     await hosts.close();

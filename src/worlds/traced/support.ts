@@ -39,7 +39,7 @@ async function probe(): Promise<true | string> {
     if (library !== null) return library;
     const why = (error as Error).message;
     return read('/proc/sys/kernel/yama/ptrace_scope') === '3'
-      ? 'this kernel lets nobody trace another process (kernel.yama.ptrace_scope is 3 until the next boot)'
+      ? 'this kernel forbids tracing other processes (kernel.yama.ptrace_scope is 3 until the next boot)'
       : `a program can't be traced here, as in containers without ptrace: ${why}`;
   }
 }
@@ -64,7 +64,7 @@ export function obstacleOn({ platform, arch, read }: Computer): string | null {
     return `this Node is for ${KERNELS[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
   const stack = regionsIn(read('/proc/self/maps')).find(({ name }) => name === '[stack]');
   if (stack !== undefined && stack.end < SHARED_AT)
-    return 'this kernel gives programs too few addresses: 47 bits are needed (CONFIG_ARM64_VA_BITS)';
+    return "this kernel's virtual address space is too small: 47 bits are needed (CONFIG_ARM64_VA_BITS)";
   return null;
 }
 

@@ -111,9 +111,7 @@ networks: { default: { name: jobs }, front: , back: { name: common }, stock: { e
     ['10.0.0.1', '10.0.0.4', '10.0.0.5'],
   ]);
   expect(project.notes).toEqual([
-    expect.stringMatching(
-      /of all that is on the network common, only the services of this project are here$/,
-    ),
+    expect.stringMatching(/in a test, the network common contains only the services of this project$/),
   ]);
 });
 

@@ -29,7 +29,7 @@ export class ImageFinder {
     if (engineImage !== undefined) return this.unpack(engineImage);
     const cached = cache.find(name);
     if (cached !== undefined && engine !== null)
-      this.note(`${engine.client} has no image ${name}: the one that Momus has is used`);
+      this.note(`${engine.client} has no image ${name}; using the image cached by Momus`);
     return cached;
   }
 

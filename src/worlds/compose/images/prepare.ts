@@ -63,7 +63,7 @@ export async function prepareAll(
     if (typeof engine === 'string' || engine.build === null) {
       const cached = cache.find(tagOf(service)) ?? cache.find(name);
       if (cached === undefined) throw new UsageError(`${service.place}: ${needsEngine(engine)}`);
-      note(`${service.name}: no container engine can build ${name}, so it is as it was when one last did`);
+      note(`${service.name}: no container engine can build ${name}, so the last cached build is used`);
       images.set(service.name, cached);
       continue;
     }

@@ -68,7 +68,7 @@ function nameOf(key: string, declared: DataMap, findings: MountOptions['findings
   if (isMap(external) || isTrue(external))
     findings.note(
       placeOf(declared, key),
-      `of all that is on the network ${name}, only the services of this project are here`,
+      `in a test, the network ${name} contains only the services of this project`,
     );
   return name;
 }

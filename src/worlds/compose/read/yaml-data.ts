@@ -143,7 +143,7 @@ class Converter {
       if (inherited === undefined) return [[name, this.convert(value), place]];
       this.options.findings.warn(
         place,
-        `as in Docker Compose, !reset keeps the ${name} from <<; use !override`,
+        `as in Docker Compose, !reset does not remove the ${name} that << merges in; use !override`,
       );
       return [[name, inherited[1], { ...place, tag: '!override' }]];
     }

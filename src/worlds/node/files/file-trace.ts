@@ -37,8 +37,8 @@ export function lossesOf(before: readonly SizedFile[], after: readonly SizedFile
     const current = filesAfter.get(file);
     if (current === undefined) return [{ what: 'lost', file, left: 'is gone' }];
     if (current.size !== size) return [{ what: 'lost', file, left: `has ${current.size} of ${size} bytes` }];
-    return current.inode === inode ? [] : [{ what: 'lost', file, left: 'is the one before' }];
+    return current.inode === inode ? [] : [{ what: 'lost', file, left: 'reverted to the previous file' }];
   });
   const reappeared = after.filter(({ file }) => !pathsBefore.has(file));
-  return [...lost, ...reappeared.map(({ file }) => ({ what: 'lost', file, left: 'is back' }) as const)];
+  return [...lost, ...reappeared.map(({ file }) => ({ what: 'lost', file, left: 'reappeared' }) as const)];
 }

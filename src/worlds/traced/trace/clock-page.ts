@@ -29,7 +29,7 @@ export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
   const jumps = FUNCTIONS.flatMap((name) => {
     const at = offsets[name];
     if (at === undefined) return [];
-    if (labels[name] === undefined) throw new Error(`nothing stands in for ${name} of the vDSO`);
+    if (labels[name] === undefined) throw new Error(`Momus has no replacement for the vDSO function ${name}`);
     return [{ at, bytes: PROCESSOR.jump(vdso.subarray(at), tail + labels[name] - at) }];
   });
   return { writes: [{ at: tail, bytes: code }, ...jumps], gadget: tail + labels.gadget! };

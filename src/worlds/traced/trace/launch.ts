@@ -86,7 +86,7 @@ function prepare(
   const gadget = gadgetIn(pid);
   const call = (number: number, ...values: number[]): number => {
     const result = tracee.inject(gadget, number, ...values);
-    if (result < 0) throw new Error(`call ${number} failed in the new process: errno ${-result}`);
+    if (result < 0) throw new Error(`system call ${number} failed in the new process: errno ${-result}`);
     return result;
   };
   const { program, length } = callFilter({
@@ -101,7 +101,7 @@ function prepare(
   let end = room;
   const put = (content: Uint8Array): number => {
     const at = end;
-    if (!writeMemory(pid, at, content)) throw new Error('the new process can not be written to');
+    if (!writeMemory(pid, at, content)) throw new Error('cannot write to the memory of the new process');
     end = Math.ceil((at + content.length) / 16) * 16;
     return at;
   };
@@ -149,7 +149,7 @@ function prepare(
 
   tracee.aim(gadget, CALL.execve, file, argv, envp);
   const stop = tracee.resume();
-  if (stop !== 'call') throw new Error(`the new process does not begin: ${stop}`);
+  if (stop !== 'call') throw new Error(`the new process did not start: ${stop}`);
 }
 
 function min(a: bigint, b: bigint): bigint {
@@ -243,7 +243,7 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const at = tracee.inject(gadget, CALL.mmap, SHARED_AT, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
   tracee.inject(gadget, CALL.close, fd);
   writeMemory(pid, path, before);
-  if (at !== SHARED_AT) throw new Error(`the clock can't be shown to a program: ${fd}, ${at}`);
+  if (at !== SHARED_AT) throw new Error(`cannot map the clock page into the new process: ${fd}, ${at}`);
   return { instructions: new Map(replaced.flatMap((some) => [...some])), answersCalls };
 }
 

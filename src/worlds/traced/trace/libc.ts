@@ -70,7 +70,7 @@ const prlimit: (
 export function limitOf(pid: number, resource: number, next?: ResourceLimit): ResourceLimit {
   const before = new BigUint64Array(2);
   if (prlimit(pid, resource, next ? BigUint64Array.of(next.soft, next.hard) : null, before) !== 0)
-    throw new Error(`limit ${resource} of process ${pid} is refused: errno ${koffi.errno()}`);
+    throw new Error(`cannot set resource limit ${resource} of process ${pid}: errno ${koffi.errno()}`);
   return { soft: before[0]!, hard: before[1]! };
 }
 

@@ -120,7 +120,7 @@ export class Tracee {
       PTRACE_O_TRACESECCOMP |
       PTRACE_O_EXITKILL;
     if (Number(ptrace(PTRACE_SEIZE, this.tid, 0, options)) !== 0)
-      throw new Error('ptrace is refused: another program can not be traced here');
+      throw new Error('ptrace is not permitted, so programs cannot be traced here');
     ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
     // The parent may have resumed before the child's `execve` finished.
     if (this.wait() === 'exec') this.resume('syscall');
@@ -292,7 +292,7 @@ export class Tracee {
     this.aim(gadget, call, ...REGISTERS.arguments.map((_, i) => args[i] ?? 0));
     // It stops at the entry of the call, and at its exit.
     if (!this.runToSyscall() || !this.runToSyscall())
-      throw new Error('the program ended while it was prepared');
+      throw new Error('the program exited while tracing was being set up');
     const result = this.look().long(REGISTERS.result);
     this.change().copy(before);
     return result;

@@ -112,7 +112,7 @@ async function stackOf(
 function ineffectiveSettingNotes({ services }: ComposeProject): string[] {
   return services
     .filter(({ shmSize }) => shmSize !== null)
-    .map(({ name }) => `shm_size of ${name} has no effect in virtual time: there is always room in /dev/shm`);
+    .map(({ name }) => `shm_size of ${name} has no effect in virtual time: /dev/shm has no size limit`);
 }
 
 function sizeWarnings({ services }: ComposeProject): string[] {

@@ -32,7 +32,5 @@ export class SpinWatch {
 /** The error that ends a run after `MAX_SPINS`. */
 export function endlessLoop({ name, machine }: Process): StartError {
   const since = `it has made no system call for ${MAX_SPINS} s of CPU time`;
-  return new StartError(
-    `${name} on host ${machine.id} computes without end: ${since}; is there an endless loop?`,
-  );
+  return new StartError(`${name} on host ${machine.id} never yields: ${since}; is there an infinite loop?`);
 }
