@@ -38,7 +38,7 @@ const parameters = {
   interval: {
     type: 'duration',
     default: SECOND,
-    about: 'how long to wait for a rare site before a frequent one will do',
+    about: 'how long to wait for a rare site before using a frequent one',
   },
   longest: {
     type: 'duration',

@@ -1,4 +1,4 @@
-// Tests an algorithm. Yours takes the place of Register: what a node does when something arrives.
+// Tests an algorithm. Replace Register with your own class, which handles the events of one node.
 import { requestClient } from 'momus';
 
 const PRIMARY = 'n1';

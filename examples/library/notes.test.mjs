@@ -1,4 +1,4 @@
-// Tests a library. Yours takes the place of notes.mjs: import it as its users do, from npm or from a file.
+// Tests a library. Replace notes.mjs with your own library, imported from npm or from a file.
 import { test } from 'momus/test';
 import { add, read } from './notes.mjs';
 
@@ -14,6 +14,6 @@ test.each(10)('no note is lost with the power', async ({ host, always, random, s
   await laptop.restart();
 
   const notes = await laptop.run(read);
-  // The last ones may be lost: nobody has told the disk to keep them.
+  // The latest notes may be lost, because they were never synced.
   always('the first note is there', notes.includes(1), notes);
 });

@@ -105,7 +105,7 @@ describe('function tests', () => {
     );
     expect(code).toBe(1);
     expect(out).toContain('as expected');
-    expect(err).toContain('did not pass unchanged');
+    expect(err).toContain('did not pass without sabotage');
   });
 
   test('one mutant can be repeated, with the same fingerprint, and is not stored', async () => {

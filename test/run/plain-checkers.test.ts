@@ -32,7 +32,11 @@ test.each([
     [1, 2, 1].map((value, i) => op('write', [2 * i, 2 * i + 1], value)).concat(op('read', [7, 8], null, 1)),
     undefined,
   ],
-  ['setFull', [op('add', [1, 2], 1), op('read', [3, 4], null, [])], '1 was added, and is not there'],
+  [
+    'setFull',
+    [op('add', [1, 2], 1), op('read', [3, 4], null, [])],
+    '1 was added, but is missing from the final read',
+  ],
   ['setFull', [op('add', [1, 2], 1), op('remove', [3, 4], 1), op('read', [5, 6], null, [])], undefined],
   ['totalQueue', [op('enqueue', [1, 2], 1), op('dequeue', [3, 4], null)], '1 never came out'],
   ['totalQueue', [op('enqueue', [1, 2], 1), op('drain', [3, 4], null, [1])], undefined],

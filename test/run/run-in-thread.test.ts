@@ -10,7 +10,7 @@ test.each([
   ['exit', 'its thread exited with code 0'],
   ['throw', '[object Object]'],
   ['null', 'null'],
-  ['loop', 'computes without end'],
+  ['loop', 'never yields'],
 ])('a thread that ends before it has sent all messages (%s) is no pass and no hang', async (task, why) => {
   // A thread may need more than a second to start on a busy machine.
   const patience = task === 'loop' ? 5_000 : 60_000;

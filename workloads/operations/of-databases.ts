@@ -163,7 +163,7 @@ export const OF_DATABASES: Readonly<Record<string, Contract>> = {
         key: 'lease number',
         returns: '{ revision: number, owner: number | null }',
         about:
-          "Waits for the one lock with this lease. `owner` is the lease that held the lock at the response's revision.",
+          "Waits to acquire the single lock with this lease. `owner` is the lease that held the lock at the response's revision.",
       },
     },
   },

@@ -30,5 +30,5 @@ export function refuseForeign<World extends Carrier>(
 
 /** Exhaustiveness check for a `switch` over faults: a missing kind is a compile error. */
 export function notCarriedOut(fault: never): never {
-  throw new Error(`${(fault as Fault).kind} is carried out by nobody`);
+  throw new Error(`unhandled fault kind ${(fault as Fault).kind}`);
 }

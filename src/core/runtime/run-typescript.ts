@@ -20,7 +20,7 @@ export async function runTypeScript(file: string): Promise<void> {
     registered = true;
   } else if (!NODE_STRIPS_TYPES) {
     throw new UsageError(
-      `${shownFile(file)}: Node ${process.version} can't import TypeScript by itself; npm install tsx beside it, or compile it to .mjs`,
+      `${shownFile(file)}: Node ${process.version} can't import TypeScript by itself; run npm install tsx in its project, or compile it to .mjs`,
     );
   }
 }

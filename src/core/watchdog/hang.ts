@@ -11,8 +11,8 @@ export interface Hang {
 }
 
 const DESCRIPTIONS: Readonly<Record<Standstill, string>> = {
-  computes: 'computes without end: is there an endless loop?',
-  waits: 'waits for ever: neither it nor any program that it started does anything',
+  computes: 'never yields: is there an infinite loop?',
+  waits: 'is blocked forever: it and all programs that it started are idle',
 };
 
 /** Describes a hang, with its host and stack if they are known. `tester` is the host that runs the test's own code. */

@@ -277,7 +277,7 @@ export class CampaignRun {
         if (this.announcer.onSeen(finding, pending)) onFinding?.(finding);
       }
       if (reports.length === 0 && !this.isStopped)
-        throw new Error(`nothing came back of ${chunk.seeds.length} runs of ${chunk.spec.system}`);
+        throw new Error(`no results were returned for ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {
       this.activeChunks.delete(chunk);
       this.planner.giveBack(chunk);

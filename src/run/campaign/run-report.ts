@@ -19,7 +19,8 @@ export function reportsOf(chunk: Origin, results: readonly RunResult[]): RunRepo
     if (result.state === 'stopped') return [];
     if (result.state === 'judged') return [judgedReport(chunk, result)];
     const { seed, error, blame } = result;
-    if (blame === 'disk') throw new StoreError(`the disk of ${hostname()} failed a run: ${error}`);
+    if (blame === 'disk')
+      throw new StoreError(`a run failed because of a disk error on ${hostname()}: ${error}`);
     const mistake = blame === 'user' ? ({ mistake: true } as const) : {};
     return [{ line: { ...crashLine(chunk, seed, error), ...mistake }, took: 0 }];
   });

@@ -27,7 +27,7 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
     if (point === undefined)
       return verdict({
         valid: 'unknown',
-        reason: 'the search stopped, because the test does not pass as it is written',
+        reason: 'the search stopped, because the test fails even without an injected crash',
       });
     const fileSystem = spec.fileSystem === undefined ? '' : ` (${spec.fileSystem})`;
     const where = `${point.host} loses power ${point.when}, at ${formatTime(point.time)}${fileSystem}`;

@@ -22,7 +22,8 @@ export async function judgedRun(
 ): Promise<JudgedRun> {
   if (recorded?.valid === false) return { verdicts: recorded.verdicts, history: await recorded.history() };
   const { outcome, history } = await runJudgedInThread(resolved);
-  if (outcome.valid !== false) throw new UsageError('violation: this run has none');
+  if (outcome.valid !== false)
+    throw new UsageError('this run has no violation; specify a time instead, such as 21.3s');
   return { verdicts: outcome.verdicts, history };
 }
 

@@ -40,7 +40,7 @@ export function failureOf({
 /** The failure to match, from a run's first anomaly. For an error, only the same error matches. */
 export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
   const failure = failureOf(outcome);
-  if (failure === undefined) throw new Error('nothing is wrong in this run');
+  if (failure === undefined) throw new Error('this run has no violation');
   const { checker, kind, verdict } = failure;
   return { checker, kind, message: isError(kind) ? errorOf(verdict.anomalies[0]!) : undefined };
 }

@@ -29,7 +29,8 @@ function problemWith(deployment: unknown): string | undefined {
   const protocolFunctions = 'greetings' in fields ? ['greetings', 'services'] : ['ready'];
   const needed = isServers ? ['processes', ...protocolFunctions, 'newClient'] : ['program', 'client'];
   const missing = needed.find((name) => typeof fields[name] !== 'function');
-  if (missing !== undefined) return `deploy returns no function "${missing}"; it needs ${needed.join(', ')}`;
+  if (missing !== undefined)
+    return `the result of deploy has no function "${missing}"; it needs ${needed.join(', ')}`;
   if (!isServers && /^class\b/.test(Function.prototype.toString.call(fields.program)))
     return 'deploy returns a class as its program; write program: (context) => new MyProgram(context)';
   return undefined;

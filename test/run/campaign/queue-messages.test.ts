@@ -50,7 +50,9 @@ test.each([
   ['the same run twice', { reports: [line, line].map((one) => ({ line: one, took: 1, hasWhole: false })) }],
   ['no number', { reports: [{ line: { ...line, events: '../x' }, took: 1, hasWhole: false }] }],
 ])('an answer with %s ends the campaign with a clear line', (_, answer) => {
-  expect(() => readAnswer(answer, chunk)).toThrow(/^--queue: invalid response from a worker .*somebody else/);
+  expect(() => readAnswer(answer, chunk)).toThrow(
+    /^--queue: invalid response from a worker .*another program/,
+  );
 });
 
 test('a whole run is taken only for the test that it was asked for, since it is stored under its name', () => {

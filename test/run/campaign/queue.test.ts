@@ -167,7 +167,9 @@ test.runIf(NO_REDIS === undefined)(
       },
     );
     expect(full.exitCode).toBe(64);
-    expect(full.stderr).toMatch(/the disk of .* failed a run: .*ENOSPC.*its runs were returned to the queue/);
+    expect(full.stderr).toMatch(
+      /a run failed because of a disk error on .*: .*ENOSPC.*its runs were returned to the queue/,
+    );
     await readyWorker(redis!.url, ...own);
     const [cell] = (await campaign).stdout.split('\n');
     expect(JSON.parse(cell!)).toMatchObject({ runs: 5, crashed: 0 });

@@ -25,7 +25,9 @@ function diskError(): unknown {
 test('a run that a full disk of this machine has ended is no crash of the run', () => {
   expect(() => crashed(diskError())).toThrow(StoreError);
   const told = new UsageError('mine.mjs:3:1: deploy threw', { cause: diskError() });
-  expect(() => crashed(told)).toThrow(/the disk of .* failed a run: mine.mjs:3:1: deploy threw; choose/);
+  expect(() => crashed(told)).toThrow(
+    /a run failed because of a disk error on .*: mine.mjs:3:1: deploy threw; choose/,
+  );
 });
 
 test('a simulated disk that is full is the affair of the run', () => {

@@ -75,7 +75,7 @@ export async function mutateTests(
   if (failing.length === 0) return code;
   terminal.err(
     terminal.paintErr.yellow(
-      `--mutate: ${counted(failing.length, 'test')} did not pass unchanged, and got no mutants\n`,
+      `--mutate: ${counted(failing.length, 'test')} did not pass without sabotage, so no mutants were run for ${failing.length === 1 ? 'it' : 'them'}\n`,
     ),
   );
   // If the tests pass this time, they are not deterministic, so the result is unknown.

@@ -152,7 +152,7 @@ export async function runTests(
 function validateModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {
   if (flags.verifyDeterminism && !isSimulated(resolved.spec.world))
     throw new UsageError(
-      '--verify-determinism: the linux world is not deterministic; the sim and virtual worlds are',
+      `--verify-determinism: the ${resolved.spec.world} world is not deterministic; the sim and virtual worlds are`,
     );
   if (flags.explore) validateExplore(resolved, seeds.length);
 }

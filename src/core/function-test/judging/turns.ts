@@ -3,14 +3,14 @@ import type { History } from '../../../../histories/history.ts';
 import { KEPT_APART, TOOK_TURNS } from './database-events.ts';
 
 /** Advice on how to get a database that runs transactions concurrently. */
-const REAL_DATABASE_ADVICE = 'the real one runs in its place on Linux, where it is installed';
+const REAL_DATABASE_ADVICE = 'on Linux, the real PostgreSQL runs instead if it is installed';
 
 /**
  * Turns a pass into `unknown` if a simulated database serialized transactions that might have conflicted, since only a real
  * database can show lost updates and write skew between them. Transactions on different tables do not affect the verdict.
  */
 export function turns(): Checker {
-  return { name: 'transactions', about: 'says whether transactions could get in each other’s way', check };
+  return { name: 'transactions', about: 'reports whether transactions could run concurrently', check };
 }
 
 function check(history: History) {
@@ -20,7 +20,7 @@ function check(history: History) {
   const nodes = eventsOf(history, TOOK_TURNS).map(({ node }) => node);
   const note =
     `the simulated PostgreSQL on ${nodes.join(', ')} ran transactions one after another, ` +
-    `so what comes only of running them at once, as deadlocks, could not show; ${REAL_DATABASE_ADVICE}`;
+    `so concurrency bugs such as deadlocks could not occur; ${REAL_DATABASE_ADVICE}`;
   return { ...common, valid: true as const, ...(nodes.length > 0 && { notes: [note] }) };
 }
 
@@ -41,7 +41,7 @@ function eventsOf(history: History, f: string): SerializationEvent[] {
 function reasonFor({ node, table }: SerializationEvent): string {
   const subject = table === '*' ? 'data' : table;
   return (
-    `a transaction read ${subject} that another one changed meanwhile, and the simulated PostgreSQL on ${node} ran them one after another, ` +
-    `so no lost update or write skew between them could show; ${REAL_DATABASE_ADVICE}. If the test doesn't ask for that, declare it with { serialTransactions: true }`
+    `a transaction read ${subject} that a concurrent transaction changed, but the simulated PostgreSQL on ${node} ran them one after another, ` +
+    `so no lost update or write skew between them could occur; ${REAL_DATABASE_ADVICE}. If the test doesn't need concurrent transactions, set { serialTransactions: true }`
   );
 }

@@ -76,7 +76,7 @@ export function formatSeeds({ ranges, until }: SeedPlan): string {
     if (range.to === Number.POSITIVE_INFINITY) return `from ${range.from} on`;
     return range.from === range.to ? String(range.from) : `${range.from}..${range.to}`;
   });
-  return until === undefined ? texts.join(', ') : `${texts.join(', ')} for a time`;
+  return until === undefined ? texts.join(', ') : `${texts.join(', ')} until the time limit`;
 }
 
 function readSeedRange(input: unknown): SeedRange {

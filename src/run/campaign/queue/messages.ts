@@ -157,7 +157,7 @@ export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
   for (const { line } of answer.reports) {
     const wasRequested =
       line.cell === chunk.cell && line.trial === chunk.trial && pendingSeeds.delete(line.seed);
-    if (!wasRequested) throw invalidResponse(`a run that was not asked for, seed ${line.seed}`);
+    if (!wasRequested) throw invalidResponse(`a run that was not requested, seed ${line.seed}`);
   }
   return answer;
 }
@@ -183,6 +183,6 @@ function firstIssue(error: z.ZodError): string {
 
 function invalidResponse(detail: string): UsageError {
   return new UsageError(
-    `--queue: invalid response from a worker (${detail}); does somebody else write to this Redis? Run the same command to resume`,
+    `--queue: invalid response from a worker (${detail}); is another program writing to this Redis? Run the same command to resume`,
   );
 }

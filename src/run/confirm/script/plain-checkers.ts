@@ -14,7 +14,7 @@ interface PlainChecker {
 /** Simplified checkers. Each detects only the most common violations, and reports nothing when in doubt. */
 const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
   counter: {
-    promise: 'a read gives the sum of all acknowledged additions',
+    promise: 'a read returns the sum of all acknowledged additions',
     operations: {
       add: 'plain',
       read: 'plain',
@@ -59,7 +59,7 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
 };`,
   },
   linearizable: {
-    promise: 'a read gives the last value that was written',
+    promise: 'a read returns the last value that was written',
     operations: { read: 'plain', write: 'plain', cas: 'unsupported' },
     code: `const linearizable = () => () => {
   const writes = ops.filter(({ f }) => f === 'write');
@@ -72,7 +72,7 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
 };`,
   },
   setFull: {
-    promise: 'what was added stays',
+    promise: 'no acknowledged element is lost',
     operations: { add: 'plain', remove: 'plain', read: 'list' },
     code: `const setFull = () => () => {
   const reads = ops.filter(({ f, ok }) => f === 'read' && ok);
@@ -80,11 +80,11 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
   const seen = reads.filter(({ end }) => end > begin).flatMap(({ answer }) => answer);
   const removed = ops.filter(({ f }) => f === 'remove').map(({ asked }) => asked);
   const lost = ops.find(({ f, ok, end, asked }) => f === 'add' && ok && end < begin && ![...seen, ...removed].includes(asked));
-  if (lost !== undefined) return \`\${lost.asked} was added, and is not there\`;
+  if (lost !== undefined) return \`\${lost.asked} was added, but is missing from the final read\`;
 };`,
   },
   totalQueue: {
-    promise: 'what was put into the queue comes out again',
+    promise: 'every enqueued element is dequeued',
     operations: { enqueue: 'plain', dequeue: 'list', drain: 'list' },
     code: `const totalQueue = () => () => {
   const puts = ops.filter(({ f, ok }) => f === 'enqueue' && ok);
@@ -92,8 +92,8 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
   const out = takes.flatMap(({ answer }) => answer);
   const isEmpty = takes.some(({ f, ok, begin, answer }) => ok && (f === 'drain' || answer === null) && puts.every(({ end }) => end < begin));
   const lost = puts.filter(({ asked }) => !out.includes(asked));
-  // A dequeue without an answer may have taken one.
-  if (isEmpty && lost.length > takes.filter(({ ok }) => !ok).length) return \`\${lost[0].asked} never came out\`;
+  // A dequeue without a response may have removed an element.
+  if (isEmpty && lost.length > takes.filter(({ ok }) => !ok).length) return \`\${lost[0].asked} was never dequeued\`;
 };`,
   },
 };

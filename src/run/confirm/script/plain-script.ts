@@ -218,7 +218,7 @@ function programsText(
   return `${setsClock ? `${CLOCK}\n\n` : ''}const programs = {\n${functions.join('\n')}\n};`;
 }
 
-const CLOCK = `// The clock of a program can be set.
+const CLOCK = `// Lets the test shift the clock of a program.
 if (process.send) {
   const { now } = Date;
   let ahead = 0;

@@ -8,7 +8,7 @@ export const PADDING = {
     min: 0,
     max: 500_000,
     omitsDefault: true,
-    about: 'the most bytes that are added to a stored value; sizes are spread on a log scale',
+    about: 'maximum padding of a stored value, in bytes; sizes are drawn on a log scale',
   },
 } as const satisfies Parameters;
 
