@@ -226,7 +226,7 @@ test('a file that is missing, or can not be written, is named with what to do', 
   await expect(readHistory(path('none.jsonl'))).rejects.toThrow(/none\.jsonl: can't read it: no such file/);
   await expect(readHistory(path('.'), { format: 'jsonl' })).rejects.toThrow(/is a directory/);
   expect(() => new JsonlWriter(path('none/h.jsonl'))).toThrow(
-    /none\/h\.jsonl: can't write it: no such file or folder/,
+    /none\/h\.jsonl: can't write it: no such file or directory/,
   );
 });
 

@@ -38,7 +38,7 @@ test.each([
     '1 was added, but is missing from the final read',
   ],
   ['setFull', [op('add', [1, 2], 1), op('remove', [3, 4], 1), op('read', [5, 6], null, [])], undefined],
-  ['totalQueue', [op('enqueue', [1, 2], 1), op('dequeue', [3, 4], null)], '1 never came out'],
+  ['totalQueue', [op('enqueue', [1, 2], 1), op('dequeue', [3, 4], null)], '1 was never dequeued'],
   ['totalQueue', [op('enqueue', [1, 2], 1), op('drain', [3, 4], null, [1])], undefined],
   [
     'totalQueue',
