@@ -9,10 +9,11 @@ export interface Statement {
 }
 
 /**
- * Infers the correct total if the test does not give it, and returns a statement that has it. In order of preference:
+ * Infers the correct total if the test does not specify it, and returns a statement with that total. In order of
+ * preference:
  * 1. The first statement, if it completed before any transfer began.
- * 2. The first statement, if the total changed permanently after it, and no transfer that had begun by then
- *    explains its difference from the most common total.
+ * 2. The first statement, if its total never recurs after changing, and differs from the most common total by an
+ * amount that no transfer begun by then explains.
  * 3. The first statement with the most common total.
  */
 export function rightStatement(
@@ -24,13 +25,13 @@ export function rightStatement(
   if (first === undefined) return undefined;
   const begun = transfers.filter(({ begin }) => begin < first.read.end);
   if (begun.length === 0) return first;
-  const usual = mostCommon(statements);
-  const difference = Math.abs(first.total - usual.total);
+  const commonest = mostCommon(statements);
+  const difference = Math.abs(first.total - commonest.total);
   const firstChange = statements.findIndex(({ total }) => total !== first.total);
-  const returns = statements.slice(firstChange).some(({ total }) => total === first.total);
-  return firstChange < 0 || (!returns && begun.every((transfer) => amountOf(transfer) !== difference))
+  const recurs = statements.slice(firstChange).some(({ total }) => total === first.total);
+  return firstChange < 0 || (!recurs && begun.every((transfer) => amountOf(transfer) !== difference))
     ? first
-    : usual;
+    : commonest;
 }
 
 function mostCommon(statements: readonly Statement[]): Statement {
@@ -45,22 +46,22 @@ export interface LostTransfer {
   readonly transfers: readonly [lost: Operation, other: Operation];
 }
 
-/** Finds two concurrent transfers that explain a permanent change of the total at statement `at`. */
+/** Finds two concurrent transfers that explain why the total changed permanently at `statements[at]`. */
 export function lostTransfer(
   statements: readonly Statement[],
   at: number,
-  right: number,
+  correctTotal: number,
   transfers: readonly Operation[],
 ): LostTransfer | undefined {
   const { total, read } = statements[at]!;
   const before = statements[at - 1];
-  const change = total - (before?.total ?? right);
+  const change = total - (before?.total ?? correctTotal);
   const since = before?.read.begin ?? -1;
-  const begun = transfers.filter(({ begin, end }) => begin < read.end && end > since);
-  for (const lost of begun) {
+  const candidates = transfers.filter(({ begin, end }) => begin < read.end && end > since);
+  for (const lost of candidates) {
     const account = accountsOf(lost).find((name) => changeOf(lost, name) === -change);
     if (account === undefined) continue;
-    const other = begun.find(
+    const other = candidates.find(
       (op) => op !== lost && op.begin < lost.end && lost.begin < op.end && accountsOf(op).includes(account),
     );
     if (other !== undefined) return { account, transfers: [lost, other] };

@@ -6,26 +6,26 @@ export function blindSpot(name: BlindSpotName, text: string): BlindSpot {
   return { name, text };
 }
 
-/** The fields of a verdict that list these blind spots. */
+/** Returns the verdict fields (`vacuous` and `names`) that report these blind spots. */
 export function listing(spots: readonly BlindSpot[]): Pick<Verdict, 'vacuous' | 'names'> {
   if (spots.length === 0) return { vacuous: [] };
   const names = Object.fromEntries(spots.map(({ name, text }) => [text, name]));
   return { vacuous: [...new Set(spots.map(({ text }) => text))], names };
 }
 
-/** The entries of `vacuous` with their names. An entry without a name of its own is named after the checker. */
+/** Returns a verdict's blind spots (`vacuous`) with their names. An unnamed blind spot is named after the checker. */
 export function blindSpotsIn({ checker, vacuous, names }: Verdict): BlindSpot[] {
   return vacuous.map((text) => ({ name: nameIn(names, text) ?? `vacuous-check:${checker}`, text }));
 }
 
-/** The entries of `reached` that the run did not reach, with their names. */
+/** Returns the coverage goals (`reached`) that the run missed, as named blind spots. */
 export function unreachedIn({ reached = {}, names }: Pick<Verdict, 'reached' | 'names'>): BlindSpot[] {
   return Object.keys(reached)
     .filter((text) => !reached[text])
     .map((text) => ({ name: nameIn(names, text) ?? 'unreached', text }));
 }
 
-/** Looks up the name of a description. */
+/** Looks up the stable name of a blind spot by its text. */
 export function nameIn(names: Verdict['names'], text: string): string | undefined {
   return names !== undefined && Object.hasOwn(names, text) ? names[text] : undefined;
 }

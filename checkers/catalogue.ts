@@ -62,7 +62,7 @@ import { watch } from './watches/watch.ts';
 
 /** A checker that can be selected by name. */
 export interface CatalogueEntry {
-  /** The property that it decides, in a line. */
+  /** A one-line description of the property that it checks. */
   readonly about: string;
   create(): Checker;
 }

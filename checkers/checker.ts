@@ -50,9 +50,7 @@ export interface Anomaly {
   readonly keys?: readonly Key[] | undefined;
   /** If the counterexample is a cycle, its edges in order. */
   readonly edges?: readonly Edge[] | undefined;
-  /**
-   * The subset of `ops` that only establishes how the rest are ordered. They may be much earlier or later.
-   */
+  /** The subset of `ops` that only establishes the order of the other operations. These events may be much earlier or later. */
   readonly witnesses?: readonly number[] | undefined;
   /** If the counterexample is in the nodes' logs, the entries involved. */
   readonly entries?: readonly LogEntry[] | undefined;

@@ -12,12 +12,12 @@ import type { Part } from './history/phrase.ts';
  * list).
  */
 export function together(validities: Iterable<Validity>): Validity {
-  let all: Validity = true;
+  let combined: Validity = true;
   for (const valid of validities) {
     if (valid === false) return false;
-    if (valid === 'unknown') all = 'unknown';
+    if (valid === 'unknown') combined = 'unknown';
   }
-  return all;
+  return combined;
 }
 
 /**
@@ -29,9 +29,9 @@ export function runChecker(checker: Checker, history: History, options: CheckOpt
 }
 
 function verdictOf(checker: Checker, history: History, options: CheckOptions): Verdict {
-  const others = unhandledFunctions(checker, history);
-  if (others.length > 0) {
-    const [expected, actual] = [checker.looksAt!, others].map((names) => list(names.map(formatValue)));
+  const unhandled = unhandledFunctions(checker, history);
+  if (unhandled.length > 0) {
+    const [expected, actual] = [checker.looksAt!, unhandled].map((names) => list(names.map(formatValue)));
     const reason = `${checker.name} looks at ${expected}, but the clients did only ${actual}`;
     return { ...undecided(checker, reason), code: 'unchecked-operations' };
   }
@@ -46,7 +46,7 @@ function verdictOf(checker: Checker, history: History, options: CheckOptions): V
   }
 }
 
-/** Adds a blind spot to a pass that compared nothing, unless the checker has said why. */
+/** Adds a blind spot to a passing verdict that compared nothing, unless the checker already reported a blind spot. */
 function withEmptyComparison(verdict: Verdict): Verdict {
   const { checker, valid, compared, vacuous } = verdict;
   if (valid !== true || compared?.count !== 0 || vacuous.length > 0) return verdict;
@@ -56,17 +56,20 @@ function withEmptyComparison(verdict: Verdict): Verdict {
   };
 }
 
-/** The verdict `unknown` of a checker that can't decide, with the reason why. */
+/** Creates an `unknown` verdict with the reason why the checker could not decide. */
 export function undecided({ name }: Checker, reason: string): Verdict {
   return { checker: name, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
 }
 
-/** Identifies the reason for an `unknown` verdict, whatever its wording. */
+/** Returns a stable code for the reason of an `unknown` verdict, which does not depend on the wording. */
 export function reasonCodeOf({ checker, code }: Verdict): string {
   return code === undefined ? checker : `${checker}:${code}`;
 }
 
-/** Returns the clients' functions if the checker handles none of them, in which case it could never fail. */
+/**
+ * If the checker handles none of the clients' operations, and so could never fail, returns their names. Otherwise
+ * returns [].
+ */
 function unhandledFunctions({ looksAt }: Checker, history: History): string[] {
   if (looksAt === undefined || looksAt.some((f) => history.fNames.includes(f))) return [];
   const seen = new Set<string>();
@@ -75,7 +78,7 @@ function unhandledFunctions({ looksAt }: Checker, history: History): string[] {
   return [...seen];
 }
 
-/** Makes all texts of a verdict printable, since they include names and values from the history. */
+/** Escapes unprintable characters in a verdict's messages, which include names and values from the history. */
 export function inPrint(verdict: Verdict): Verdict {
   const { anomalies, vacuous, names, reason, notes } = verdict;
   return {
@@ -83,17 +86,17 @@ export function inPrint(verdict: Verdict): Verdict {
     anomalies: anomalies.map((anomaly) => ({
       ...anomaly,
       message: printable(anomaly.message),
-      ...(anomaly.parts && { parts: anomaly.parts.map(partInPrint) }),
+      ...(anomaly.parts && { parts: anomaly.parts.map(printablePart) }),
       ...(anomaly.edges && { edges: anomaly.edges.map((edge) => ({ ...edge, text: printable(edge.text) })) }),
     })),
     vacuous: vacuous.map(printable),
-    ...(names && { names: namesInPrint(names, vacuous) }),
+    ...(names && { names: printableNames(names, vacuous) }),
     ...(reason === undefined ? {} : { reason: printable(reason) }),
     ...(notes === undefined ? {} : { notes: notes.map(printable) }),
   };
 }
 
-function namesInPrint(
+function printableNames(
   names: Readonly<Record<string, string>>,
   vacuous: readonly string[],
 ): Record<string, string> {
@@ -105,7 +108,7 @@ function namesInPrint(
   );
 }
 
-function partInPrint(part: Part): Part {
+function printablePart(part: Part): Part {
   if (typeof part === 'string') return printable(part);
   const { text, node } = part;
   return { ...part, text: printable(text), ...(node !== undefined && { node: printable(node) }) };
@@ -130,13 +133,13 @@ export function compose(name: string, checkers: readonly Checker[]): Checker {
     about: `all of ${checkers.map((checker) => checker.name).join(', ')}`,
     covers: checkers.flatMap(({ covers, looksAt }) => covers ?? looksAt ?? ['*']),
     selectsValues: checkers.some(({ selectsValues }) => selectsValues),
-    check: (history, options) => merged(name, runCheckers(checkers, history, options)),
+    check: (history, options) => mergeVerdicts(name, runCheckers(checkers, history, options)),
   };
 }
 
-function merged(name: string, verdicts: readonly Verdict[]): Verdict {
+function mergeVerdicts(name: string, verdicts: readonly Verdict[]): Verdict {
   const counts = verdicts.flatMap((verdict) =>
-    Object.entries(verdict.counts).map(([what, n]) => [`${verdict.checker}: ${what}`, n] as const),
+    Object.entries(verdict.counts).map(([counter, n]) => [`${verdict.checker}: ${counter}`, n] as const),
   );
   const compared = verdicts.flatMap((verdict) => verdict.compared ?? []);
   const reasons = verdicts.flatMap(({ reason }) => (reason === undefined ? [] : [reason]));

@@ -9,13 +9,14 @@ const MIN_NEW = 16;
 const GROWTH = 1 / 32;
 const BUDGET: Budget = { steps: 500_000, bytes: 1 << 28 };
 
+/** The events of one key, or of the whole history if keys are not independent. */
 interface Part {
   readonly events: HistoryBuilder;
   /** Position of each event in the whole history. */
   readonly positions: number[];
-  /** Completions since the last check, and the number that triggers the next. */
-  fresh: number;
-  due: number;
+  /** Completions since the last check, and the number of completions that triggers the next check. */
+  newCompletions: number;
+  threshold: number;
 }
 
 /**
@@ -46,7 +47,7 @@ export class Rechecking implements OnlineChecker {
     if (op.type === 'invoke') this.open.set(op.process, part);
     part.events.append(op);
     part.positions.push(position);
-    if (op.type === 'invoke' || ++part.fresh < part.due) return null;
+    if (op.type === 'invoke' || ++part.newCompletions < part.threshold) return null;
     return this.check(part);
   }
 
@@ -54,7 +55,7 @@ export class Rechecking implements OnlineChecker {
     const id = this.scope === 'key' ? key : undefined;
     let part = this.parts.get(id);
     if (part === undefined) {
-      part = { events: new HistoryBuilder(), positions: [], fresh: 0, due: MIN_NEW };
+      part = { events: new HistoryBuilder(), positions: [], newCompletions: 0, threshold: MIN_NEW };
       this.parts.set(id, part);
     }
     return part;
@@ -64,9 +65,10 @@ export class Rechecking implements OnlineChecker {
     const { valid, anomalies } = runChecker(this.checker, part.events.build(), { budget: BUDGET });
     const worst = anomalies[0];
     if (valid === false && worst !== undefined) return renumbered(worst, (i) => part.positions[i]!);
-    part.fresh = 0;
+    part.newCompletions = 0;
     // Back off if the check ran out of budget.
-    part.due = valid === 'unknown' ? part.due * 2 : Math.max(MIN_NEW, part.positions.length * GROWTH);
+    part.threshold =
+      valid === 'unknown' ? part.threshold * 2 : Math.max(MIN_NEW, part.positions.length * GROWTH);
     return null;
   }
 }

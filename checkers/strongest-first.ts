@@ -16,8 +16,8 @@ export function strongestFirst(verdict: Verdict): Verdict {
 
 function isStronger(kind: string, than: string): boolean {
   if (!isTransactional(kind) || !isTransactional(than)) return isLoss(kind) && !isLoss(than);
-  const [all, some] = [refutedBy(kind), refutedBy(than)];
-  return all.size > some.size && [...some].every((model) => all.has(model));
+  const [refuted, otherRefuted] = [refutedBy(kind), refutedBy(than)];
+  return refuted.size > otherRefuted.size && [...otherRefuted].every((model) => refuted.has(model));
 }
 
 function isTransactional(kind: string): kind is AnomalyKind {

@@ -9,7 +9,7 @@ import { only, type Vocabulary, vocabularyOf } from './suited/vocabulary.ts';
 
 export { type Suited, vocabularyOf };
 
-/** Picks suitable checkers from the functions in a history. Returns undefined if it recognizes none. */
+/** Picks suitable checkers based on the operation names in a history. Returns undefined if it does not recognize them. */
 export function suitedTo(history: History): Suited | undefined {
   const vocabulary = vocabularyOf(history);
   const rule = RULES.find(({ when }) => when(vocabulary, history));
@@ -18,12 +18,13 @@ export function suitedTo(history: History): Suited | undefined {
   return model && suitedFrom(inWords(model), (initial) => linearizableFrom(model, initial))(history);
 }
 
-/** Checkers that compare what was read with what was written. */
-const COMPARING = ['linearizable', 'set-full', 'total-queue'];
+/** Names of the checkers that compare the values read with the values written. */
+const VALUE_CHECKERS = ['linearizable', 'set-full', 'total-queue'];
 
 /** Makes the checkers return `unknown` if the values read and the values written have different types. */
 function unknownIfUnrelated(suited: Suited, history: History): Suited {
-  const unrelated = suited.checkers.some(({ name }) => COMPARING.includes(name)) && unrelatedKinds(history);
+  const unrelated =
+    suited.checkers.some(({ name }) => VALUE_CHECKERS.includes(name)) && unrelatedKinds(history);
   if (!unrelated) return suited;
   const { written, read } = unrelated;
   const reason = `${written} were written and ${read} read, so it can't be said which write a read saw; record what was read as it was written`;

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { count } from '../history/describe.ts';
 
-/** Number of distinct errors that a message names. */
+/** Maximum number of distinct errors that a message lists. */
 const MAX_ERRORS = 3;
 
 /** Counts the errors of operations that did not succeed. */
@@ -20,7 +20,7 @@ export class CommonErrors {
     return [...this.counts].sort((a, b) => b[1] - a[1]);
   }
 
-  /** `most often the error was "no-leader", then "timeout" (3 times)` */
+  /** Describes the most frequent errors: `most often the error was "no-leader", then "timeout" (3 times)`. */
   describe(): string {
     const [first, ...others] = this.sorted.slice(0, MAX_ERRORS);
     const rest = others.map(([error, times]) => `, then "${error}" (${count(times, 'time')})`);

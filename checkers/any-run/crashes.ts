@@ -5,18 +5,19 @@ import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { type Explanation, explained } from './explained.ts';
 import { firstUnsupportedEnd, isUnsupportedEnd, UNSUPPORTED } from './unsupported.ts';
 
-/** Functions with which a world records that a process ended without being killed by a fault. */
+/** Event names (`f`) that a world records when a process ends without being killed by a fault. */
 const CRASH = 'process/crash';
 const EXIT = 'process/exit';
 const STOP = 'process/stop';
-/** The function that records a crash of a client's code, which runs in no process of its own. */
+/** Event name for a crash in client code, which has no process of its own. */
 const CLIENT = 'client/crash';
 
 /** A group of process terminations with the same cause: their errors and locations differ only in numbers. */
 export interface Ends {
   /**
-   * `mistake`: an uncaught exception or an unexpected exit; `purpose`: the program stopped itself; `fault`: an
-   * injected fault explains it; `unsupported`: it used a feature that Momus does not support.
+   * The cause. `mistake`: an uncaught exception or an unexpected exit. `purpose`: the program stopped deliberately.
+   * `fault`: an injected fault explains the termination. `unsupported`: the program used a feature that Momus does not
+   * support.
    */
   readonly why: 'mistake' | 'purpose' | 'fault' | 'unsupported';
   /** The error of the first of these terminations, in the program's own words. */
@@ -48,7 +49,7 @@ export function crashes({ stop }: CrashesOptions = {}): Checker {
 }
 
 export interface CrashesOptions {
-  /** The call with which a program should stop deliberately. A hint names it if a program threw its own error. */
+  /** The function that a program should call to stop deliberately. If a program threw its own error, a hint suggests it. */
   readonly stop?: string | undefined;
 }
 
@@ -57,12 +58,14 @@ const ENGINE_ERROR = /^(Type|Range|Reference|Syntax)Error\b/;
 
 function checkCrashes(history: History, stop: string | undefined): Verdict {
   const ends = programEnds(history);
-  const of = (why: Ends['why']) => ends.filter((group) => group.why === why);
-  const total = (why: Ends['why']) => of(why).reduce((sum, { count }) => sum + count, 0);
-  const anomalies = of('mistake').map(anomalyOf);
-  const isThrown = of('mistake').some(({ error }) => !ENGINE_ERROR.test(error));
+  const withCause = (why: Ends['why']) => ends.filter((group) => group.why === why);
+  const total = (why: Ends['why']) => withCause(why).reduce((sum, { count }) => sum + count, 0);
+  const anomalies = withCause('mistake').map(anomalyOf);
+  const hasThrownOwnError = withCause('mistake').some(({ error }) => !ENGINE_ERROR.test(error));
   const hint =
-    stop === undefined || !isThrown ? [] : [`a program that ends on purpose calls ${stop}: that is no crash`];
+    stop === undefined || !hasThrownOwnError
+      ? []
+      : [`a program that ends on purpose calls ${stop}: that is no crash`];
   const unsupported =
     anomalies.length === 0 && total('unsupported') > 0 ? firstUnsupportedEnd(history) : null;
   return {
@@ -73,19 +76,21 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
     counts: { crashed: total('mistake'), stopped: total('purpose'), expected: total('fault') },
     vacuous: [],
     notes: [
-      ...of('purpose').map(({ nodes, description }) => `${timesOf(nodes, 'stopped')}: ${description}`),
+      ...withCause('purpose').map(
+        ({ nodes, description }) => `${describeCounts(nodes, 'stopped')}: ${description}`,
+      ),
       ...hint,
     ],
   };
 }
 
-/** Groups the recorded ends of programs by cause, the most frequent first. */
+/** Groups the recorded process terminations by cause, most frequent first. */
 export function programEnds(history: History): readonly Ends[] {
   const groups = new Map<string, Group>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS) continue;
-    const end = endOf(history.fName(i), history.value(i), history.error(i));
-    if (end !== undefined) count(groups, end, history.node(i) ?? sourceOf(history.fName(i)), i);
+    const end = parseTermination(history.fName(i), history.value(i), history.error(i));
+    if (end !== undefined) addToGroup(groups, end, history.node(i) ?? sourceOf(history.fName(i)), i);
   }
   return [...groups.values()].sort((a, b) => b.count - a.count || a.first - b.first);
 }
@@ -98,18 +103,21 @@ interface Group extends Ends {
 function watchCrashes(): OnlineChecker {
   return {
     observe({ f, value, error, process, node, index }) {
-      const end = process === 'nemesis' ? endOf(f, value, error) : undefined;
+      const end = process === 'nemesis' ? parseTermination(f, value, error) : undefined;
       if (end?.why !== 'mistake') return null;
       return anomalyOf({ ...end, first: index, nodes: new Map([[node ?? sourceOf(f), 1]]) });
     },
   };
 }
 
-/** A crash loop is this many crashes with one cause, each within `LOOP_GAP` ns of the previous one. */
+/** A crash loop is this many crashes with the same cause, each within `LOOP_GAP` ns of the previous crash. */
 const LOOP_CRASHES = 3;
 const LOOP_GAP = 15e9;
 
-/** Finds a server that crashes in the same way at each restart. The run is invalid already, and more restarts would only cost time. */
+/**
+ * Detects a server that crashes in the same way after each restart, so that the run, which has already failed, can
+ * stop early.
+ */
 export function watchCrashLoops(): OnlineChecker {
   const streaks = new Map<
     string,
@@ -117,7 +125,7 @@ export function watchCrashLoops(): OnlineChecker {
   >();
   return {
     observe({ f, value, error, process, node, index, time }) {
-      const end = process === 'nemesis' ? endOf(f, value, error) : undefined;
+      const end = process === 'nemesis' ? parseTermination(f, value, error) : undefined;
       if (end?.why !== 'mistake' || node === undefined) return null;
       const cause = causeOf(end);
       const last = streaks.get(node);
@@ -130,34 +138,37 @@ export function watchCrashLoops(): OnlineChecker {
   };
 }
 
-type End = Pick<Ends, 'why' | 'error' | 'at' | 'description' | 'stack'>;
+type Termination = Pick<Ends, 'why' | 'error' | 'at' | 'description' | 'stack'>;
 
 /** Parses an event that records the end of a process. Returns undefined for other events. */
-function endOf(f: string, value: unknown, error = 'an unknown error'): End | undefined {
+function parseTermination(f: string, value: unknown, error = 'an unknown error'): Termination | undefined {
   if (f === STOP) return { why: 'purpose', error: String(value), description: String(value), stack: [] };
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
-  const end = (value ?? {}) as EndValue;
+  const end = (value ?? {}) as TerminationValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
-  const own = withoutTolerated(error, log);
-  const description = explained(own, end);
+  const programError = withoutTolerated(error, log);
+  const description = explained(programError, end);
   if (f === EXIT)
     return {
       why,
-      error: `${process}: ${programWordsIn(own)}`,
+      error: `${process}: ${programWordsIn(programError)}`,
       description: `${process}: ${description}`,
       stack: log,
     };
   return {
     why,
-    error: own,
+    error: programError,
     at: at ?? undefined,
     description: at ? `${description} at ${at}` : description,
     stack: stack.map((frame) => `at ${frame}`),
   };
 }
 
-/** Momus appends a line about the unsupported calls that a failed program had tolerated. The program's own last line says more. */
+/**
+ * Returns the program's own last log line if `error` only quotes the line that Momus appended about tolerated
+ * unsupported calls.
+ */
 function withoutTolerated(error: string, log: readonly string[]): string {
   return error.startsWith(lastLineText(TOLERATED_CALLS)) ? lastLineText(log.at(-2)) : error;
 }
@@ -167,12 +178,12 @@ function sourceOf(f: string): string {
   return f === CLIENT ? 'a client' : 'a program';
 }
 
-/** The value of an event with which a world records the end of a program. */
-interface EndValue extends Explanation {
+/** The value of an event that records a process termination. */
+interface TerminationValue extends Explanation {
   /** For a crash, its source location and stack trace. */
   readonly at?: string | null;
   readonly stack?: readonly string[];
-  /** The injected fault that explains the end. */
+  /** The injected fault that explains the termination. */
   readonly expected?: string;
   /** For an exit, the name of the process and the log lines that explain it. */
   readonly process?: string;
@@ -180,31 +191,31 @@ interface EndValue extends Explanation {
 }
 
 /** Grouping key: equal for terminations whose errors and locations differ only in numbers. */
-function causeOf({ why, error, at }: End): string {
+function causeOf({ why, error, at }: Termination): string {
   return `${why} ${error} ${at}`.replace(/0x[\da-f]+|\d+/gi, '#');
 }
 
-function count(groups: Map<string, Group>, end: End, node: string, index: number): void {
-  const kind = causeOf(end);
-  let group = groups.get(kind);
+function addToGroup(groups: Map<string, Group>, end: Termination, node: string, index: number): void {
+  const cause = causeOf(end);
+  let group = groups.get(cause);
   if (group === undefined) {
     group = { ...end, first: index, nodes: new Map(), count: 0 };
-    groups.set(kind, group);
+    groups.set(cause, group);
   }
   group.count++;
   group.nodes.set(node, (group.nodes.get(node) ?? 0) + 1);
 }
 
 function anomalyOf({ error, at, description, stack, first, nodes }: Omit<Ends, 'count'>): Anomaly {
-  const message = `${timesOf(nodes, 'crashed')}: ${description}`;
+  const message = `${describeCounts(nodes, 'crashed')}: ${description}`;
   return { kind: 'crashed', message, ops: [first], error, ...(at && { at }), stack };
 }
 
-/** `n1 crashed 3 times, n2 once`. */
-function timesOf(nodes: ReadonlyMap<string, number>, ended: string): string {
+/** Formats the terminations per node: `n1 crashed 3 times, n2 once`. */
+function describeCounts(nodes: ReadonlyMap<string, number>, verb: string): string {
   const times = (n: number) => (n === 1 ? 'once' : `${n} times`);
   return [...nodes]
     .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
-    .map(([node, n], i) => `${node} ${i === 0 ? `${ended} ` : ''}${times(n)}`)
+    .map(([node, n], i) => `${node} ${i === 0 ? `${verb} ` : ''}${times(n)}`)
     .join(', ');
 }

@@ -2,15 +2,15 @@ import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 
-/** Errors that differ only in the numbers they contain. */
+/** A group of errors that differ only in the numbers they contain. */
 export interface ErrorGroup {
   /** The first such error, as recorded in the history. */
   readonly error: string;
-  /** Functions of the operations that ended with it, in order of appearance. */
+  /** Names of the operations that ended with this error, in order of appearance. */
   readonly functions: readonly string[];
   readonly fail: number;
   readonly info: number;
-  /** Index of the first completion with it. */
+  /** Index of the first completion with this error. */
   readonly first: number;
   /**
    * Whether this is free text, such as an exception's message, and not one of the short codes by which clients
@@ -23,7 +23,7 @@ export interface ErrorGroup {
  * Matches an error code such as `timeout` or `no-connection`. Text with spaces or punctuation is a free-form
  * message.
  */
-const CODE = /^[\w./-]+$/;
+const ERROR_CODE = /^[\w./-]+$/;
 
 /**
  * Groups the errors of client operations, most frequent first, with unclassified errors listed separately.
@@ -72,11 +72,11 @@ function groupFor(
   error: string,
   index: number,
 ): Mutable<ErrorGroup> {
-  const kind = error.replace(/0x[\da-f]+|\d+/gi, '#');
-  let group = groups.get(kind);
+  const pattern = error.replace(/0x[\da-f]+|\d+/gi, '#');
+  let group = groups.get(pattern);
   if (group === undefined) {
-    group = { error, functions: [], fail: 0, info: 0, first: index, unhandled: !CODE.test(error) };
-    groups.set(kind, group);
+    group = { error, functions: [], fail: 0, info: 0, first: index, unhandled: !ERROR_CODE.test(error) };
+    groups.set(pattern, group);
   }
   return group;
 }

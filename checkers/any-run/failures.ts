@@ -4,7 +4,7 @@ import type { Anomaly, Checker, Verdict } from '../checker.ts';
 import { operationsAbout } from '../history/subjects.ts';
 import { type Explanation, explained } from './explained.ts';
 
-/** The function that records the exception of a function test. */
+/** Event name (`f`) that records an exception thrown by a function test. */
 const FAILED = 'test/failed';
 
 /** Options of `failures`. */
@@ -24,7 +24,7 @@ interface FailedValue extends Explanation {
   readonly message?: string;
   /** The last lines that each machine had printed. */
   readonly output?: Readonly<Record<string, readonly string[]>>;
-  /** The checker that had found a violation. */
+  /** Name of the checker that found a violation, if `check` threw the exception. */
   readonly checker?: string;
 }
 
@@ -52,9 +52,9 @@ function checkFailures(history: History, ofCheckers: boolean): Verdict {
     if (history.process[i] !== NEMESIS || history.fName(i) !== FAILED) continue;
     const value = (history.value(i) ?? {}) as FailedValue;
     if (value.checker !== undefined && !ofCheckers) continue;
-    const about = value.checker === undefined ? operationsAbout(history, i) : [];
+    const relatedOps = value.checker === undefined ? operationsAbout(history, i) : [];
     const error = history.error(i) ?? 'an unknown error';
-    const anomaly = anomalyOf(value, error, [...about, i]);
+    const anomaly = anomalyOf(value, error, [...relatedOps, i]);
     anomalies.push({ ...anomaly, error: history.marks(i)?.messageCode ?? error });
   }
   return {
@@ -68,12 +68,12 @@ function checkFailures(history: History, ofCheckers: boolean): Verdict {
 
 function anomalyOf(value: FailedValue, error: string, ops: readonly number[]): Anomaly {
   const { at, stack = [], message } = value;
-  const [first = error, ...more] = message?.trimStart().split('\n') ?? [];
+  const [first = error, ...otherLines] = message?.trimStart().split('\n') ?? [];
   return {
     kind: 'failed',
     message: at ? `${explained(first.replace(/:$/, ''), value)} at ${at}` : explained(first, value),
     ops,
     ...(at && { at }),
-    stack: [...more, ...stack.map((frame) => `at ${frame}`)],
+    stack: [...otherLines, ...stack.map((frame) => `at ${frame}`)],
   };
 }

@@ -12,18 +12,18 @@ import { writes } from './reads.ts';
 export interface FinalStateOptions {
   /** Returns the indexes of the invocations of the final reads. */
   readonly finalReads: (history: History) => readonly number[];
-  /** Reports a blind spot in place of `unknown`. */
+  /** If true, failed final reads are a blind spot instead of making the verdict `unknown`. */
   readonly lenient?: boolean | undefined;
 }
 
-/** Errors with which a server says that the data itself is missing, as opposed to being unreachable. */
+/** Matches errors that say that the data is missing, rather than that the server is unreachable. */
 const DATA_MISSING =
   /no such (table|key|stream|bucket|database|collection|queue|topic|index)|unknown (table|database|topic)|\b(table|key|stream|bucket|database|collection|queue|topic|index|relation)\b.*\b(not found|does(n't| not) exist)/i;
 
 /**
- * Returns `unknown` if every final read failed, because a system that lost all its data or never recovered
- * would pass every other checker. If a node was killed permanently, the others may be right not to respond,
- * so the failed reads are only a blind spot.
+ * Returns `unknown` if every final read failed, because a system that lost all its data or never recovered would pass
+ * every other checker. If a node was killed permanently, the remaining nodes may be right not to respond, so the
+ * failed reads are only a blind spot.
  */
 export function finalState({ finalReads, lenient = false }: FinalStateOptions): Checker {
   return {
@@ -49,6 +49,7 @@ export function finalState({ finalReads, lenient = false }: FinalStateOptions): 
   };
 }
 
+/** Whether the operation succeeded, or was rejected in a way that shows a working system (such as a `cas` mismatch). */
 function isAnswered(history: History, invocation: number): boolean {
   const end = history.pair[invocation]!;
   if (end < 0) return false;
@@ -59,26 +60,26 @@ function isAnswered(history: History, invocation: number): boolean {
 }
 
 /** How long final reads must keep failing before the system is reported as never having recovered, in ns. */
-const LASTING = 1e9;
+const MIN_OUTAGE = 1e9;
 
-/** States what the failed final reads show. */
+/** Explains what the failed final reads imply: the data is lost, the system never recovered, or the run is inconclusive. */
 function conclusion(history: History, errors: CommonErrors, reads: readonly number[]): string {
   const first = reads[0]!;
-  let acknowledged = 0;
+  let acknowledgedWrites = 0;
   let lastSuccess: number | undefined;
   for (let i = 0; i < first; i++) {
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
     const end = history.pair[i]!;
     if (end < 0 || history.type[end] !== OK) continue;
     lastSuccess = Math.max(lastSuccess ?? 0, history.time[end]!);
-    if (writes({ f: history.fName(i), argument: history.value(i) })) acknowledged++;
+    if (writes({ f: history.fName(i), argument: history.value(i) })) acknowledgedWrites++;
   }
-  if (acknowledged > 0 && errors.sorted.some(([error]) => DATA_MISSING.test(error)))
-    return `The system reports that its data is missing, so acknowledged data is gone (${count(acknowledged, 'write')})`;
-  const repaired = faultsOf(history).spans.reduce((last, { end }) => Math.max(last, end), -1);
-  if (lastSuccess === undefined || repaired < 0 || repaired > history.time[first]!)
+  if (acknowledgedWrites > 0 && errors.sorted.some(([error]) => DATA_MISSING.test(error)))
+    return `The system reports that its data is missing, so acknowledged data is gone (${count(acknowledgedWrites, 'write')})`;
+  const lastRepairTime = faultsOf(history).spans.reduce((last, { end }) => Math.max(last, end), -1);
+  if (lastSuccess === undefined || lastRepairTime < 0 || lastRepairTime > history.time[first]!)
     return 'Nothing shows that the acknowledged data still exists';
-  if (history.time[reads.at(-1)!]! - history.time[first]! < LASTING)
+  if (history.time[reads.at(-1)!]! - history.time[first]! < MIN_OUTAGE)
     return 'The system may only need time to recover: wait until it is ready, and retry the read';
-  return `The system never recovered: the last operation succeeded at ${formatTime(lastSuccess)}, and the last fault ended at ${formatTime(repaired)}`;
+  return `The system never recovered: the last operation succeeded at ${formatTime(lastSuccess)}, and the last fault ended at ${formatTime(lastRepairTime)}`;
 }

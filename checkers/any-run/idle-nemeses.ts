@@ -10,7 +10,7 @@ export interface DeclaredNemesis {
   readonly kinds: ReadonlySet<string>;
 }
 
-/** Describes the nemeses that injected no fault, as blind spots. */
+/** Returns a blind spot for each nemesis that injected no fault. */
 export function idleNemeses(history: History, nemeses: readonly DeclaredNemesis[]): BlindSpot[] {
   const { spans, refused } = faultsOf(history);
   const attempted = new Set([...spans.map(({ kind }) => kind), ...refused.keys()]);

@@ -41,30 +41,34 @@ export function mostlyFailed(history: History, excusesFaults = false): BlindSpot
 }
 
 /**
- * Finds the failed reads and assertions directly before a successful `eventually`. The test was waiting for
- * them to succeed.
+ * Finds the failed reads and assertions directly before a successful `eventually`. These are polls: the test expected
+ * them to fail for a while.
  */
 function pollsOfEventually(history: History): Set<number> {
   const polls = new Set<number>();
-  let recent: number[] = [];
-  /** The reads that have succeeded. If one of them fails again, the failures before were not part of the wait. */
-  const answered = new Set<string>();
+  let recentFailures: number[] = [];
+  /**
+   * Reads that have succeeded. If such a read fails later, the wait began after it, and the earlier failures were not
+   * polls.
+   */
+  const succeededReads = new Set<string>();
   for (let i = 0; i < history.length; i++) {
     const [f, end] = [history.fName(i), history.pair[i]!];
     if (history.process[i] === NEMESIS) {
-      const said = f === PROMISE ? (history.value(i) as Said) : undefined;
-      if (said?.promise === 'eventually' && said.held) for (const poll of recent.splice(0)) polls.add(poll);
+      const invariant = f === PROMISE ? (history.value(i) as Said) : undefined;
+      if (invariant?.promise === 'eventually' && invariant.held)
+        for (const poll of recentFailures.splice(0)) polls.add(poll);
     } else if (history.type[i] === INVOKE && end >= 0) {
       const read = `${f} ${history.key(i)}`;
       const isOk = history.type[end] === OK;
       const isPoll = isObservation(f) || history.error(end) === 'ERR_ASSERTION';
-      const isRetry = isOk && recent.length > 0 && history.fName(recent.at(-1)!) === f;
-      if (!(isPoll || isRetry) || (!isOk && answered.has(read))) {
-        recent = [];
-        answered.clear();
+      const isRetry = isOk && recentFailures.length > 0 && history.fName(recentFailures.at(-1)!) === f;
+      if (!(isPoll || isRetry) || (!isOk && succeededReads.has(read))) {
+        recentFailures = [];
+        succeededReads.clear();
       }
-      if (isOk) answered.add(read);
-      else if (isPoll) recent.push(i);
+      if (isOk) succeededReads.add(read);
+      else if (isPoll) recentFailures.push(i);
     }
   }
   return polls;
@@ -78,12 +82,12 @@ function hasFailed(history: History, invocation: number): boolean {
   );
 }
 
-/** Time after a repair in which a system may still elect a leader or replay its log, ns. */
-const RECOVERY = 2e9;
+/** Time in ns after a repair during which a system may still be electing a leader or replaying its log. */
+const RECOVERY_TIME = 2e9;
 
 /** Returns a predicate for operations that overlap neither a fault nor its recovery. Clock faults are ignored. */
 function faultFreePredicate(history: History): (invocation: number) => boolean {
   const spans = faultsOf(history).spans.filter(({ kind }) => !kind.startsWith('clock/'));
   const { time, pair } = history;
-  return (i) => spans.every(({ begin, end }) => time[pair[i]!]! < begin || time[i]! > end + RECOVERY);
+  return (i) => spans.every(({ begin, end }) => time[pair[i]!]! < begin || time[i]! > end + RECOVERY_TIME);
 }

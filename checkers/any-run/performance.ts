@@ -65,14 +65,14 @@ export function performance(): Checker {
 }
 
 function checkPerformance(history: History): Verdict {
-  const { begin, end } = extent(history);
+  const { begin, end } = timeRange(history);
   const { spans } = faultsOf(history);
   const phases = phasesOf(spans, begin, end);
   const details = {
     duration: end - begin,
     ...byFunction(history, end - begin),
     timeline: timelineOf(history, begin, end),
-    phases: summaries(history, phases),
+    phases: summarizePhases(history, phases),
     recoveries: recoveriesOf(history, phases),
   } satisfies Performance;
   const counts: Record<string, number> = { ok: 0, fail: 0, info: 0, faults: spans.length };
@@ -80,7 +80,7 @@ function checkPerformance(history: History): Verdict {
   return { checker: 'performance', valid: true, anomalies: [], counts, vacuous: [], details: { ...details } };
 }
 
-function extent(history: History): { begin: Nanos; end: Nanos } {
+function timeRange(history: History): { begin: Nanos; end: Nanos } {
   if (history.length === 0) return { begin: 0, end: 0 };
   let begin = Number.POSITIVE_INFINITY;
   let end = Number.NEGATIVE_INFINITY;
@@ -91,7 +91,7 @@ function extent(history: History): { begin: Nanos; end: Nanos } {
   return { begin, end };
 }
 
-/** Calls `visit` with each invocation of a client, its outcome, and its completion's index or -1. */
+/** Calls `visit` for each client operation, with its invocation index, its outcome, and its completion index (or -1). */
 function eachOperation(
   history: History,
   visit: (begin: number, outcome: Outcome, end: number) => void,
@@ -119,17 +119,17 @@ function byFunction(history: History, duration: Nanos): Pick<Performance, 'laten
   });
   const perSecond = (n: number): number => (duration > 0 ? (n * 1e9) / duration : 0);
   return {
-    latency: mapEntries(latencies, (of) => mapOutcomes((outcome) => quantiles(of[outcome]))),
-    rate: mapEntries(totals, (of) => mapOutcomes((outcome) => perSecond(of[outcome]))),
+    latency: mapEntries(latencies, (byOutcome) => mapOutcomes((outcome) => quantiles(byOutcome[outcome]))),
+    rate: mapEntries(totals, (byOutcome) => mapOutcomes((outcome) => perSecond(byOutcome[outcome]))),
   };
 }
 
-function mapOutcomes<T>(of: (outcome: Outcome) => T): Record<Outcome, T> {
-  return { ok: of('ok'), fail: of('fail'), info: of('info') };
+function mapOutcomes<T>(compute: (outcome: Outcome) => T): Record<Outcome, T> {
+  return { ok: compute('ok'), fail: compute('fail'), info: compute('info') };
 }
 
-function mapEntries<V, W>(map: ReadonlyMap<string, V>, of: (value: V) => W): Record<string, W> {
-  return Object.fromEntries([...map].map(([name, value]) => [name, of(value)]));
+function mapEntries<V, W>(map: ReadonlyMap<string, V>, transform: (value: V) => W): Record<string, W> {
+  return Object.fromEntries([...map].map(([name, value]) => [name, transform(value)]));
 }
 
 const SECOND = 1_000_000_000;
@@ -145,7 +145,7 @@ function timelineOf(history: History, begin: Nanos, end: Nanos): Timeline {
   return { begin, width, ...columns };
 }
 
-function summaries(history: History, phases: readonly Phase[]): PhaseSummary[] {
+function summarizePhases(history: History, phases: readonly Phase[]): PhaseSummary[] {
   const groups = new Map<string, Record<Outcome, number> & { latencies: number[]; time: Nanos }>();
   const groupOfPhase = phases.map(({ faults, begin, end }) => {
     const label = JSON.stringify(faults);

@@ -5,11 +5,11 @@ import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsAbout } from '../history/subjects.ts';
 
-/** The function that records an invariant of a function test. */
+/** Event name (`f`) that records an invariant of a function test. The stored format calls an invariant a "promise". */
 export const PROMISE = 'promise';
 
-/** For each kind of invariant, the message if no run reaches it. Null if that is expected. */
-const UNREACHED = {
+/** For each kind of invariant, the message to show if no run reaches it. Null if it should never be reached. */
+const UNREACHED_TEXT = {
   always: 'was never checked',
   eventually: 'was never checked',
   sometimes: 'never happened',
@@ -18,7 +18,7 @@ const UNREACHED = {
 } as const;
 
 /** For each kind of invariant, the message if it is violated. */
-const BROKEN = {
+const VIOLATION_TEXT = {
   always: 'did not hold',
   eventually: 'had not come true',
   unreachable: 'was reached',
@@ -26,10 +26,10 @@ const BROKEN = {
 
 /** The value of an invariant's event. `held` is absent if the invariant was only declared, not evaluated. */
 export interface Said {
-  readonly promise: keyof typeof UNREACHED;
+  readonly promise: keyof typeof UNREACHED_TEXT;
   readonly name: string;
   readonly held?: boolean;
-  /** How close a `sometimes` that did not hold has come. */
+  /** For a `sometimes` that did not hold, how close it came to holding. */
   readonly closeness?: number;
   readonly details?: string;
   /** Its source location. */
@@ -62,29 +62,29 @@ function checkPromises(history: History): Verdict {
   const anomalies: Anomaly[] = [];
   const reached = new Map<string, boolean>();
   const names = new Map<string, string>();
-  const held = new Map<string, number>();
+  const lastHeldAt = new Map<string, number>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
     const record = history.value(i) as Said;
     const { promise, name } = record;
-    const unreached = UNREACHED[promise];
+    const unreached = UNREACHED_TEXT[promise];
     if (unreached !== null) {
-      const never = `"${name}" ${unreached}`;
+      const unreachedText = `"${name}" ${unreached}`;
       const isReached = promise === 'sometimes' ? record.held === true : record.held !== undefined;
-      reached.set(never, isReached || reached.get(never) === true);
-      if (reached.get(never)) names.delete(never);
-      else names.set(never, `unreached:${name}`);
+      reached.set(unreachedText, isReached || reached.get(unreachedText) === true);
+      if (reached.get(unreachedText)) names.delete(unreachedText);
+      else names.set(unreachedText, `unreached:${name}`);
     }
     const time = history.time[i]!;
-    if (isBroken(record)) {
+    if (isViolated(record)) {
       const anomaly = anomalyOf(record, { index: i, time, node: history.node(i) });
-      const since = record.heldBefore === undefined ? (held.get(name) ?? 0) : time - record.heldBefore;
+      const since = record.heldBefore === undefined ? (lastHeldAt.get(name) ?? 0) : time - record.heldBefore;
       const isAlways = promise === 'always';
-      // An invariant that never held, such as a final check, is unrelated to the latest operations.
-      const about = isAlways && since > 0 ? [] : operationsAbout(history, i);
-      const ops = about.length > 0 || !isAlways ? about : operationsFrom(history, since, i);
+      // Show the operations that the details mention, or else (for `always`) the operations since the invariant last held.
+      const mentionedOps = isAlways && since > 0 ? [] : operationsAbout(history, i);
+      const ops = mentionedOps.length > 0 || !isAlways ? mentionedOps : operationsFrom(history, since, i);
       anomalies.push({ ...anomaly, ...(isAlways && { since }), ops: [...ops, i] });
-    } else if (record.held) held.set(name, time);
+    } else if (record.held) lastHeldAt.set(name, time);
   }
   return {
     checker: 'promises',
@@ -97,7 +97,7 @@ function checkPromises(history: History): Verdict {
   };
 }
 
-/** The last operations with an event after the time `since` and before the event `before`. */
+/** Returns the last operations that have an event after the time `since` and before the event index `before`. */
 function operationsFrom(history: History, since: number, before: number): number[] {
   const found: number[] = [];
   for (let i = before - 1; i >= 0 && history.time[i]! > since && found.length < MAX_OPERATIONS; i--) {
@@ -122,12 +122,12 @@ function watchPromises(): OnlineChecker {
     observe(op) {
       if (op.process !== 'nemesis' || op.f !== PROMISE) return null;
       const record = op.value as Said;
-      return isBroken(record) ? anomalyOf(record, op) : null;
+      return isViolated(record) ? anomalyOf(record, op) : null;
     },
   };
 }
 
-function isBroken({ promise, held }: Said): boolean {
+function isViolated({ promise, held }: Said): boolean {
   return held === false && promise !== 'sometimes';
 }
 
@@ -136,9 +136,9 @@ function anomalyOf(
   { index, time, node }: Pick<Op, 'index' | 'time' | 'node'>,
 ): Anomaly {
   const when = formatTime(time);
-  const what = BROKEN[promise as keyof typeof BROKEN];
+  const violation = VIOLATION_TEXT[promise as keyof typeof VIOLATION_TEXT];
   const where = `${node === undefined ? '' : ` on ${node}`}${at === undefined ? '' : `, ${at}`}`;
-  const message = `"${name}" ${what} at ${when}${where}`;
+  const message = `"${name}" ${violation} at ${when}${where}`;
   if (details === undefined) return { kind: name, message, ops: [index] };
   const values = valuesIn(details);
   const lines = laidOut(details);

@@ -7,7 +7,7 @@ export function valuesRead({ f, result }: Pick<Operation, 'f' | 'result'>): unkn
   return result.filter((micro) => Array.isArray(micro) && micro[0] === 'r').map((micro) => micro[2]);
 }
 
-/** Whether a read found anything: an object that was never written holds null, or an empty list. */
+/** Whether a read returned data. An object that was never written reads as null or as an empty list. */
 export function isSomething(value: unknown): boolean {
   return value !== null && value !== undefined && !(Array.isArray(value) && value.length === 0);
 }
@@ -29,7 +29,7 @@ export function isReadName(f: string): boolean {
   return READ_NAME.test(f.replace(/^[A-Z_]+(?![a-z])|^[A-Z]/, (word) => word.toLowerCase()));
 }
 
-/** Whether an operation with this name shows which earlier writes survived. */
+/** Whether an operation with this name reveals which earlier writes survived: a read, or the drain of a queue. */
 export function isObservation(f: string): boolean {
   return isReadName(f) || /^drain(?![a-z])/.test(f);
 }

@@ -24,7 +24,7 @@ export interface Recovery {
  */
 export function recoveriesOf(history: History, phases: readonly Phase[]): Recovery[] {
   const nodes = nodesThatAnswered(history);
-  const first = firstSuccesses(history, phases);
+  const firstByPhase = firstSuccesses(history, phases);
   const out: Recovery[] = [];
   for (let p = 1; p < phases.length; p++) {
     if (phases[p]!.faults.length > 0) continue;
@@ -35,20 +35,23 @@ export function recoveriesOf(history: History, phases: readonly Phase[]): Recove
       for (const kind of phases[from]!.faults) kinds.add(kind);
     }
     const end = phases[p]!.begin;
-    const answers = first.get(p) ?? new Map<number, Nanos>();
-    const times = [...answers.values()];
+    const firstByNode = firstByPhase.get(p) ?? new Map<number, Nanos>();
+    const times = [...firstByNode.values()];
     out.push({
       faults: [...kinds].sort(),
       begin: phases[from]!.begin,
       end,
       firstSuccess: times.length === 0 ? null : Math.min(...times) - end,
-      everyNode: answers.size < nodes.size || answers.size === 0 ? null : Math.max(...times) - end,
+      everyNode: firstByNode.size < nodes.size || firstByNode.size === 0 ? null : Math.max(...times) - end,
     });
   }
   return out;
 }
 
-/** The nodes with at least one success. If the history names no nodes, -1 represents all of them. */
+/**
+ * Returns the nodes with at least one successful operation. If the history names no nodes, the result is the single
+ * node -1.
+ */
 function nodesThatAnswered(history: History): Set<number> {
   const { node, type, process } = history.columns;
   const out = new Set<number>();
@@ -65,9 +68,12 @@ function firstSuccesses(history: History, phases: readonly Phase[]): Map<number,
     if (type[i] !== INVOKE || process[i] === NEMESIS || done < 0 || type[done] !== OK) continue;
     const p = phaseAt(phases, time[i]!);
     if (phaseAt(phases, time[done]!) !== p) continue;
-    const answers = out.get(p) ?? new Map<number, Nanos>();
-    out.set(p, answers);
-    answers.set(node[done]!, Math.min(answers.get(node[done]!) ?? Number.POSITIVE_INFINITY, time[done]!));
+    const firstByNode = out.get(p) ?? new Map<number, Nanos>();
+    out.set(p, firstByNode);
+    firstByNode.set(
+      node[done]!,
+      Math.min(firstByNode.get(node[done]!) ?? Number.POSITIVE_INFINITY, time[done]!),
+    );
   }
   return out;
 }

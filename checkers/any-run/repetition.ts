@@ -5,11 +5,14 @@ import { blindSpot, listing } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { list } from '../history/describe.ts';
 
-/** Events by which a world reports a thread that ran for seconds without a system call, and an unsupported system call. */
+/** Event names for a thread that ran for seconds without a system call (`SPIN`), and for an unsupported system call. */
 const SPIN = 'process/spin';
 const REFUSED = 'process/refused';
 
-/** Prefixes of the counts by which a world reports the same kind of limits without an event (`src/worlds/traced/kernel/run-state.ts`). */
+/**
+ * Prefixes of the world's counters for multithreaded programs and unsupported features
+ * (`src/worlds/traced/kernel/run-state.ts`).
+ */
 const THREADS = 'threads: ';
 const UNSUPPORTED = 'unsupported: ';
 
@@ -22,35 +25,35 @@ export function repetition(): Checker {
     name: 'repetition',
     about: 'lists programs that may make a run in virtual time nondeterministic, or unlike a real machine',
     check: (history) =>
-      blindSpots('repetition', [
-        ...observed(history, SPIN).map((program) =>
+      passWithBlindSpots('repetition', [
+        ...eventValues(history, SPIN).map((program) =>
           blindSpot(
             'nondeterminism',
             `a replay may differ: ${program} ran for seconds without a system call, and was preempted at a point that is not reproducible`,
           ),
         ),
-        ...observed(history, REFUSED).map(unsupportedFeature),
+        ...eventValues(history, REFUSED).map(unsupportedFeature),
       ]),
   };
 }
 
 /**
- * Reads the counts of a virtual-time run. Reports unsupported features as blind spots, and threads that were
- * not preempted as a permanent limitation.
+ * Derives verdicts from the counters of a virtual-time run. Unsupported features are blind spots. For multithreaded
+ * programs, the verdict notes the limitation that threads switch only at or near system calls.
  */
 export function tracingLimits(
   counts: Readonly<Record<string, number>>,
   switches: 'instructions' | undefined,
 ): Verdict[] {
-  const named = (prefix: string) =>
+  const withPrefix = (prefix: string) =>
     Object.keys(counts).flatMap((name) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
-  const [threaded, spots] = [named(THREADS), named(UNSUPPORTED).map(unsupportedFeature)];
-  if (threaded.length === 0) return spots.length === 0 ? [] : [blindSpots('tracing', spots)];
+  const [threaded, spots] = [withPrefix(THREADS), withPrefix(UNSUPPORTED).map(unsupportedFeature)];
+  if (threaded.length === 0) return spots.length === 0 ? [] : [passWithBlindSpots('tracing', spots)];
   const where = switches === 'instructions' ? 'near' : 'at';
   const limits = [
     `threads of ${list(threaded)} switched only ${where} system calls, so data races may be missed`,
   ];
-  return [{ ...blindSpots('tracing', spots), limits }];
+  return [{ ...passWithBlindSpots('tracing', spots), limits }];
 }
 
 /** Creates the blind spot for a description such as `semget, for which postgres asked`. */
@@ -62,13 +65,14 @@ function unsupportedFeature(use: string): BlindSpot {
   );
 }
 
-function blindSpots(checker: string, spots: readonly BlindSpot[]): Verdict {
+function passWithBlindSpots(checker: string, spots: readonly BlindSpot[]): Verdict {
   return { checker, valid: true, anomalies: [], counts: {}, ...listing(spots) };
 }
 
-function observed(history: History, f: string): string[] {
-  const seen: string[] = [];
+/** Returns the values of the world's events named `f`. */
+function eventValues(history: History, f: string): string[] {
+  const values: string[] = [];
   for (let i = 0; i < history.length; i++)
-    if (history.process[i] === NEMESIS && history.fName(i) === f) seen.push(String(history.value(i)));
-  return seen;
+    if (history.process[i] === NEMESIS && history.fName(i) === f) values.push(String(history.value(i)));
+  return values;
 }

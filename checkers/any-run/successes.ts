@@ -20,9 +20,9 @@ export const LEAST_SHARE = 0.15;
 export const LEAST_SHARE_OF_SERVERS = 0.05;
 
 /**
- * Returns `unknown` if hardly any operation succeeded or no read ever saw a write, since a pass would prove
- * nothing. A fraction between `least` and `LEAST_SHARE` is a blind spot, and so is a run in which most operations failed. Failures after a node was killed
- * permanently are not counted.
+ * Returns `unknown` if hardly any operation succeeded or no read ever saw a write, since a pass would prove nothing.
+ * Reports a blind spot if the fraction of successes is between `least` and `LEAST_SHARE`, or if most operations
+ * failed. Failures after a node was killed permanently are not counted.
  */
 export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOptions = {}): Checker {
   return {
@@ -46,7 +46,7 @@ export interface SuccessesOptions {
    * a run without operations.
    */
   readonly least?: number;
-  /** Reports a blind spot in place of `unknown`. */
+  /** If true, reports a blind spot instead of returning `unknown`. */
   readonly lenient?: boolean;
 }
 
@@ -57,7 +57,7 @@ function checkSuccesses(history: History, least: number): Verdict {
   let ok = 0;
   let failed = 0;
   /** Failures after a node was killed permanently. */
-  let excused = 0;
+  let excusedFailures = 0;
   let hasLostNode = false;
   for (let i = 0; i < history.length; i++) {
     hasLostNode ||= killedForGood(history, i) !== undefined;
@@ -68,7 +68,7 @@ function checkSuccesses(history: History, least: number): Verdict {
       continue;
     }
     failed++;
-    if (hasLostNode) excused++;
+    if (hasLostNode) excusedFailures++;
     errors.add(history, i);
   }
   const operations = ok + failed;
@@ -77,19 +77,26 @@ function checkSuccesses(history: History, least: number): Verdict {
     return least === 0
       ? { ...verdict, valid: true }
       : { ...verdict, valid: 'unknown', code: 'no-operations', reason: 'no client performed an operation' };
-  const how = ok === 0 ? `none of ${operations} operations ever` : `only ${ok} of ${operations} operations`;
-  if (ok === 0 || ok < least * (operations - excused))
+  const howMany =
+    ok === 0 ? `none of ${operations} operations ever` : `only ${ok} of ${operations} operations`;
+  if (ok === 0 || ok < least * (operations - excusedFailures))
     return {
       ...verdict,
       valid: 'unknown',
       code: 'failed-operations',
-      reason: `${how} succeeded${PROVES_NOTHING}; ${errors.describe()}`,
+      reason: `${howMany} succeeded${PROVES_NOTHING}; ${errors.describe()}`,
     };
-  const blind = least === 0 ? undefined : blindReads(history);
-  if (blind !== undefined) return { ...verdict, valid: 'unknown', code: 'empty-reads', reason: blind };
-  const isFew = ok < LEAST_SHARE * (operations - excused);
+  const emptyReadsReason = least === 0 ? undefined : whyReadsAreEmpty(history);
+  if (emptyReadsReason !== undefined)
+    return { ...verdict, valid: 'unknown', code: 'empty-reads', reason: emptyReadsReason };
+  const isFew = ok < LEAST_SHARE * (operations - excusedFailures);
   const spots = isFew
-    ? [blindSpot('failed-operations', `${how} succeeded; most often the error was "${errors.sorted[0]![0]}"`)]
+    ? [
+        blindSpot(
+          'failed-operations',
+          `${howMany} succeeded; most often the error was "${errors.sorted[0]![0]}"`,
+        ),
+      ]
     : mostlyFailed(history, true);
   return { ...verdict, valid: true, ...listing(spots) };
 }
@@ -101,7 +108,7 @@ const MIN_SAMPLE = 20;
  * Returns the reason for `unknown` if no read saw any write. A system that loses all data could otherwise
  * pass the check of a weak consistency model.
  */
-function blindReads(history: History): string | undefined {
+function whyReadsAreEmpty(history: History): string | undefined {
   let written = 0;
   let read = 0;
   for (let i = 0; i < history.length; i++) {

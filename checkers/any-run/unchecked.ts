@@ -4,16 +4,16 @@ import { blindSpot } from '../blind-spot.ts';
 import type { BlindSpot, Checker } from '../checker.ts';
 import { count, list } from '../history/describe.ts';
 
-/** The operations that one call of a checker examined. Plain data. */
+/** Describes which operations one call of a checker examined. Plain data. */
 export interface CheckScope {
   readonly covers: NonNullable<Checker['covers']>;
   /** Length of the history at the time of the call. */
   readonly events: number;
-  /** Whether it compared values as a whole; the user's code may select parts of them. */
+  /** Whether the checker compared whole values, rather than parts that the user's code selected. */
   readonly comparesWhole?: boolean;
 }
 
-/** Number of function names that a message lists. */
+/** Maximum number of operation names that a message lists. */
 const MAX_NAMED = 5;
 
 /** The scope of a checker that ran on the first `events` events of a history. */
@@ -21,7 +21,7 @@ export function scopeOf({ covers, looksAt }: Checker, events = Number.MAX_SAFE_I
   return { covers: [...new Set(covers ?? looksAt ?? ALL)], events };
 }
 
-/** Describes the successful operations that no checker examined, as blind spots. */
+/** Returns blind spots for the successful operations that no checker examined. */
 export function uncheckedOperations(history: History, scopes: readonly CheckScope[]): BlindSpot[] {
   const checkedUpTo = history.fNames.map((f) =>
     scopes.reduce((last, { covers, events }) => (isCovered(covers, f) ? Math.max(last, events) : last), -1),
@@ -38,10 +38,10 @@ export function uncheckedOperations(history: History, scopes: readonly CheckScop
   return [
     ...(ignored.length === 0
       ? []
-      : [blindSpot('unchecked-operations', `no checker examined ${described(ignored)}`)]),
+      : [blindSpot('unchecked-operations', `no checker examined ${describeOperations(ignored)}`)]),
     ...(late.length === 0
       ? []
-      : [blindSpot('late-operations', `${described(late)} ended after the last check(...)`)]),
+      : [blindSpot('late-operations', `${describeOperations(late)} ended after the last check(...)`)]),
   ];
 }
 
@@ -52,8 +52,8 @@ export function isCovered(covers: CheckScope['covers'], f: string): boolean {
   return covers.includes('*') || covers.includes(f);
 }
 
-/** `7 operations (add and read)` */
-function described(operations: readonly string[]): string {
+/** Formats a list of operation names: `7 operations (add and read)`. */
+function describeOperations(operations: readonly string[]): string {
   const names = [...new Set(operations)].sort();
   const shown = names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), 'others'] : names;
   return `${count(operations.length, 'operation')} (${list(shown)})`;

@@ -6,7 +6,7 @@ import type { Anomaly, Verdict } from '../checker.ts';
 /** The code of a verdict that is `unknown` because a program died of an unsupported feature. */
 export const UNSUPPORTED = 'unsupported-feature';
 
-/** Errors of a program whose peer has gone. */
+/** Matches the errors that a program reports when its peer has died. */
 const LOST_PEER =
   /ECONN|EPIPE|ETIMEDOUT|connect|broken pipe|\bEOF\b|fetch failed|hang up|closed|terminated|timed? ?out|unavailable/i;
 
@@ -19,7 +19,10 @@ export function isUnsupportedEnd(f: string, error: string | undefined): boolean 
   );
 }
 
-/** The first death by an unsupported feature: its index, and a sentence with the cause and the remedy. */
+/**
+ * Finds the first process that died of an unsupported feature. Returns the event index and a sentence with the cause
+ * and remedy.
+ */
 export function firstUnsupportedEnd(
   history: History,
 ): { readonly index: number; readonly reason: string } | null {
@@ -35,12 +38,13 @@ function reasonAt(history: History, index: number): string {
     at?: string | null;
   };
   const [node, error] = [history.node(index), history.error(index)!];
-  const who = history.fName(index) === 'test/failed' ? 'the test' : node ? `${process} on ${node}` : process;
+  const subject =
+    history.fName(index) === 'test/failed' ? 'the test' : node ? `${process} on ${node}` : process;
   const diagnosis = parseDiagnosis(error);
   if (diagnosis === undefined)
-    return `${who} ended because Momus does not support what it used${at ? ` at ${at}` : ''}: ${error}`;
+    return `${subject} ended because Momus does not support what it used${at ? ` at ${at}` : ''}: ${error}`;
   const { feature, where } = diagnosis;
-  return `${who} ended because ${feature} is not supported in ${where}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}`;
+  return `${subject} ended because ${feature} is not supported in ${where}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}`;
 }
 
 /**
@@ -51,10 +55,10 @@ function reasonAt(history: History, index: number): string {
 export function withoutUnsupportedEffects(verdict: Verdict, history: History): Verdict {
   const end = verdict.valid === false ? firstUnsupportedEnd(history) : null;
   if (end === null) return verdict;
-  const isOwnFault = ({ kind, error = '', ops }: Anomaly): boolean =>
+  const isIndependent = ({ kind, error = '', ops }: Anomaly): boolean =>
     (ops.length > 0 && ops.every((op) => Math.max(op, history.pair[op] ?? op) < end.index)) ||
     (kind === 'crashed' && !LOST_PEER.test(error));
-  const anomalies = verdict.anomalies.filter(isOwnFault);
+  const anomalies = verdict.anomalies.filter(isIndependent);
   if (anomalies.length > 0) return { ...verdict, anomalies };
   const notes = verdict.anomalies
     .slice(0, 1)

@@ -9,7 +9,7 @@ import { isMemberStep, isStep } from '../sql/steps.ts';
 import { CommonErrors } from './common-errors.ts';
 import { isObservation } from './reads.ts';
 
-/** Number of keys that a message names. */
+/** Maximum number of keys that a message lists. */
 const MAX_NAMED = 10;
 
 /** Operations that change a key, and whose results depend on its earlier state. */
@@ -17,22 +17,23 @@ const UPDATES: readonly string[] = ['cas', 'acquire', 'dequeue', 'pop', 'generat
 
 /** The accesses to one key. Operations without a key share the key undefined. */
 interface Accesses {
-  /** Whether it has an acknowledged write that needs a read. */
+  /** Whether the key has an acknowledged write that a read must verify. */
   isWritten: boolean;
-  /** Whether a read of it succeeded after the last fault. */
+  /** Whether a read of the key succeeded after the last fault. */
   isRead: boolean;
-  /** Whether an update that also reads it succeeded after the last fault. */
+  /** Whether an update that also reads the key, such as a `cas`, succeeded after the last fault. */
   isCompared: boolean;
   /** The reads after the last fault that did not succeed. */
   readonly failedReads: number[];
 }
 
 /**
- * Reports the keys whose acknowledged writes no read has verified. Only a successful read of the same key verifies a write, and only if it began after
- * the last fault. Every kind of fault counts: a partition or a pause destroys writes too, if it causes a failover.
+ * Reports the keys whose acknowledged writes no read has verified. A write is verified by a successful read of its key
+ * that began after the last fault. Every kind of fault counts: a partition or a pause can destroy writes too, by
+ * causing a failover.
  *
- * `needsReads` is false if the test may verify its data without recording the reads. It is then checked only
- * if it recorded a read after the last fault.
+ * `needsReads` is false if the test may verify its data without recording the reads. Such a test is checked only if it
+ * recorded a read after the last fault.
  */
 export function unverifiedWrites(history: History, needsReads: boolean): BlindSpot[] {
   const isHealed = healingOf(history).index >= 0;
@@ -50,17 +51,20 @@ export function unverifiedWrites(history: History, needsReads: boolean): BlindSp
   });
   if (missing.length === 0) return [];
   const when = repaired < 0 ? 'in the whole run' : 'after the last fault';
-  const named = namesOf(missing.map(([key]) => key));
-  const what = hasRead
+  const named = describeKeys(missing.map(([key]) => key));
+  const text = hasRead
     ? `${missing.length} of ${written.length} keys with acknowledged writes had no successful read ${when}${named}`
     : `no read succeeded ${when}, so no acknowledged write was verified${named}`;
   const errors = new CommonErrors();
   const failed = (hasRead ? missing : [...keys]).flatMap(([, { failedReads }]) => failedReads);
   for (const read of new Set(failed)) errors.add(history, read);
-  return [blindSpot('unverified-writes', failed.length === 0 ? what : `${what}; ${errors.describe()}`)];
+  return [blindSpot('unverified-writes', failed.length === 0 ? text : `${text}; ${errors.describe()}`)];
 }
 
-/** The event after which no fault can destroy data: the last repair, or the injection of a fault that was never repaired. -1 without faults. */
+/**
+ * Returns the index of the event after which no fault can destroy data: the last repair, or the injection of a fault
+ * that was never repaired. Returns -1 if there were no faults.
+ */
 export function lastRepair(history: History): number {
   return faultsOf(history).spans.reduce(
     (last, { from, to }) => Math.max(last, to < history.length ? to : Math.max(from, history.pair[from]!)),
@@ -101,7 +105,7 @@ function accessesByKey(
   return { keys, lastRead };
 }
 
-/** The keys of a test that passes them as the arguments of its reads, as in `record('get', id, ...)`, instead of as `key`. */
+/** Returns the keys that a test passes as the argument of a read, as in `record('get', id, ...)`, instead of as `key`. */
 function impliedKeys(history: History, observes: readonly boolean[]): Set<unknown> {
   const keys = new Set<unknown>();
   for (let i = 0; i < history.length; i++) {
@@ -132,8 +136,8 @@ function accessesOf(history: History, i: number, observes: boolean, implied: Rea
     return [key, ...named].map((accessed) => [kind, accessed]);
   }
   const value = history.value(i);
-  const micros = Array.isArray(value) ? value.filter((micro) => Array.isArray(micro)) : [];
-  return micros.flatMap((micro): Access[] => {
+  const microOps = Array.isArray(value) ? value.filter((micro) => Array.isArray(micro)) : [];
+  return microOps.flatMap((micro): Access[] => {
     // A scan names a range instead of a key, and changes nothing.
     if (micro[0] === 'scan') return [];
     // A select reads many members, so their table counts as one key.
@@ -142,8 +146,8 @@ function accessesOf(history: History, i: number, observes: boolean, implied: Rea
   });
 }
 
-/** ` (keys "a" and "b")`; empty for operations without a key. */
-function namesOf(keys: readonly unknown[]): string {
+/** Formats keys as ` (keys "a" and "b")`. Returns '' for operations without a key. */
+function describeKeys(keys: readonly unknown[]): string {
   const all = keys.filter((key) => key !== undefined);
   const names = all.slice(0, MAX_NAMED).map((key) => formatValue(key));
   if (all.length > MAX_NAMED) names.push(`${all.length - MAX_NAMED} more`);

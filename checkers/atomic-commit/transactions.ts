@@ -44,12 +44,12 @@ interface Request {
   readonly participants: readonly string[];
 }
 
-/** Whether an operation asks for an atomic commitment. */
+/** Whether an operation requests an atomic commit. */
 export function isRequest({ argument }: Operation): boolean {
   return typeof argument === 'object' && argument !== null && 'txn' in argument && 'participants' in argument;
 }
 
-/** Parses requests and logs. Throws `MalformedOp` for invalid ones. */
+/** Parses the requests and logs. Throws `MalformedOp` if any is invalid. */
 export function readAccount(history: History, ops: readonly Operation[], within: Nanos): Account {
   const transactions = new Map<unknown, Transaction>();
   const transactionOf = (txn: unknown): Transaction => {
@@ -65,7 +65,7 @@ export function readAccount(history: History, ops: readonly Operation[], within:
     if (!Array.isArray(participants))
       throw malformed(history, op.begin, 'an object whose `participants` are an array of nodes');
     const transaction = transactionOf(txn);
-    if (transaction.request !== undefined) throw repeated(transaction.request, op, txn);
+    if (transaction.request !== undefined) throw duplicateRequest(transaction.request, op, txn);
     transaction.request = op;
     transaction.participants = participants;
   }
@@ -77,7 +77,7 @@ export function readAccount(history: History, ops: readonly Operation[], within:
   };
 }
 
-function repeated(first: Operation, second: Operation, txn: unknown): MalformedOp {
+function duplicateRequest(first: Operation, second: Operation, txn: unknown): MalformedOp {
   return new MalformedOp(
     `events ${first.begin} and ${second.begin} (${second.f}): both ask for the transaction ${formatValue(txn)}; ` +
       'each must have a name of its own',
@@ -88,13 +88,13 @@ function readLog(history: History, log: LastLog, transactionOf: (txn: unknown) =
   const events = log.read.result;
   if (!Array.isArray(events)) throw malformedLog(history, log);
   for (const event of events as readonly unknown[]) {
-    const [what, txn, at] = Array.isArray(event) ? event : [];
+    const [kind, txn, at] = Array.isArray(event) ? event : [];
     const { parts } = transactionOf(txn);
     let part = parts.get(log.node);
     if (part === undefined) parts.set(log.node, (part = newPart(log)));
     const time = typeof at === 'number' ? at : undefined;
-    if (what === 'yes' || what === 'no') noteVote(part, what, time);
-    else if (what === 'commit' || what === 'abort') noteDecision(part, what, time);
+    if (kind === 'yes' || kind === 'no') noteVote(part, kind, time);
+    else if (kind === 'commit' || kind === 'abort') noteDecision(part, kind, time);
     else throw malformedLog(history, log);
   }
 }

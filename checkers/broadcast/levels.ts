@@ -30,9 +30,8 @@ export interface Rung {
 }
 
 /**
- * The hierarchy of broadcast models (Hadzilacos and Toueg 1994; Kleppmann's lecture notes, 4.2). It holds
- * where the whole log of every node is known: a node that crashed may hide why something was ordered as it
- * was.
+ * The hierarchy of broadcast models (Hadzilacos and Toueg 1994; Kleppmann's lecture notes, 4.2). The implications hold
+ * only if every node's complete log is known, because a crashed node's log may be missing causal dependencies.
  */
 export const BROADCAST_LADDER: readonly Rung[] = [
   {

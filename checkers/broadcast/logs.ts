@@ -8,7 +8,7 @@ import { MalformedOp, malformed } from '../history/malformed.ts';
 import { type LastLog, lastLogs } from '../history/node-logs.ts';
 import type { Operation } from '../history/operations.ts';
 
-/** A message that some client asked to broadcast, or that some node says it delivered. */
+/** A message that a client asked to broadcast, or that appears in a node's log. */
 export interface Message {
   readonly value: unknown;
   /** The client's request, if any. */
@@ -48,8 +48,8 @@ export interface Run {
   /** Earlier logs that are not a prefix of their node's last log, each paired with that last log. */
   readonly superseded: readonly (readonly [Operation, LastLog])[];
   /**
-   * Earlier logs that need their own check: superseded ones, and those with a message that was requested only
-   * later.
+   * Earlier logs that must be checked separately, because they were superseded or contain a message that was requested
+   * after they were read.
    */
   readonly earlier: readonly NodeLog[];
   /** Nodes that received requests but returned no final log. */
@@ -71,18 +71,18 @@ export function readRun(history: History, ops: readonly Operation[], within: Nan
   for (const op of ops) if (op.f === 'broadcast') noteRequest(messageOf(op.argument), op);
   const requests = ops.filter((op) => op.f === 'broadcast' && op.outcome !== 'fail');
   const logs = lastLogs(history, ops, within).map((log) => readLog(history, log, messageOf));
-  const answered = new Set(logs.filter(({ final }) => final).map(({ node }) => node));
-  const silent = [...new Set(ops.map(placeOf))].filter((node) => !answered.has(node)).sort();
+  const nodesWithFinalLog = new Set(logs.filter(({ final }) => final).map(({ node }) => node));
+  const silent = [...new Set(ops.map(placeOf))].filter((node) => !nodesWithFinalLog.has(node)).sort();
   const superseded = supersededLogs(ops, logs);
-  const isEarly = (read: Operation) =>
+  const hasFutureMessage = (read: Operation) =>
     Array.isArray(read.result) &&
     read.result.some((entry) => (messageOf(entry?.[1]).request?.begin ?? 0) > read.end);
-  const others = ops.filter(
+  const earlierReads = ops.filter(
     (op) => op.f === 'log' && op.outcome === 'ok' && !logs.some(({ read }) => read === op),
   );
-  const earlier = [...new Set([...superseded.map(([read]) => read), ...others.filter(isEarly)])].map((read) =>
-    readLog(history, { node: placeOf(read), read, final: false, early: false }, messageOf),
-  );
+  const earlier = [
+    ...new Set([...superseded.map(([read]) => read), ...earlierReads.filter(hasFutureMessage)]),
+  ].map((read) => readLog(history, { node: placeOf(read), read, final: false, early: false }, messageOf));
   return { history, requests, messageOf, logs, superseded, earlier, silent };
 }
 
@@ -106,10 +106,10 @@ function readLog(history: History, log: LastLog, messageOf: (value: unknown) => 
   let delivered: Message[] = [];
   if (!Array.isArray(read.result)) throw malformedLog(history, read);
   for (const event of read.result as readonly unknown[]) {
-    const [what, value] = Array.isArray(event) ? event : [];
-    if (what !== 'broadcast' && what !== 'deliver') throw malformedLog(history, read);
+    const [kind, value] = Array.isArray(event) ? event : [];
+    if (kind !== 'broadcast' && kind !== 'deliver') throw malformedLog(history, read);
     const message = messageOf(value);
-    if (what === 'broadcast') {
+    if (kind === 'broadcast') {
       if (deliveredAt.has(message)) premature.push(message);
       sent.push({ message, previous, delivered });
       previous = message;
@@ -128,7 +128,7 @@ function malformedLog(history: History, read: Operation): MalformedOp {
   return malformed(history, read.event, 'an array of ["broadcast", message] and ["deliver", message]');
 }
 
-/** Refers to logs in a message: `see n1's log at 25 s and n2's log at 25.1 s`. */
+/** Formats a reference to logs: `see n1's log at 25 s and n2's log at 25.1 s`. */
 export function seeLogs(history: History, ...logs: readonly NodeLog[]): string {
   const named = logs.map(({ node, read }) => `${node}'s log at ${formatTime(history.time[read.event]!)}`);
   return `see ${list([...new Set(named)])}`;

@@ -3,10 +3,10 @@ import type { Operation } from '../history/operations.ts';
 import type { Words } from '../history/phrase.ts';
 import type { Message } from './logs.ts';
 
-/** Reports a violated property, with the operations that prove it, the messages involved, and its explanation. */
+/** Reports a violated property, given the counterexample's operations, the messages involved, and a lazy explanation. */
 export type Report = (
   kind: AnomalyName,
-  proof: readonly Operation[],
-  about: readonly Message[],
-  words: () => Words,
+  counterexample: readonly Operation[],
+  messages: readonly Message[],
+  explain: () => Words,
 ) => void;

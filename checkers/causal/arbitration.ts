@@ -6,7 +6,7 @@ import type { Conflicts } from './stale-reads.ts';
 export interface OrderStep {
   readonly from: number;
   readonly to: number;
-  /** `session`: in one session; `read`: `to` read the value of `from`; `conflict`: because of what `witness` returned. */
+  /** `session`: session order. `read`: `to` read the value of `from`. `conflict`: the read `witness` implies this order. */
   readonly why: 'session' | 'read' | 'conflict';
   /** For a conflict, the read that had `from` in its causal past but returned the value of `to`. */
   readonly witness: number;
@@ -16,9 +16,12 @@ export interface OrderStep {
 const MAX_CYCLES = 16;
 
 /**
- * Checks that all sessions can agree on one order of the writes: the union of the causal order and the
- * conflict relation must be acyclic (bad pattern CyclicCF of Bouajjani et al. 2017). Returns a short cycle
- * for each cyclic component.
+ * Checks that all sessions can agree on one order of the writes: the union of the causal order and the conflict
+ * relation must be acyclic (bad pattern CyclicCF of Bouajjani et al. 2017). Returns a short cycle for each cyclic
+ * component.
+ *
+ * Example: A writes x = 1 and then reads 2, so it orders write(1) before write(2). B writes x = 2 and then reads 1,
+ * which gives the opposite order. Each session alone is causally consistent, but the two conflicts form a cycle.
  */
 export function arbitrationCycles(sessions: Sessions, conflicts: Conflicts): OrderStep[][] {
   const { size, session, writer } = sessions;

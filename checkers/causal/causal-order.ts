@@ -2,10 +2,12 @@ import type { Budget } from '../checker.ts';
 import { INITIAL, type Sessions } from './sessions.ts';
 
 /**
- * The causal order: the transitive closure of session order and reads-from, stored as vector clocks over the
- * sessions (Fidge 1988, Mattern 1989). `known(op, s)` is the number of operations of session `s` that
- * happened before `op` or are `op`. Consecutive operations of a session share a row of the clock table until
- * a read advances the clock.
+ * The causal order: the transitive closure of session order and reads-from, stored as vector clocks over the sessions
+ * (Fidge 1988, Mattern 1989). `known(op, s)` is the number of operations of session `s` that happened before `op` or
+ * are `op`. Consecutive operations of a session share a row of the clock table until a read advances the clock.
+ *
+ * Example: session 0 runs write(x, 1), write(y, 2), and session 1 then runs read(y) = 2. The read's clock is [2, 1]:
+ * both operations of session 0 are in its causal past, and it is the first operation of session 1.
  */
 export class CausalOrder {
   readonly sessions: Sessions;
@@ -40,20 +42,20 @@ export class CausalOrder {
   copy(op: number, into: Int32Array, offset: number): void {
     const at = this.rowAt[op]!;
     for (let s = 0; s < this.width; s++) into[offset + s] = this.rows[at + s]!;
-    const own = this.sessions.session[op]!;
-    into[offset + own] = op - this.sessions.start[own]! + 1;
+    const ownSession = this.sessions.session[op]!;
+    into[offset + ownSession] = op - this.sessions.start[ownSession]! + 1;
   }
 
-  /** Raises each entry of `into[offset ...]` to that of the clock of `op`. */
+  /** Merges the clock of `op` into `into[offset ...]`, taking the maximum of each entry. */
   join(op: number, into: Int32Array, offset: number): void {
     const at = this.rowAt[op]!;
     for (let s = 0; s < this.width; s++) {
       const entry = this.rows[at + s]!;
       if (entry > into[offset + s]!) into[offset + s] = entry;
     }
-    const own = this.sessions.session[op]!;
-    const position = op - this.sessions.start[own]! + 1;
-    if (position > into[offset + own]!) into[offset + own] = position;
+    const ownSession = this.sessions.session[op]!;
+    const position = op - this.sessions.start[ownSession]! + 1;
+    if (position > into[offset + ownSession]!) into[offset + ownSession] = position;
   }
 }
 
@@ -97,10 +99,10 @@ export function causalOrderOf(sessions: Sessions, budget: Budget): CausalOrder |
             waiting[from] = s;
             break;
           }
-          if (other !== s) table.learn(s, from);
+          if (other !== s) table.observe(s, from);
         }
-        if (table.full) return { reason: tooLarge(t, sessions, budget) };
-        table.pass(op);
+        if (table.isFull) return { reason: tooLarge(t, sessions, budget) };
+        table.assignRow(op);
         next[s] = op + 1;
         for (let w = waiting[op]!; w >= 0; w = waitingNext[w]!) ready.push(w);
       }
@@ -120,7 +122,7 @@ function tooLarge(done: number, { size, count }: Sessions, budget: Budget): stri
 /** The clock table while it is built. */
 class ClockTable {
   /** Set when the table would exceed the memory budget. */
-  full = false;
+  isFull = false;
   private readonly sessions: Sessions;
   private readonly maxEntries: number;
   private readonly rowAt: Int32Array;
@@ -129,7 +131,7 @@ class ClockTable {
   private rows: Int32Array;
   private used: number;
   private readonly sequence: Int32Array;
-  private passed = 0;
+  private assigned = 0;
 
   constructor(sessions: Sessions, bytes: number) {
     this.sessions = sessions;
@@ -142,7 +144,7 @@ class ClockTable {
   }
 
   /** Advances the clock of session `s`, which has read another session's `write`. */
-  learn(s: number, write: number): void {
+  observe(s: number, write: number): void {
     const { session, start, count } = this.sessions;
     const other = session[write]!;
     const position = write - start[other]! + 1;
@@ -152,21 +154,21 @@ class ClockTable {
     const to = this.used;
     this.used += count;
     if (this.used > this.rows.length) this.grow();
-    if (this.full) return;
+    if (this.isFull) return;
     const rows = this.rows;
     const source = this.rowAt[write]!;
     for (let i = 0; i < count; i++) {
-      const mine = rows[from + i]!;
-      const theirs = rows[source + i]!;
-      rows[to + i] = mine > theirs ? mine : theirs;
+      const currentEntry = rows[from + i]!;
+      const writeEntry = rows[source + i]!;
+      rows[to + i] = currentEntry > writeEntry ? currentEntry : writeEntry;
     }
     rows[to + other] = position;
     this.current[s] = to;
   }
 
-  pass(op: number): void {
+  assignRow(op: number): void {
     this.rowAt[op] = this.current[this.sessions.session[op]!]!;
-    this.sequence[this.passed++] = op;
+    this.sequence[this.assigned++] = op;
   }
 
   order(): CausalOrder {
@@ -175,7 +177,7 @@ class ClockTable {
 
   private grow(): void {
     if (this.used > this.maxEntries) {
-      this.full = true;
+      this.isFull = true;
       return;
     }
     const larger = new Int32Array(
@@ -186,7 +188,7 @@ class ClockTable {
   }
 }
 
-/** Finds a cycle of blocked sessions by following, from session `from`, the write that each one waits for. */
+/** Finds a cycle of blocked sessions. Starts at session `from`, and follows the write that each session waits for. */
 function waitCycle({ session, writer }: Sessions, next: Int32Array, from: number): CausalCycle {
   const seen: number[] = [];
   let s = from;
@@ -194,11 +196,11 @@ function waitCycle({ session, writer }: Sessions, next: Int32Array, from: number
     seen.push(s);
     s = session[writer[next[s]!]!]!;
   }
-  const around = seen.slice(seen.indexOf(s));
+  const cycleSessions = seen.slice(seen.indexOf(s));
   // In each session, the blocked read precedes the write that another session waits for.
-  const cycle = around.reverse().flatMap((waits) => {
-    const awaited = around.find((other) => session[writer[next[other]!]!] === waits)!;
-    return [next[waits]!, writer[next[awaited]!]!];
+  const cycle = cycleSessions.reverse().flatMap((blocked) => {
+    const awaited = cycleSessions.find((other) => session[writer[next[other]!]!] === blocked)!;
+    return [next[blocked]!, writer[next[awaited]!]!];
   });
   return { cycle };
 }

@@ -64,8 +64,8 @@ export function pram(): Checker {
     looksAt: REGISTER_FUNCTIONS,
     check: (history, { budget }) =>
       judge('pram', history, (sessions, findings) => {
-        for (const viewless of sessionViews(sessions, writesByKey(sessions), budget)) {
-          reportViewless(findings, sessions, viewless, 'NoView');
+        for (const failure of sessionViews(sessions, writesByKey(sessions), budget)) {
+          reportViewless(findings, sessions, failure, 'NoView');
         }
         return undefined;
       }),
@@ -116,9 +116,9 @@ function countOps({ size, count, writer }: Sessions): Record<string, number> {
 }
 
 function whyVacuous({ size, writer, thinAir }: Sessions): string[] {
-  let saw = thinAir.length > 0;
-  for (let op = 0; op < size && !saw; op++) saw = writer[op]! >= 0 && writer[op] !== op;
-  return saw ? [] : ['no read ever saw a written value'];
+  let sawWrite = thinAir.length > 0;
+  for (let op = 0; op < size && !sawWrite; op++) sawWrite = writer[op]! >= 0 && writer[op] !== op;
+  return sawWrite ? [] : ['no read ever saw a written value'];
 }
 
 function checkCausal(
@@ -154,12 +154,12 @@ function checkMemory(
   findings: Findings,
   budget: Budget,
 ): void {
-  for (const viewless of causalViews(order, writes, recent, budget)) {
+  for (const failure of causalViews(order, writes, recent, budget)) {
     reportViewless(
       findings,
       order.sessions,
-      viewless,
-      viewless.violation.kind === 'initial' ? 'WriteHBInitRead' : 'CyclicHB',
+      failure,
+      failure.violation.kind === 'initial' ? 'WriteHBInitRead' : 'CyclicHB',
     );
   }
 }

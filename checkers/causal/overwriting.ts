@@ -26,20 +26,20 @@ export function overwritingOf(
   const firstPair = new Int32Array(writes.length).fill(-1);
   for (let s = 0; s < count; s++) {
     /** For each key, the writes read since the session last wrote the key. */
-    const read = new Map<number, Set<number>>();
+    const readsByKey = new Map<number, Set<number>>();
     for (let op = start[s]!; op < start[s + 1]!; op++) {
       const x = key[op]!;
-      const values = read.get(x);
-      const place = placeOf[writer[op]!]!;
+      const readWrites = readsByKey.get(x);
+      const writeIndex = placeOf[writer[op]!]!;
       if (writer[op] !== op) {
         if (writer[op] === INITIAL) continue;
-        if (values === undefined) read.set(x, new Set([place]));
-        else values.add(place);
-      } else if (values !== undefined) {
-        overwrites[place] = 1;
-        if (values.size > 0) firstPair[place] = from.length;
-        for (const earlier of values) to[from.push(earlier) - 1] = place;
-        values.clear();
+        if (readWrites === undefined) readsByKey.set(x, new Set([writeIndex]));
+        else readWrites.add(writeIndex);
+      } else if (readWrites !== undefined) {
+        overwrites[writeIndex] = 1;
+        if (readWrites.size > 0) firstPair[writeIndex] = from.length;
+        for (const earlier of readWrites) to[from.push(earlier) - 1] = writeIndex;
+        readWrites.clear();
       }
     }
   }

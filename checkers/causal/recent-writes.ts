@@ -14,13 +14,13 @@ export interface Sight {
 }
 
 /**
- * Index for finding the writes to a key that are in one operation's causal past but not in another's. It
- * lists each key's writes in a topological order. As long as sessions read each other's writes, an
- * operation's past contains all but the last few of these, so a query scans that suffix instead of every
- * session.
+ * An index for finding the writes to a key that are in one operation's causal past but not in another's.
+ *
+ * It lists each key's writes in a topological order. As long as sessions read each other's writes, an operation's past
+ * contains all but the last few writes in the list, so a query scans only that suffix instead of every session.
  */
 export class RecentWrites {
-  /** Each operation's place (index) in the topological order. */
+  /** Each operation's index in the topological order, called its *place*. */
   readonly placeOf: Int32Array;
   /**
    * Entries `first[x] <= i < first[x + 1]` of the next three arrays describe the writes to key `x`, sorted by
@@ -31,23 +31,24 @@ export class RecentWrites {
   readonly positions: Int32Array;
   readonly places: Int32Array;
   /**
-   * For a write, the first entry of its key that may be outside its causal past. For a read, the end of its
-   * key's entries that precede it in the topological order.
+   * A bound on the entries to scan for each operation. For a write, it is the first entry of its key that may be
+   * outside its causal past. For a read, it is the end of the entries of its key that precede it in the topological
+   * order.
    */
   readonly bound: Int32Array;
   /** For a write, the index of its own entry. */
   readonly indexOf: Int32Array;
   private readonly order: CausalOrder;
   /** For each key, the longest range worth scanning: twice the number of sessions that write the key. */
-  private readonly most: Int32Array;
+  private readonly maxScan: Int32Array;
   /** For each session, the last query that found its latest visible write. */
-  private readonly asked: Int32Array;
+  private readonly lastQuery: Int32Array;
   private query = 0;
 
   constructor(order: CausalOrder, { keyStart, slotStart }: WritesByKey) {
     this.order = order;
-    this.most = keyStart.subarray(1).map((slot, x) => 2 * (slot - keyStart[x]!));
-    this.asked = new Int32Array(order.sessions.count);
+    this.maxScan = keyStart.subarray(1).map((slot, x) => 2 * (slot - keyStart[x]!));
+    this.lastQuery = new Int32Array(order.sessions.count);
     const { sequence } = order;
     const { count, size, keys, key, session, start, writer } = order.sessions;
     this.placeOf = new Int32Array(size);
@@ -60,8 +61,8 @@ export class RecentWrites {
     this.bound = new Int32Array(size);
     this.indexOf = new Int32Array(size);
     const end = this.first.slice(0, keys);
-    const since = this.first.slice(0, keys);
-    const settled = new Settled(
+    const firstUnstable = this.first.slice(0, keys);
+    const frontier = new Settled(
       { count, start },
       {
         known: (op, s) => order.known(op, s),
@@ -72,13 +73,14 @@ export class RecentWrites {
     for (let i = 0; i < size; i++) {
       const op = sequence[i]!;
       const x = key[op]!;
-      const before = settled.pass(i, op, session[op]!);
+      const stablePlace = frontier.pass(i, op, session[op]!);
       if (writer[op] !== op) {
         this.bound[op] = end[x]!;
         continue;
       }
-      while (since[x]! < end[x]! && this.places[since[x]!]! < before) since[x]!++;
-      this.bound[op] = since[x]!;
+      while (firstUnstable[x]! < end[x]! && this.places[firstUnstable[x]!]! < stablePlace)
+        firstUnstable[x]!++;
+      this.bound[op] = firstUnstable[x]!;
       const at = end[x]!++;
       this.indexOf[op] = at;
       this.sessions[at] = session[op]!;
@@ -89,27 +91,27 @@ export class RecentWrites {
 
   /** Whether scanning entries `begin` to `end` of key `x` is cheaper than iterating over the sessions. */
   areFew(x: number, begin: number, end: number): boolean {
-    return end - begin <= this.most[x]!;
+    return end - begin <= this.maxScan[x]!;
   }
 
   /**
-   * Adds to `found` each session's last write among entries `begin` to `end` that the clock covers, unless it
-   * is in the causal past of `write`.
+   * Scans entries `begin` to `end` for each session's last write that the clock covers. Adds that write to `found`,
+   * unless it is in the causal past of `write`.
    */
   unknownTo(write: number, begin: number, end: number, { clock, offset, own }: Sight, found: number[]): void {
-    const { order, sessions, positions, asked } = this;
+    const { order, sessions, positions, lastQuery } = this;
     const { start } = order.sessions;
     const query = ++this.query;
     for (let i = end - 1; i >= begin; i--) {
       const s = sessions[i]!;
       const position = positions[i]!;
-      if (asked[s] === query || (s !== own && position >= clock[offset + s]!)) continue;
-      asked[s] = query;
+      if (lastQuery[s] === query || (s !== own && position >= clock[offset + s]!)) continue;
+      lastQuery[s] = query;
       if (position >= order.known(write, s)) insert(found, start[s]! + position);
     }
   }
 
-  /** The end of the writes to key `x` whose place is at most `place`. */
+  /** Returns the end of the entries of key `x` whose place is at most `place`. */
   endAt(x: number, place: number): number {
     return lowerBound(this.places, place + 1, this.first[x]!, this.first[x + 1]!);
   }

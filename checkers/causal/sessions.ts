@@ -4,7 +4,7 @@ import { INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
 import { identity } from '../history/identity.ts';
 import { type Ambiguous, casValues, UniqueWrites } from './unique-writes.ts';
 
-/** Functions that `readSessions` reads. It ignores all others. */
+/** The operation names that `readSessions` handles. It ignores other operations. */
 export const REGISTER_FUNCTIONS = ['read', 'write', 'cas'] as const;
 
 /** `writer` of a read that returned the initial value. */
@@ -56,8 +56,8 @@ export interface ThinAirRead {
 }
 
 /**
- * Reads `read`, `write` and `cas` (value: `[old, new]`) operations. The initial value is
- * null, and no value may be written twice to one key.
+ * Parses `read`, `write` and `cas` (value: `[old, new]`) operations into sessions. The initial value is null, and no
+ * value may be written twice to one key.
  */
 export function readSessions(history: History): Sessions | Ambiguous {
   const sources = sourcesOfReads(history);
@@ -87,8 +87,8 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
   const observed = new Uint8Array(history.length);
   const thinAir: ThinAirRead[] = [];
   const written = new UniqueWrites(history);
-  /** Observed cas operations of unknown outcome whose own read is still to be resolved. */
-  const seen: (readonly [cas: number, shownBy: number])[] = [];
+  /** Indeterminate cas operations whose new value was read, and whose expected value is not yet resolved to a write. */
+  const unresolvedCas: (readonly [cas: number, shownBy: number])[] = [];
   const succeeded = (i: number): boolean => pair[i]! >= 0 && type[pair[i]!] === OK;
   /** Records the write that the operation invoked at `i` read, and marks that write as observed. */
   const resolveRead = (i: number, event: number, value: unknown, shownBy: number): void => {
@@ -99,7 +99,7 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
       thinAir.push({ event, key: history.key(i), failedWrite: written.failed.get(id) ?? -1, shownBy });
     if (writer < 0 || observed[writer] === 1) return;
     observed[writer] = 1;
-    if (f[writer] === casCode && !succeeded(writer)) seen.push([writer, event]);
+    if (f[writer] === casCode && !succeeded(writer)) unresolvedCas.push([writer, event]);
   };
   const keys = byKey(history);
   for (let g = 0; g < keys.names.length; g++) {
@@ -112,7 +112,7 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
       if (f[i] === readCode) resolveRead(i, end, history.value(end), -1);
       else if (f[i] === casCode) resolveRead(i, end, casValues(history, i)[0], -1);
     }
-    for (let next = seen.pop(); next !== undefined; next = seen.pop()) {
+    for (let next = unresolvedCas.pop(); next !== undefined; next = unresolvedCas.pop()) {
       const [cas, shownBy] = next;
       resolveRead(cas, cas, casValues(history, cas)[0], shownBy);
     }
@@ -164,6 +164,7 @@ function timelineOf(history: History, { source, observed }: Sources): Timeline {
   return { size, invocation, isWrite, session, sessionLengths };
 }
 
+/** Numbers the operations session by session, and builds the arrays of `Sessions`. */
 function layOut(history: History, sources: Sources): Sessions {
   const { pair, type, key } = history.columns;
   const timeline = timelineOf(history, sources);

@@ -9,7 +9,7 @@ export interface StaleRead {
   readonly read: number;
   /** The write whose value it returned, or `INITIAL`. */
   readonly write: number;
-  /** A write to the same key that happened before the read and, unless that is INITIAL, after `write`. */
+  /** A write to the same key that happened before the read and, unless `write` is `INITIAL`, after `write`. */
   readonly newer: number;
 }
 
@@ -32,9 +32,13 @@ export interface CausalFindings {
 }
 
 /**
- * Finds the bad patterns WriteCOInitRead and WriteCORead (Bouajjani et al. 2017, section 5) and the
- * conflicts. For each writing session, only its last write to the key in the read's causal past matters.
- * Reads are processed session by session, so that the causal past only grows. O(operations × sessions).
+ * Finds the bad patterns WriteCOInitRead and WriteCORead (Bouajjani et al. 2017, section 5) and the conflicts. For
+ * each writing session, only its last write to the key in the read's causal past matters. Reads are processed session
+ * by session, so that the causal past only grows. O(operations × sessions).
+ *
+ * Example: A runs write(x, 1), write(x, 2), and B runs read(x) = 2, read(x) = 1. B's second read is stale, because
+ * write(x, 2) is in its causal past and follows write(x, 1). If the two writes were concurrent, the read would only
+ * add the conflict write(x, 2) → write(x, 1).
  */
 export function compareReads(
   order: CausalOrder,
@@ -45,7 +49,7 @@ export function compareReads(
   const { count, start, writer } = order.sessions;
   const comparison = new Comparison(order, writes, recent, wantConflicts);
   for (let p = 0; p < count; p++) {
-    comparison.enter();
+    comparison.startSession();
     for (let read = start[p]!; read < start[p + 1]!; read++) {
       const write = writer[read]!;
       if (write === INITIAL) comparison.initialRead(read);
@@ -58,6 +62,7 @@ export function compareReads(
 /** Sentinel that is greater than any position in a session. */
 const NEVER = 0x7fffffff;
 
+/** Compares each read with the writes to its key in its causal past, and collects the stale reads and conflicts. */
 class Comparison implements CausalFindings {
   readonly stale: StaleRead[] = [];
   readonly conflicts: { readonly edges: Edges; readonly read: number[] } | undefined;
@@ -68,17 +73,17 @@ class Comparison implements CausalFindings {
   private readonly found: number[] = [];
   private readonly sight: Sight;
   /** Vector clocks of the current read and of the write that it returned. */
-  private readonly mine: Int32Array;
-  private readonly theirs: Int32Array;
+  private readonly readClock: Int32Array;
+  private readonly writeClock: Int32Array;
   /**
    * For each slot (one session's writes to one key), the index in `writes.writes` of the first write outside
    * the current session's causal past.
    */
   private readonly cursor: Int32Array;
   /** Position of that write in its session, or `NEVER`. */
-  private readonly unknown: Int32Array;
+  private readonly nextPosition: Int32Array;
   /** Position of the write before it, or -1. */
-  private readonly last: Int32Array;
+  private readonly lastPosition: Int32Array;
   private readonly firstPositions: Int32Array;
   /** Last conflict of each slot, to skip duplicates: the next read of the same value often repeats it. */
   private readonly lastFrom: Int32Array;
@@ -91,21 +96,21 @@ class Comparison implements CausalFindings {
     this.recent = recent;
     this.conflicts = wantConflicts ? { edges: new Edges(), read: [] } : undefined;
     this.sight = { clock: order.rows, offset: 0, own: -1 };
-    this.mine = new Int32Array(order.width);
-    this.theirs = new Int32Array(order.width);
+    this.readClock = new Int32Array(order.width);
+    this.writeClock = new Int32Array(order.width);
     this.cursor = blank();
-    this.unknown = blank();
-    this.last = blank();
+    this.nextPosition = blank();
+    this.lastPosition = blank();
     this.firstPositions = writes.slotStart.subarray(0, writes.slotCount).map((c) => writes.positions[c]!);
     this.lastFrom = blank();
     this.lastTo = blank();
   }
 
   /** Resets the cursors for the next session. */
-  enter(): void {
+  startSession(): void {
     this.cursor.set(this.writes.slotStart.subarray(0, this.writes.slotCount));
-    this.unknown.set(this.firstPositions);
-    this.last.fill(-1);
+    this.nextPosition.set(this.firstPositions);
+    this.lastPosition.fill(-1);
   }
 
   initialRead(read: number): void {
@@ -130,40 +135,40 @@ class Comparison implements CausalFindings {
       sight.offset = order.rowAt[read]!;
       sight.own = session[read]!;
       recent.unknownTo(write, begin, end, sight, found);
-    } else this.bySession(read, write);
+    } else this.scanSessions(read, write);
     for (const newer of found) {
       if (order.covers(newer, write)) this.stale.push({ read, write, newer });
-      else this.conflict(this.writes.slotOf[newer]!, newer, write, read);
+      else this.addConflict(this.writes.slotOf[newer]!, newer, write, read);
     }
   }
 
   /** Finds each session's last write to the key that is in the causal past of `read` but not of `write`. */
-  private bySession(read: number, write: number): void {
-    const { order, mine, theirs, unknown, last } = this;
+  private scanSessions(read: number, write: number): void {
+    const { order, readClock, writeClock, nextPosition, lastPosition } = this;
     const { start, key } = order.sessions;
     const { slotSession, keyStart } = this.writes;
     const x = key[read]!;
-    order.copy(read, mine, 0);
-    order.copy(write, theirs, 0);
+    order.copy(read, readClock, 0);
+    order.copy(write, writeClock, 0);
     for (let slot = keyStart[x]!; slot < keyStart[x + 1]!; slot++) {
       const s = slotSession[slot]!;
-      if (unknown[slot]! < mine[s]!) this.learn(slot, mine[s]!);
-      if (last[slot]! >= theirs[s]!) this.found.push(start[s]! + last[slot]!);
+      if (nextPosition[slot]! < readClock[s]!) this.advanceCursor(slot, readClock[s]!);
+      if (lastPosition[slot]! >= writeClock[s]!) this.found.push(start[s]! + lastPosition[slot]!);
     }
   }
 
-  /** Advances the slot's cursor past the first `known` operations of the slot's session. */
-  private learn(slot: number, known: number): void {
+  /** Advances the slot's cursor past the first `visibleCount` operations of the slot's session. */
+  private advanceCursor(slot: number, visibleCount: number): void {
     const { positions, slotStart } = this.writes;
     const end = slotStart[slot + 1]!;
     let c = this.cursor[slot]!;
-    while (c < end && positions[c]! < known) c++;
+    while (c < end && positions[c]! < visibleCount) c++;
     this.cursor[slot] = c;
-    this.last[slot] = positions[c - 1]!;
-    this.unknown[slot] = c < end ? positions[c]! : NEVER;
+    this.lastPosition[slot] = positions[c - 1]!;
+    this.nextPosition[slot] = c < end ? positions[c]! : NEVER;
   }
 
-  private conflict(slot: number, from: number, to: number, read: number): void {
+  private addConflict(slot: number, from: number, to: number, read: number): void {
     if (this.conflicts === undefined) return;
     if (this.lastFrom[slot] === from && this.lastTo[slot] === to) return;
     this.lastFrom[slot] = from;

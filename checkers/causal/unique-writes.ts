@@ -58,7 +58,7 @@ function writtenTwice(history: History, a: number, b: number): string {
   );
 }
 
-/** The old and the new value of the `cas` that event `i` begins or ends. */
+/** Returns the old and the new value of the `cas` that event `i` invokes or completes. */
 export function casValues(history: History, i: number): readonly [unknown, unknown] {
   const value = history.value(i);
   if (!Array.isArray(value) || value.length !== 2) throw malformed(history, i, 'a pair [old, new]');

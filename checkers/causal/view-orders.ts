@@ -6,7 +6,7 @@ import { Views, type ViewViolation } from './view.ts';
 import type { Order } from './view-constraints.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
-/** A session without a view: no sequence of its reads and all writes explains what it read (`view.ts`). */
+/** A session without a view: no sequence of its reads and all writes explains the values it read (see `view.ts`). */
 export interface Viewless {
   readonly session: number;
   readonly violation: ViewViolation;
@@ -20,31 +20,32 @@ export function causalViews(
   budget: Budget,
 ): Viewless[] {
   const views = new Views(order, writes, budget, recent);
-  return everySession(order.sessions, (p, reads) => {
-    const known = views.room(reads.length);
+  return checkEachSession(order.sessions, (p, reads) => {
+    const clocks = views.clockBuffer(reads.length);
     reads.forEach((read, i) => {
-      order.copy(read, known, i * order.width);
+      order.copy(read, clocks, i * order.width);
     });
-    return views.check(p, reads, known);
+    return views.check(p, reads, clocks);
   });
 }
 
 /** Finds the sessions that have no view consistent with every session's order (PRAM). Throws `ViewTooCostly`. */
 export function sessionViews(sessions: Sessions, writes: WritesByKey, budget: Budget): Viewless[] {
-  const order = new ReceivedOrder(sessions);
+  const order = new PramOrder(sessions);
   const views = new Views(order, writes, budget);
-  return everySession(sessions, (p, reads) => {
-    const early = reads.find(
+  return checkEachSession(sessions, (p, reads) => {
+    const futureRead = reads.find(
       (read) => sessions.writer[read]! > read && sessions.session[sessions.writer[read]!] === p,
     );
-    if (early !== undefined) return { kind: 'future', read: early, write: sessions.writer[early]! };
-    const known = views.room(reads.length);
-    order.enter(p, reads, known);
-    return views.check(p, reads, known);
+    if (futureRead !== undefined)
+      return { kind: 'future', read: futureRead, write: sessions.writer[futureRead]! };
+    const clocks = views.clockBuffer(reads.length);
+    order.enter(p, reads, clocks);
+    return views.check(p, reads, clocks);
   });
 }
 
-function everySession(
+function checkEachSession(
   { count, start, writer }: Sessions,
   check: (p: number, reads: Int32Array) => ViewViolation | undefined,
 ): Viewless[] {
@@ -62,7 +63,7 @@ function everySession(
  * PRAM's base order for one session: every session's own order, plus reads-from for this session's reads. The
  * reads of other sessions add no constraints.
  */
-class ReceivedOrder implements Order {
+class PramOrder implements Order {
   readonly sessions: Sessions;
   private p = -1;
   private rows: Int32Array = new Int32Array(0);
@@ -73,8 +74,8 @@ class ReceivedOrder implements Order {
     this.sessions = sessions;
   }
 
-  /** Switches to session `p`, and writes to `known` the vector clock of each of its reads. */
-  enter(p: number, reads: Int32Array, known: Int32Array): void {
+  /** Switches to session `p`, and writes the vector clock of each of its reads to `clocks`. */
+  enter(p: number, reads: Int32Array, clocks: Int32Array): void {
     const { start, count, session, writer } = this.sessions;
     this.p = p;
     this.readsUpTo = new Int32Array(start[p + 1]! - start[p]!);
@@ -83,17 +84,17 @@ class ReceivedOrder implements Order {
       if (reads[next] === op) next++;
       this.readsUpTo[op - start[p]!] = next;
     }
-    const now = new Int32Array(count);
+    const clock = new Int32Array(count);
     reads.forEach((read, i) => {
       const write = writer[read]!;
       if (write !== INITIAL) {
         const s = session[write]!;
-        now[s] = Math.max(now[s]!, write - start[s]! + 1);
+        clock[s] = Math.max(clock[s]!, write - start[s]! + 1);
       }
-      now[p] = Math.max(now[p]!, read - start[p]! + 1);
-      known.set(now, i * count);
+      clock[p] = Math.max(clock[p]!, read - start[p]! + 1);
+      clocks.set(clock, i * count);
     });
-    this.rows = known.slice(0, reads.length * count);
+    this.rows = clocks.slice(0, reads.length * count);
   }
 
   known(b: number, s: number): number {
@@ -114,11 +115,11 @@ class ReceivedOrder implements Order {
     for (let s = 0; row >= 0 && s < count; s++) {
       into[offset + s] = Math.max(into[offset + s]!, this.rows[row * count + s]!);
     }
-    const own = session[op]!;
-    into[offset + own] = Math.max(into[offset + own]!, op - start[own]! + 1);
+    const ownSession = session[op]!;
+    into[offset + ownSession] = Math.max(into[offset + ownSession]!, op - start[ownSession]! + 1);
   }
 
-  /** The last read of session `p` that `op` comes after, or -1. */
+  /** Returns the index of the last read of session `p` that precedes or is `op`, or -1. */
   private rowOf(op: number): number {
     return this.sessions.session[op] === this.p ? this.readsUpTo[op - this.sessions.start[this.p]!]! - 1 : -1;
   }

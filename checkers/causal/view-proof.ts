@@ -1,7 +1,10 @@
 import { firstIndex } from '../../src/core/binary-search.ts';
 import type { Constraint, Order } from './view-constraints.ts';
 
-/** `from` must come before `to` in the session's view: `read` returned the value of `to` when `from` had been applied. */
+/**
+ * One step of a counterexample: `from` must precede `to` in the view, because `read` returned `to` after `from` was
+ * applied.
+ */
 export interface ViewStep extends Applied {
   readonly from: number;
   readonly to: number;
@@ -10,7 +13,7 @@ export interface ViewStep extends Applied {
 
 /** Evidence that an operation had to be applied before a read. */
 export interface Applied {
-  /** First read of the session that the operation precedes in the base order, if that order is enough. */
+  /** The session's first read that the operation precedes in the base order, if the base order alone is sufficient evidence. */
   readonly shownBy: number | undefined;
   /** Otherwise, a chain of constraints that leads from the operation to the read. */
   readonly because: readonly ViewStep[];
@@ -26,7 +29,10 @@ export function covers(order: Order, b: number, a: number): boolean {
   return order.known(b, s) > a - start[s]!;
 }
 
-/** Explains that `op` had to be applied before `read`, one of `reads`; the `constraints` are those of later reads. */
+/**
+ * Explains why `op` had to be applied before `read`. `reads` are the session's reads; `constraints` come from reads
+ * after `read`.
+ */
 export function whyApplied(
   order: Order,
   constraints: readonly Constraint[],
@@ -34,7 +40,7 @@ export function whyApplied(
   op: number,
   read: number,
 ): Applied {
-  if (covers(order, read, op)) return { shownBy: firstShowing(order, reads, op), because: [] };
+  if (covers(order, read, op)) return { shownBy: firstReadAfter(order, reads, op), because: [] };
   const chain = shortestChain(order, constraints.length > MAX_SEARCHED ? [] : constraints, op, read);
   return {
     shownBy: undefined,
@@ -64,18 +70,18 @@ interface Link {
 
 /** Breadth-first search for a chain of constraints from `op` to a write that precedes `read` in the base order. */
 function shortestChain(order: Order, constraints: readonly Constraint[], op: number, read: number): Link[] {
-  const left = new Set(constraints);
+  const unvisited = new Set(constraints);
   let level: (Link | undefined)[] = [undefined];
   while (level.length > 0) {
     const next: Link[] = [];
     for (const before of level) {
       const target = before?.constraint.write ?? op;
-      for (const constraint of left) {
+      for (const constraint of unvisited) {
         const from = constraint.earlier.find((earlier) => covers(order, earlier, target));
         if (from === undefined) continue;
         const link = { constraint, from, before };
         if (covers(order, read, constraint.write)) return chainTo(link);
-        left.delete(constraint);
+        unvisited.delete(constraint);
         next.push(link);
       }
     }
@@ -90,7 +96,8 @@ function chainTo(last: Link): Link[] {
   return chain;
 }
 
-function firstShowing(order: Order, reads: Int32Array, op: number): number | undefined {
+/** Returns the first of `reads` that `op` precedes in the base order. */
+function firstReadAfter(order: Order, reads: Int32Array, op: number): number | undefined {
   const first = firstIndex(0, reads.length, (i) => covers(order, reads[i]!, op));
   return reads[first];
 }

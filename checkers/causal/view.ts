@@ -26,15 +26,18 @@ interface Ordering {
 export class ViewTooCostly extends Error {}
 
 /**
- * Decides whether a session has a *view*: a sequence of its own reads and all writes that respects a base
- * `Order`, and in which each read returns the latest write to its key. With the causal order as the base,
- * this decides causal memory (Ahamad et al. 1995), by the bad patterns WriteHBInitRead and CyclicHB of
- * Bouajjani et al. 2017. With session order as the base, it decides PRAM (Lipton and Sandberg 1988).
+ * Decides whether a session has a *view*: a sequence of its own reads and all writes that respects a base `Order`, and
+ * in which each read returns the latest write to its key. With the causal order as the base, this decides causal
+ * memory (Ahamad et al. 1995), by the bad patterns WriteHBInitRead and CyclicHB of Bouajjani et al. 2017. With session
+ * order as the base, it decides PRAM (Lipton and Sandberg 1988).
  *
- * The patterns use the least relation closed under this rule: if write `a` precedes a read that returned
- * write `b` of the same key, then `a` precedes `b`. The predecessors of the session's read i form a vector
- * clock V(i), which grows with i. A constraint found at read j changes V(i) only for i < j, so one backward
- * pass computes every V(i). Any cycle consists of constraints whose writes enter V at the same read.
+ * The patterns use the least relation closed under this rule: if write `a` precedes a read that returned write `b` of
+ * the same key, then `a` precedes `b`. The predecessors of the session's read i form a vector clock V(i), which grows
+ * with i. A constraint found at read j changes V(i) only for i < j, so one backward pass computes every V(i). Any
+ * cycle consists of constraints whose writes enter V at the same read.
+ *
+ * Example: a session reads x = 1, x = 2 and x = 1, and the two writes are concurrent. The second read implies write(1)
+ * → write(2), and the third implies write(2) → write(1). These constraints form a cycle, so the session has no view.
  */
 export class Views {
   private readonly order: Order;
@@ -56,8 +59,8 @@ export class Views {
   private readonly sight: Sight = { clock: new Int32Array(0), offset: 0, own: -1 };
   private readonly found: number[] = [];
   /** Vector clock of the current write. */
-  private readonly theirs: Int32Array;
-  /** For each key, the write that the next read returns, and the session for which that entry is valid. */
+  private readonly writeClock: Int32Array;
+  /** For each key, the write that the following read of the key returned, and the session for which that entry is valid. */
   private readonly nextWrite: Int32Array;
   private readonly nextOwner: Int32Array;
 
@@ -72,13 +75,13 @@ export class Views {
     this.cursor = new Int32Array(writes.slotCount);
     this.last = new Int32Array(writes.slotCount);
     this.lastPositions = writes.slotStart.subarray(1).map((end) => writes.positions[end - 1]!);
-    this.theirs = new Int32Array(order.sessions.count);
+    this.writeClock = new Int32Array(order.sessions.count);
     this.nextWrite = new Int32Array(order.sessions.keys);
     this.nextOwner = new Int32Array(order.sessions.keys).fill(-1);
   }
 
   /** Returns a buffer for the clocks of `reads` reads. Later calls reuse it. */
-  room(reads: number): Int32Array {
+  clockBuffer(reads: number): Int32Array {
     const entries = reads * this.sessions.count;
     if (entries > this.maxEntries) throw new ViewTooCostly();
     if (this.buffer.length < entries) this.buffer = new Int32Array(entries);
@@ -86,14 +89,14 @@ export class Views {
   }
 
   /**
-   * Returns the violation of session `p`, if any. `reads` are its reads in order. `known` has one clock per
-   * read: the base order's on entry, V(i) on return.
+   * Returns the violation of session `p`, if any. `reads` are its reads in order. `clocks` has one clock per read: the
+   * base order's clock on entry, and V(i) on return.
    */
-  check(p: number, reads: Int32Array, known: Int32Array): ViewViolation | undefined {
+  check(p: number, reads: Int32Array, clocks: Int32Array): ViewViolation | undefined {
     const { count } = this.sessions;
     const pending = new ViewConstraints(
       this.order,
-      known,
+      clocks,
       (steps) => this.spend(steps),
       this.recent?.placeOf,
     );
@@ -104,7 +107,7 @@ export class Views {
       const raisedTo = pending.close(i);
       const read = reads[i]!;
       if (!this.endsRun(p, read)) continue;
-      const found = this.constraintAt(read, i, raisedTo, known, i * count);
+      const found = this.constraintAt(read, i, raisedTo, clocks, i * count);
       if (found === undefined) continue;
       if (typeof found === 'number') {
         const applied = whyApplied(this.order, constraints, reads, found, read);
@@ -139,50 +142,51 @@ export class Views {
   }
 
   /**
-   * Returns the constraint implied by `read`, which has index `at`. For a read of the initial value, returns
-   * a write that had to be applied before it. `raisedTo` is the highest place that constraints added to V(i).
+   * Returns the constraint implied by `read`, which has index `at`. For a read of the initial value, returns instead a
+   * write that had to be applied before it. `raisedTo` is the highest topological index that constraints added to
+   * V(i).
    */
   private constraintAt(
     read: number,
     at: number,
     raisedTo: number,
-    known: Int32Array,
+    clocks: Int32Array,
     row: number,
   ): Constraint | number | undefined {
     const { recent } = this;
     const write = this.sessions.writer[read]!;
-    if (recent === undefined || write === INITIAL) return this.bySession(read, at, known, row);
+    if (recent === undefined || write === INITIAL) return this.constraintFromSessions(read, at, clocks, row);
     const x = this.sessions.key[read]!;
     const end = raisedTo < recent.placeOf[read]! ? recent.bound[read]! : recent.endAt(x, raisedTo);
     const begin = recent.bound[write]!;
-    if (!recent.areFew(x, begin, end)) return this.bySession(read, at, known, row);
+    if (!recent.areFew(x, begin, end)) return this.constraintFromSessions(read, at, clocks, row);
     const { found, sight } = this;
     found.length = 0;
-    sight.clock = known;
+    sight.clock = clocks;
     sight.offset = row;
     recent.unknownTo(write, begin, end, sight, found);
     return found.length === 0 ? undefined : { write, read, at, earlier: found.slice() };
   }
 
   /** Like `constraintAt`, but looks up V(i)'s last write to the key in each session. */
-  private bySession(
+  private constraintFromSessions(
     read: number,
     at: number,
-    known: Int32Array,
+    clocks: Int32Array,
     row: number,
   ): Constraint | number | undefined {
-    const { order, theirs, last } = this;
+    const { order, writeClock, last } = this;
     const { start, key, writer } = this.sessions;
     const { slotStart, slotSession, keyStart, writes } = this.writes;
     const write = writer[read]!;
     const x = key[read]!;
-    if (write === INITIAL) theirs.fill(0);
-    else order.copy(write, theirs, 0);
+    if (write === INITIAL) writeClock.fill(0);
+    else order.copy(write, writeClock, 0);
     let earlier: number[] | undefined;
     for (let slot = keyStart[x]!; slot < keyStart[x + 1]!; slot++) {
       const s = slotSession[slot]!;
-      if (last[slot]! >= known[row + s]!) this.goBack(slot, known[row + s]!);
-      if (last[slot]! < theirs[s]!) continue;
+      if (last[slot]! >= clocks[row + s]!) this.rewindCursor(slot, clocks[row + s]!);
+      if (last[slot]! < writeClock[s]!) continue;
       if (write === INITIAL) return writes[slotStart[slot]!]!;
       (earlier ??= []).push(start[s]! + last[slot]!);
     }
@@ -190,7 +194,7 @@ export class Views {
   }
 
   /** Rewinds the slot's cursor to the first `applied` operations of the slot's session. */
-  private goBack(slot: number, applied: number): void {
+  private rewindCursor(slot: number, applied: number): void {
     const { positions, slotStart } = this.writes;
     const begin = slotStart[slot]!;
     let c = this.cursor[slot]!;

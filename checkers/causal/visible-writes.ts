@@ -11,7 +11,7 @@ const FIELDS = 8;
 const OWNER = 0;
 /** First operation of the session to which the write had to be visible. */
 const SINCE = 1;
-/** The required write that made this write visible: itself or a later write. */
+/** The required write that made this write visible. It is this write or a later write. */
 const ABOVE = 2;
 /** For a required write, up to two operations that show why it is required. */
 const REASON = 3;
@@ -22,8 +22,8 @@ const OVERTAKEN_BY = 5;
 const LAST_READ = 6;
 
 /**
- * Evidence that a write had to be visible: it is or precedes `above`, which the operations `because` made
- * required.
+ * Evidence that a write had to be visible: it is or precedes the write `above`, and the operations in `because` made
+ * `above` required.
  */
 export interface Reason {
   readonly above: number;
@@ -47,18 +47,20 @@ export interface Contradiction {
 /**
  * Tracks the writes that one session must see, and checks its reads against them in constant time per read.
  *
- * The set of visible writes only grows, and each read implies that the write it returned follows all other
- * visible writes of its key. Suppose these implied orders form a cycle. Let j be the cycle's last read, and i
- * the read that returned the next write in the cycle. Then j's write was already visible at i, and i's write
- * is still visible at j. So it is enough to look for such a pair of reads, or for a read that returns a
- * predecessor of a visible write.
+ * The set of visible writes only grows, and each read implies that the write it returned follows all other visible
+ * writes of its key. Suppose these implied orders form a cycle. Let j be the cycle's last read, and i the read that
+ * returned the next write in the cycle. Then j's write was already visible at i, and i's write is still visible at j.
+ * So it is enough to look for such a pair of reads, or for a read that returns a predecessor of a visible write.
+ *
+ * Example, for monotonic reads: a session reads x = 1, x = 2 and x = 1. The second read (i) orders write(1) before
+ * write(2), and the third read (j) orders write(2) before write(1).
  */
 export class VisibleWrites {
   private readonly sessions: Sessions;
   private readonly writes: WritesByKey;
   private readonly overwriting: Overwriting;
-  /** Whether the read-then-write pairs of all sessions order the writes, or only those of the current session. */
-  private readonly everybody: boolean;
+  /** If true, the read-then-write pairs of all sessions order the writes. Otherwise, only the current session's pairs do. */
+  private readonly usesAllSessions: boolean;
   private session = NONE;
   /**
    * `FIELDS` numbers per write, interleaved for cache locality. This class identifies a write by its place
@@ -73,12 +75,12 @@ export class VisibleWrites {
   private readonly second: Int32Array;
   private readonly stack: number[] = [];
 
-  constructor(sessions: Sessions, writes: WritesByKey, overwriting: Overwriting, everybody: boolean) {
+  constructor(sessions: Sessions, writes: WritesByKey, overwriting: Overwriting, usesAllSessions: boolean) {
     const byKey = (): Int32Array => new Int32Array(sessions.keys).fill(NONE);
     this.sessions = sessions;
     this.writes = writes;
     this.overwriting = overwriting;
-    this.everybody = everybody;
+    this.usesAllSessions = usesAllSessions;
     this.state = new Int32Array(FIELDS * writes.writes.length).fill(NONE);
     this.keyOwner = byKey();
     this.anyVisible = byKey();
@@ -103,31 +105,31 @@ export class VisibleWrites {
     this.state[at + REASON2] = reason2;
     const slot = this.writes.slotOf[write]!;
     const x = this.sessions.key[write]!;
-    this.touchKey(x);
+    this.initKey(x);
     if (this.anyVisible[x] === NONE) this.anyVisible[x] = place;
     const first = this.writes.slotStart[slot]!;
-    const followsPairs = this.everybody || this.writes.slotSession[slot] === this.session;
-    this.coverDown(x, place, first, followsPairs, place, now);
+    const followsPairs = this.usesAllSessions || this.writes.slotSession[slot] === this.session;
+    this.markPredecessors(x, place, first, followsPairs, place, now);
     for (let read = this.stack.pop(); read !== undefined; read = this.stack.pop()) {
-      this.coverBelow(x, read, place, now);
+      this.markOverwritten(x, read, place, now);
     }
   }
 
-  /** Marks as visible a write that a session read before it made a write that is now visible. */
-  private coverBelow(x: number, place: number, above: number, now: number): void {
+  /** Marks the write at `place` as visible, because a session read it before making a write that is now visible. */
+  private markOverwritten(x: number, place: number, above: number, now: number): void {
     const at = this.at(place);
     if (this.state[at + OVERTAKEN_BY] === NONE) this.state[at + OVERTAKEN_BY] = above;
     if (this.state[at + SINCE] !== NONE) return;
     const slot = this.writes.slotOf[this.writes.writes[place]!]!;
-    const followsPairs = this.everybody || this.writes.slotSession[slot] === this.session;
-    this.coverDown(x, place, this.writes.slotStart[slot]!, followsPairs, above, now);
+    const followsPairs = this.usesAllSessions || this.writes.slotSession[slot] === this.session;
+    this.markPredecessors(x, place, this.writes.slotStart[slot]!, followsPairs, above, now);
   }
 
   /**
    * Marks as visible the write at `from` and its predecessors in its slot, which begins at `first`. Stops at
    * a write that is already visible.
    */
-  private coverDown(
+  private markPredecessors(
     x: number,
     from: number,
     first: number,
@@ -142,7 +144,7 @@ export class VisibleWrites {
       if (state[at + SINCE] !== NONE) return;
       state[at + SINCE] = now;
       state[at + ABOVE] = above;
-      if (state[at + LAST_READ] !== NONE) this.offer(x, place);
+      if (state[at + LAST_READ] !== NONE) this.updateNewest(x, place);
       if (!followsPairs) continue;
       const { from: pairFrom, to, firstPair } = this.overwriting;
       for (let i = firstPair[place]!; i >= 0 && to[i] === place; i++) this.stack.push(pairFrom[i]!);
@@ -153,7 +155,7 @@ export class VisibleWrites {
   compare(read: number): Contradiction | undefined {
     const x = this.sessions.key[read]!;
     const write = this.sessions.writer[read]!;
-    this.touchKey(x);
+    this.initKey(x);
     if (write === INITIAL) {
       const missed = this.anyVisible[x]!;
       return missed === NONE ? undefined : this.contradiction(read, missed);
@@ -164,14 +166,14 @@ export class VisibleWrites {
     if (overtakenBy !== NONE) return this.contradiction(read, overtakenBy);
     const since = this.state[at + SINCE]!;
     if (since !== NONE) {
-      const rival = this.newest[x] === place ? this.second[x]! : this.newest[x]!;
-      if (rival !== NONE && this.lastRead(rival) >= since) {
-        const earlier = { read: this.lastRead(rival), reason: this.reasonOf(place) };
-        return { ...this.contradiction(read, rival), earlier };
+      const otherWrite = this.newest[x] === place ? this.second[x]! : this.newest[x]!;
+      if (otherWrite !== NONE && this.lastRead(otherWrite) >= since) {
+        const earlier = { read: this.lastRead(otherWrite), reason: this.reasonOf(place) };
+        return { ...this.contradiction(read, otherWrite), earlier };
       }
     }
     this.state[at + LAST_READ] = read;
-    if (since !== NONE) this.offer(x, place);
+    if (since !== NONE) this.updateNewest(x, place);
     return undefined;
   }
 
@@ -192,7 +194,7 @@ export class VisibleWrites {
   }
 
   /** Updates the two most recently read visible writes of key `x` with the write at `place`. */
-  private offer(x: number, place: number): void {
+  private updateNewest(x: number, place: number): void {
     const first = this.newest[x]!;
     const second = this.second[x]!;
     const read = this.lastRead(place);
@@ -217,7 +219,7 @@ export class VisibleWrites {
     return at;
   }
 
-  private touchKey(x: number): void {
+  private initKey(x: number): void {
     if (this.keyOwner[x] === this.session) return;
     this.keyOwner[x] = this.session;
     this.anyVisible[x] = NONE;

@@ -8,9 +8,9 @@ import { operationsOf } from '../history/operations.ts';
 import { describeEvent, entriesOf, type LoggedEvent } from './event-logs.ts';
 
 /**
- * *inconsistent-log*: the logs must be accurate, because causality is derived from them. A log must extend
- * its node's earlier logs, contain the timestamps that the node returned to clients, and receive only
- * messages that were sent.
+ * Checks for *inconsistent-log*. The logs must be accurate, because causality is derived from them. A log must extend
+ * its node's earlier logs, contain the timestamps that the node returned to clients, and receive only messages that
+ * were sent.
  */
 export function checkLogEntries(
   history: History,

@@ -4,7 +4,7 @@ import { placeOf } from '../history/final-reads.ts';
 import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 
-/** The time that a clock showed at some moment between the beginning and the end of a `read`. */
+/** The time that a clock showed at some moment during a `read`. */
 export interface Reading {
   readonly op: Operation;
   readonly node: string;
@@ -17,7 +17,7 @@ export interface Reading {
   readonly steps: number;
 }
 
-/** The readings of all successful reads, in the order of their invocations. */
+/** Returns the readings of all successful reads, in invocation order. */
 export function readingsOf(history: History, operations: readonly Operation[]): Reading[] {
   return operations
     .filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
@@ -28,11 +28,11 @@ export function readingsOf(history: History, operations: readonly Operation[]): 
     });
 }
 
-type Plain = Pick<Reading, 'time' | 'error' | 'life' | 'steps'>;
+type ReadResult = Pick<Reading, 'time' | 'error' | 'life' | 'steps'>;
 
-function isReading(value: unknown): value is Plain {
+function isReading(value: unknown): value is ReadResult {
   if (typeof value !== 'object' || value === null) return false;
-  const { time, error, steps } = value as Partial<Plain>;
-  const bounded = error === null || typeof error === 'number';
-  return typeof time === 'number' && typeof steps === 'number' && bounded;
+  const { time, error, steps } = value as Partial<ReadResult>;
+  const hasValidError = error === null || typeof error === 'number';
+  return typeof time === 'number' && typeof steps === 'number' && hasValidError;
 }

@@ -8,7 +8,7 @@ import { operationsOf } from '../history/operations.ts';
 
 /** One general's decisions, according to its log. */
 export interface Decisions extends LastLog {
-  /** Decisions by the identity of their subject. */
+  /** The decisions, keyed by the `identity` of their subject. */
   readonly of: ReadonlyMap<unknown, { readonly subject: unknown; readonly decision: unknown }>;
 }
 
@@ -26,7 +26,7 @@ function entriesOf(history: History, { read }: LastLog): Decisions['of'] {
   return new Map(result.map(([subject, decision]) => [identity(subject), { subject, decision }]));
 }
 
-/** The entries of these logs about one subject, as evidence. */
+/** Returns references to the log entries about the subject `id`, for a counterexample. */
 export function decisionsAbout(id: unknown, ...logs: readonly Decisions[]): LogEntry[] {
   return entriesAbout(
     logs.map(({ read }) => read),

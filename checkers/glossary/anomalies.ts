@@ -40,7 +40,7 @@ const ORDER_BY_SUFFIX = {
 } as const;
 
 /** Definitions of all other anomalies. Checkers share a name if the concept is the same. */
-const OTHERS = {
+const NON_TRANSACTIONAL = {
   // Single objects (Herlihy and Wing 1990).
   nonlinearizable:
     'no order of the operations, each taking effect between its invocation and completion, explains the results',
@@ -208,7 +208,7 @@ const LIVENESS: ReadonlySet<string> = new Set([
   'no-progress',
   'watch-stalled',
   'late-expiry',
-] satisfies (keyof typeof OTHERS)[]);
+] satisfies (keyof typeof NON_TRANSACTIONAL)[]);
 
 /** Whether an anomaly violates a safety or a liveness property. */
 export function propertyOf(anomaly: string): 'safety' | 'liveness' {
@@ -216,16 +216,16 @@ export function propertyOf(anomaly: string): 'safety' | 'liveness' {
 }
 
 /** The name of an anomaly that a built-in checker can report. */
-export type AnomalyName = AnomalyKind | keyof typeof OTHERS;
+export type AnomalyName = AnomalyKind | keyof typeof NON_TRANSACTIONAL;
 
 /** A short definition of every anomaly that the built-in checkers report, by name. */
 export const ANOMALIES: Readonly<Record<AnomalyName, string>> = {
-  ...(Object.fromEntries(ANOMALY_KINDS.map((kind) => [kind, aboutTransactions(kind)])) as Record<
+  ...(Object.fromEntries(ANOMALY_KINDS.map((kind) => [kind, transactionalDefinition(kind)])) as Record<
     AnomalyKind,
     string
   >),
-  ...OTHERS,
-  'lost-update': `${TRANSACTIONS['lost-update']}; or ${OTHERS['lost-update']}`,
+  ...NON_TRANSACTIONAL,
+  'lost-update': `${TRANSACTIONS['lost-update']}; or ${NON_TRANSACTIONAL['lost-update']}`,
   'future-read': TRANSACTIONS['future-read'],
 };
 
@@ -234,12 +234,12 @@ export function weakestRefuted(anomaly: AnomalyName): readonly string[] {
   return anomaly in REFUTES ? REFUTES[anomaly as AnomalyKind] : [];
 }
 
-function aboutTransactions(kind: AnomalyKind): string {
-  const own = (TRANSACTIONS as Partial<Record<string, string>>)[kind];
-  if (own !== undefined) return own;
-  for (const [ending, counted] of Object.entries(ORDER_BY_SUFFIX)) {
-    const plain = (TRANSACTIONS as Partial<Record<string, string>>)[kind.replace(ending, '')];
-    if (kind.endsWith(ending) && plain !== undefined) return `${plain}; here with ${counted}`;
+function transactionalDefinition(kind: AnomalyKind): string {
+  const definition = (TRANSACTIONS as Partial<Record<string, string>>)[kind];
+  if (definition !== undefined) return definition;
+  for (const [suffix, order] of Object.entries(ORDER_BY_SUFFIX)) {
+    const baseDefinition = (TRANSACTIONS as Partial<Record<string, string>>)[kind.replace(suffix, '')];
+    if (kind.endsWith(suffix) && baseDefinition !== undefined) return `${baseDefinition}; here with ${order}`;
   }
   throw new Error(`nothing says what ${kind} means`);
 }

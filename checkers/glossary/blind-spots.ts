@@ -1,6 +1,6 @@
 /**
- * The kinds of blind spots. Tests accept blind spots by these names, so a name never changes. If a kind has a subject, the full name is
- * `kind:subject`, and the kind alone stands for all subjects.
+ * The kinds of blind spots. Tests accept blind spots by these names, so a name must never change. If a kind has a
+ * subject, the full name is `kind:subject`, and the kind alone matches every subject.
  */
 export const BLIND_SPOT_KINDS = {
   'unverified-writes': { subject: null },

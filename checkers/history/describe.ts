@@ -25,17 +25,17 @@ const MAX_VALUE_LENGTH = 80;
 export function formatValue(value: unknown): string {
   const text = value === undefined ? 'null' : (JSON.stringify(value) ?? String(value));
   if (text.length <= MAX_VALUE_LENGTH) return text;
-  const ends = Array.isArray(value) ? endsOf(value) : '';
+  const ends = Array.isArray(value) ? abbreviate(value) : '';
   return ends !== '' && ends.length <= MAX_VALUE_LENGTH ? ends : `${text.slice(0, MAX_VALUE_LENGTH - 3)}...`;
 }
 
 /** Number of elements shown at each end of a long list. */
-const SHOWN = 4;
+const SHOWN_AT_EACH_END = 4;
 
 /** Abbreviates a list as `[1,2,3,4, ... 997,998,999,1000] (1000 elements)`. Returns '' for a short list. */
-function endsOf(values: readonly unknown[]): string {
-  if (values.length <= 2 * SHOWN) return '';
-  const [first, last] = [values.slice(0, SHOWN), values.slice(-SHOWN)].map((end) =>
+function abbreviate(values: readonly unknown[]): string {
+  if (values.length <= 2 * SHOWN_AT_EACH_END) return '';
+  const [first, last] = [values.slice(0, SHOWN_AT_EACH_END), values.slice(-SHOWN_AT_EACH_END)].map((end) =>
     JSON.stringify(end).slice(1, -1),
   );
   return `[${first}, ... ${last}] (${values.length} elements)`;
@@ -51,53 +51,54 @@ export function essence(answer: unknown): unknown {
   return 'update' in answer && 'saw' in answer ? null : answer;
 }
 
-/** ` of key "x"`, or nothing when there is just one object. */
+/** Formats a key as ` of key "x"`. Returns '' if there is no key. */
 export function ofKey(key: Key | undefined): string {
   return key === undefined ? '' : ` of key ${formatValue(key)}`;
 }
 
-/** `a`, `a and b`, `a, b and c`. */
+/** Joins names: `a`, `a and b`, `a, b and c`. */
 export function list(names: readonly string[]): string {
   return String(listed(names));
 }
 
-/** `1 read`, `2 reads`. */
+/** Formats a count with its noun: `1 read`, `2 reads`. */
 export function count(n: number, noun: string): string {
   return `${n} ${noun}${n === 1 ? '' : 's'}`;
 }
 
 /**
- * The operation that event `i` begins or ends, in one phrase: `process 3's write("x", 7) at n2 (1.2 s to 1.31 s)`,
+ * Describes the operation that event `i` invokes or completes: `process 3's write("x", 7) at n2 (1.2 s to 1.31 s)`,
  * `process 4's read("x") = 7 at n1 (2 s to 2.1 s)`.
  */
 export function describeOp(history: History, i: number): Phrase {
   const other = history.pair[i]!;
-  const started = history.type[i] === INVOKE;
-  const begin = started ? i : other;
-  const end = started ? other : i;
-  const either = begin < 0 ? end : begin;
-  const by = history.process[either] === NEMESIS ? "the nemesis's" : `process ${history.process[either]}'s`;
-  const node = (end < 0 ? undefined : history.node(end)) ?? history.node(either);
-  const text = call(history, begin, end);
-  const time = when(history, begin, end);
+  const isInvocation = history.type[i] === INVOKE;
+  const begin = isInvocation ? i : other;
+  const end = isInvocation ? other : i;
+  const event = begin < 0 ? end : begin;
+  const by = history.process[event] === NEMESIS ? "the nemesis's" : `process ${history.process[event]}'s`;
+  const node = (end < 0 ? undefined : history.node(end)) ?? history.node(event);
+  const text = describeCall(history, begin, end);
+  const time = describeTime(history, begin, end);
   return new Phrase([{ event: history.origin(i), by, text, ...(node !== undefined && { node }), time }]);
 }
 
-function call(history: History, begin: number, end: number): string {
-  const either = begin < 0 ? end : begin;
-  const key = history.key(either);
+function describeCall(history: History, begin: number, end: number): string {
+  const event = begin < 0 ? end : begin;
+  const key = history.key(event);
   const argument = begin < 0 ? undefined : history.value(begin);
-  const given = argument === undefined || argument === null ? undefined : formatValue(argument);
-  const answer = end >= 0 && history.type[end] === OK ? formatValue(essence(history.value(end))) : undefined;
+  const argumentText = argument === undefined || argument === null ? undefined : formatValue(argument);
+  const resultText =
+    end >= 0 && history.type[end] === OK ? formatValue(essence(history.value(end))) : undefined;
   const parts = key === undefined ? [] : [formatValue(key)];
-  if (given !== undefined) parts.push(given);
-  const result = answer === undefined || answer === given ? '' : ` = ${answer}`;
+  if (argumentText !== undefined) parts.push(argumentText);
+  const result = resultText === undefined || resultText === argumentText ? '' : ` = ${resultText}`;
   // Omit the result of an acknowledgement that carries no value.
-  const silent = given !== undefined && answer === 'null';
-  return `${history.fName(either)}(${parts.join(', ')})${silent ? '' : result}`;
+  const isBareAck = argumentText !== undefined && resultText === 'null';
+  return `${history.fName(event)}(${parts.join(', ')})${isBareAck ? '' : result}`;
 }
 
-function when(history: History, begin: number, end: number): string {
+function describeTime(history: History, begin: number, end: number): string {
   const untimed = isUntimed(history);
   const at = (i: number) => (untimed ? String(history.time[i]) : formatTime(history.time[i]!));
   const prefix = untimed ? 'event ' : '';

@@ -8,9 +8,9 @@ const MAX_BACKOFF: Nanos = 120e9;
 
 /** A fault, with the time for which it can delay a server. */
 export interface Disturbance extends FaultSpan {
-  /** The end of its effect. */
+  /** The time at which its effect ends, which may be later than its repair. */
   readonly until: Nanos;
-  /** Whether it ends the processes of its node, and with them their connections and their memory. */
+  /** Whether it kills the node's processes, which lose their connections and memory. */
   readonly kills: boolean;
 }
 
@@ -23,8 +23,8 @@ export function disturbancesOf(history: History): Disturbance[] {
     // Damage to files is never repaired.
     if (kind === 'disk/bit-flip' || kind === 'disk/corrupt')
       return { ...span, until: Number.POSITIVE_INFINITY, kills };
-    // TCP doubles its retransmission timeout, so after a partition a connection can stay silent for as long
-    // again.
+    // TCP doubles its retransmission timeout, so after a partition heals, a connection can stay silent for as long as the
+    // partition lasted.
     const backoff =
       kind.startsWith('network/') || faultCalled(kind) === undefined ? Math.min(end - begin, MAX_BACKOFF) : 0;
     return { ...span, until: end + backoff, kills };

@@ -5,7 +5,7 @@ import { REPAIRS } from '../../src/core/faults/repair.ts';
 
 /** One fault, from its injection to its repair. */
 export interface FaultSpan {
-  /** Function of the nemesis: `network/cut`, `process/kill` ... */
+  /** The name of the nemesis operation, such as `network/cut` or `process/kill`. */
   readonly kind: string;
   readonly node: string | undefined;
   /** Index of the nemesis's invocation: the fault may have begun at any time after it. */
@@ -25,7 +25,7 @@ export interface Faults {
 }
 
 /** The faults that each repair ends, including Jepsen's. In Jepsen, `start` can be either a fault or a repair. */
-const ENDS: Readonly<Record<string, readonly string[]>> = {
+const FAULTS_BY_REPAIR: Readonly<Record<string, readonly string[]>> = {
   ...REPAIRS,
   stop: ['start'],
   start: ['kill'],
@@ -40,7 +40,7 @@ interface OpenSpan {
   readonly value: FaultValue;
 }
 
-/** Fields in the value of a nemesis operation by which repairs are matched to faults. */
+/** The fields of a nemesis operation's value that match a repair to its fault. */
 interface FaultValue {
   readonly node?: string;
   readonly grudge?: unknown;
@@ -49,9 +49,9 @@ interface FaultValue {
 }
 
 /**
- * Extracts the faults from the nemesis's operations, by function name. `heal` ends every fault. A repair that
- * names a node, a grudge or links ends the faults that name the same. Jepsen's `stop-x` ends `start-x`. A
- * strobe ends after its stated duration. Any function that is not a known repair counts as a fault.
+ * Extracts the faults from the nemesis's operations, by function name. `heal` ends every fault. A repair that names a
+ * node, a grudge (the partition's blocked pairs) or links ends only the faults with equal fields. Jepsen's `stop-x`
+ * ends `start-x`. A strobe ends after its stated duration. Any function that is not a known repair counts as a fault.
  */
 export function faultsOf(history: History): Faults {
   let faults = cache.get(history);
@@ -81,7 +81,7 @@ function readFaults(history: History): Faults {
     if (error !== undefined) {
       if (!isRepair(f, open)) refused.set(f, error);
     } else if (isRepair(f, open)) {
-      const ended = open.filter((span) => ends(f, value, span));
+      const ended = open.filter((span) => endsFault(f, value, span));
       open = open.filter((span) => !ended.includes(span));
       for (const span of ended) close(span, done);
     } else {
@@ -102,14 +102,14 @@ function faultValue(value: unknown): FaultValue {
 /** `start` is a repair only after a kill. Other repairs count even if no fault is active. */
 function isRepair(f: string, open: readonly OpenSpan[]): boolean {
   if (f === 'start') return open.some((span) => span.kind === 'kill');
-  return f === 'heal' || f in ENDS || f.startsWith('stop-');
+  return f === 'heal' || f in FAULTS_BY_REPAIR || f.startsWith('stop-');
 }
 
-function ends(f: string, repair: FaultValue, { kind, value }: OpenSpan): boolean {
+function endsFault(f: string, repair: FaultValue, { kind, value }: OpenSpan): boolean {
   if (f === 'heal') return true;
   if (f.startsWith('stop-')) return kind === `start-${f.slice('stop-'.length)}`;
   return (
-    ENDS[f]!.includes(kind) &&
+    FAULTS_BY_REPAIR[f]!.includes(kind) &&
     (repair.node === undefined || repair.node === value.node) &&
     matches(repair.grudge, value.grudge) &&
     matches(repair.links, value.links)
@@ -117,6 +117,10 @@ function ends(f: string, repair: FaultValue, { kind, value }: OpenSpan): boolean
 }
 
 /** Whether a repair's field matches the fault's. An absent field matches any value. */
-function matches(repaired: unknown, broken: unknown): boolean {
-  return repaired === undefined || repaired === broken || JSON.stringify(repaired) === JSON.stringify(broken);
+function matches(repairField: unknown, faultField: unknown): boolean {
+  return (
+    repairField === undefined ||
+    repairField === faultField ||
+    JSON.stringify(repairField) === JSON.stringify(faultField)
+  );
 }

@@ -13,8 +13,8 @@ export interface Healing {
 }
 
 /**
- * Finds the last `heal`. Any other nemesis invocation counts as a fault. Nemesis events without an
- * invocation, such as a world's reports of its own lag, do not.
+ * Finds the last `heal`. Any other nemesis invocation counts as a fault. Nemesis events without an invocation, such as
+ * a world's reports of its own lag, are ignored.
  */
 export function healingOf(history: History): Healing {
   const healCode = history.fCode('heal');
@@ -35,9 +35,9 @@ export function healingOf(history: History): Healing {
 
 /** The final reads of one object. */
 export interface FinalReads {
-  /** Successful reads that began at least `within` after the heal and the completion of the last update. */
+  /** Successful reads that began at least `within` ns after both the heal and the completion of the last update. */
   readonly all: readonly Operation[];
-  /** Number of reads that began after both, but too soon to count. */
+  /** Number of reads that began after the heal and the last update, but too soon to count. */
   readonly early: number;
   /** The last final read on each node. */
   readonly byNode: ReadonlyMap<string, Operation>;
@@ -46,8 +46,8 @@ export interface FinalReads {
 }
 
 /**
- * Finds the final reads among the operations on one object, given in order of invocation: those that begin at least
- * `within` (ns) after the healing and the last update. Every operation but `read` counts as an update.
+ * Finds the final reads of one object: the reads that began at least `within` ns after the heal and the last update.
+ * `ops` must be in invocation order. Every operation except `read` counts as an update.
  */
 export function finalReadsOf(
   history: History,
@@ -57,11 +57,11 @@ export function finalReadsOf(
 ): FinalReads {
   let after = healing.index;
   for (const op of ops) if (op.f !== 'read') after = Math.max(after, op.begin, history.pair[op.begin]!);
-  const due = (after < 0 ? 0 : history.time[after]!) + within;
-  const quiet = ops.filter((op) => op.f === 'read' && op.outcome === 'ok' && op.begin > after);
-  const all = quiet.filter((op) => op.startTime >= due);
+  const earliestStart = (after < 0 ? 0 : history.time[after]!) + within;
+  const laterReads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok' && op.begin > after);
+  const all = laterReads.filter((op) => op.startTime >= earliestStart);
   const byNode = new Map(all.map((read) => [placeOf(read), read]));
-  return { all, byNode, after, early: quiet.length - all.length };
+  return { all, byNode, after, early: laterReads.length - all.length };
 }
 
 /** Returns the successful reads that the history marks as final, or undefined if it marks none. */
@@ -72,7 +72,7 @@ export function markedFinalReads(history: History, ops: readonly Operation[]): O
   return marked.length === 0 ? undefined : marked.filter(({ outcome }) => outcome === 'ok');
 }
 
-/** The node that an operation ran on; where the history has none, each process counts as a node. */
+/** Returns the node that an operation ran on. If the history names no node, each process counts as a node. */
 export function placeOf(op: Operation): string {
   return op.node ?? `process ${op.process}`;
 }

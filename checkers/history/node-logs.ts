@@ -11,7 +11,7 @@ export interface LastLog {
   readonly read: Operation;
   /** Whether it was read long enough after all other operations and faults to count as complete. */
   readonly final: boolean;
-  /** Whether it was read after them, but too soon to count as complete. */
+  /** Whether it was read after all other operations and faults, but too soon to count as complete. */
   readonly early: boolean;
 }
 
@@ -41,9 +41,15 @@ export function lastLogs(history: History, ops: readonly Operation[], within: Na
     if (op.f !== 'log') quietFrom = Math.max(quietFrom, op.begin, history.pair[op.begin]!);
     else if (op.outcome === 'ok') last.set(placeOf(op), op);
   }
-  const due = (Number.isFinite(quietFrom) && quietFrom >= 0 ? history.time[quietFrom]! : 0) + within;
+  const earliestStart =
+    (Number.isFinite(quietFrom) && quietFrom >= 0 ? history.time[quietFrom]! : 0) + within;
   return [...last].map(([node, read]) => {
-    const late = read.startTime >= due;
-    return { node, read, final: read.begin > quietFrom && late, early: read.begin > quietFrom && !late };
+    const isLateEnough = read.startTime >= earliestStart;
+    return {
+      node,
+      read,
+      final: read.begin > quietFrom && isLateEnough,
+      early: read.begin > quietFrom && !isLateEnough,
+    };
   });
 }

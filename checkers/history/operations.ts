@@ -10,7 +10,7 @@ export interface Operation<A = unknown, R = unknown> {
   readonly key: Key | undefined;
   /** The value of the invocation. */
   readonly argument: A;
-  /** The value of the completion; undefined where nothing came back. */
+  /** The value of the completion; undefined if there was no response. */
   readonly result: R;
   readonly process: number;
   /** The node that responded or, if none did, the node that the request was sent to. */
@@ -40,7 +40,7 @@ export function operationsOf(history: History): Operation[] {
   return out;
 }
 
-/** The operation that the invocation at this index begins. */
+/** Returns the operation whose invocation has index `begin`. */
 export function operationAt(history: History, begin: number): Operation {
   const pair = history.pair[begin]!;
   const type = pair < 0 ? INFO : history.type[pair]!;

@@ -1,7 +1,7 @@
 import { identity } from './identity.ts';
 import { groupBy, type Operation } from './operations.ts';
 
-/** A causal step: a process observed the write `from` through `via`, and then wrote `to` on the same node. */
+/** A causal step: a process observed the write `from` through `via`, and then made the write `to` on the same node. */
 export interface CausalStep {
   readonly from: Operation;
   /** A read that returned what `from` wrote, or `from` itself. */
@@ -82,9 +82,9 @@ function readsByValue(ops: readonly Operation[]): Map<unknown, Operation[]> {
     const id = identity(op.result);
     // Null means deleted or not yet written, so it identifies no write.
     if (id === null) continue;
-    const same = reads.get(id);
-    if (same === undefined) reads.set(id, [op]);
-    else same.push(op);
+    const sameValue = reads.get(id);
+    if (sameValue === undefined) reads.set(id, [op]);
+    else sameValue.push(op);
   }
   return reads;
 }

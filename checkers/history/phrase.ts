@@ -9,7 +9,7 @@ export interface Mention {
   /** Such as `write("x", 7)`, or a transaction's name such as `T14`. */
   readonly text: string;
   readonly node?: string;
-  /** `1.2 s to 1.3 s` */
+  /** Such as `1.2 s to 1.3 s`. */
   readonly time?: string;
 }
 
@@ -50,10 +50,13 @@ export function phrase(
 }
 
 /** Concatenates phrases with a separator. */
-export function joined(all: readonly (Words | number | undefined)[], between = ''): Phrase {
+export function joined(items: readonly (Words | number | undefined)[], separator = ''): Phrase {
   const parts: Part[] = [];
-  for (const [i, item] of all.entries())
-    for (const part of [i === 0 ? '' : between, ...(item instanceof Phrase ? item.parts : [String(item)])]) {
+  for (const [i, item] of items.entries())
+    for (const part of [
+      i === 0 ? '' : separator,
+      ...(item instanceof Phrase ? item.parts : [String(item)]),
+    ]) {
       const last = parts.at(-1);
       if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
       else if (part !== '') parts.push(part);
@@ -61,9 +64,9 @@ export function joined(all: readonly (Words | number | undefined)[], between = '
   return new Phrase(parts);
 }
 
-/** `a`, `a and b`, `a, b and c`. */
-export function listed(all: readonly Words[]): Phrase {
-  return joined(all.length < 2 ? all : [joined(all.slice(0, -1), ', '), all.at(-1)!], ' and ');
+/** Joins phrases: `a`, `a and b`, `a, b and c`. */
+export function listed(items: readonly Words[]): Phrase {
+  return joined(items.length < 2 ? items : [joined(items.slice(0, -1), ', '), items.at(-1)!], ' and ');
 }
 
 /**
@@ -76,12 +79,12 @@ export function sentences(words: Words): { readonly message: string; readonly pa
     if (typeof part === 'string' || part.by === undefined) return part;
     const before = words.parts[i - 1];
     const isFirst = before === undefined || (typeof before === 'string' && before.endsWith('. '));
-    return isFirst ? { ...part, by: capital(part.by) } : part;
+    return isFirst ? { ...part, by: capitalize(part.by) } : part;
   });
   const message = String(new Phrase(parts));
   return parts.every((part) => typeof part === 'string') ? { message } : { message, parts };
 }
 
-function capital(text: string): string {
+function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,7 +1,7 @@
 /** Amortized number of clock entries read per operation. It determines how often the frontier is recomputed. */
 const READS_PER_OPERATION = 4;
 
-/** Operations in sessions: those of session `s` are `start[s]` to `start[s + 1] - 1`. */
+/** Operations numbered session by session: session `s` has the operations `start[s]` to `start[s + 1] - 1`. */
 export interface InSessions {
   readonly count: number;
   readonly start: Int32Array;
@@ -17,9 +17,11 @@ export interface Causality {
 }
 
 /**
- * Tracks the stable frontier during a pass over all operations in topological order: the position before
- * which every write is in the causal past of every unfinished session. Causal pasts can differ only in writes
- * from that position on.
+ * Tracks the stable frontier during a pass over all operations in topological order. Every write before the frontier
+ * is in the causal past of every unfinished session, so causal pasts can differ only in writes from the frontier on.
+ *
+ * Example: the writes are at indexes 0, 3 and 7, and every unfinished session has seen the first two. The frontier is
+ * 7.
  */
 export class Settled {
   private readonly sessions: InSessions;
@@ -30,8 +32,8 @@ export class Settled {
    * have seen.
    */
   private readonly last: Int32Array;
-  private readonly pending: Int32Array;
-  private before = 0;
+  private readonly firstUnseenWrite: Int32Array;
+  private frontier = 0;
 
   constructor(sessions: InSessions, causality: Causality) {
     const { count, start } = sessions;
@@ -39,31 +41,28 @@ export class Settled {
     this.causality = causality;
     this.interval = Math.max(1, Math.ceil((count * count) / READS_PER_OPERATION));
     this.last = new Int32Array(count).fill(-1);
-    this.pending = start.slice(0, count);
+    this.firstUnseenWrite = start.slice(0, count);
   }
 
-  /**
-   * Processes the next operation, of session `s`. Returns a position before which all writes are in its
-   * causal past.
-   */
+  /** Processes the next operation, `op` of session `s`, at topological index `place`. Returns the frontier. */
   pass(place: number, op: number, s: number): number {
     if (place % this.interval === 0) this.updateFrontier();
     this.last[s] = op;
-    return this.before;
+    return this.frontier;
   }
 
   private updateFrontier(): void {
     const { count, start } = this.sessions;
-    const { causality, pending } = this;
-    let before = Number.POSITIVE_INFINITY;
+    const { causality, firstUnseenWrite } = this;
+    let frontier = Number.POSITIVE_INFINITY;
     for (let s = 0; s < count; s++) {
       const end = start[s + 1]!;
-      let op = Math.max(pending[s]!, start[s]! + this.knownToAll(s));
+      let op = Math.max(firstUnseenWrite[s]!, start[s]! + this.knownToAll(s));
       while (op < end && !causality.writes(op)) op++;
-      pending[s] = op;
-      if (op < end) before = Math.min(before, causality.placeOf(op));
+      firstUnseenWrite[s] = op;
+      if (op < end) frontier = Math.min(frontier, causality.placeOf(op));
     }
-    this.before = before;
+    this.frontier = frontier;
   }
 
   /** Number of operations of session `s` that every unfinished session has seen. */

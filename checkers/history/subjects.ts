@@ -18,8 +18,9 @@ const LIST_OF_NUMBERS = /\[[\d\s,.-]+\]|Set\(\d+\) \{[\d\s,.-]+\}/g;
 const IDENTIFIER = /\b[A-Za-z][\w-]*\d\b/g;
 
 /**
- * The values that a failed invariant or assertion is about: strings, identifiers such as `order-17`, and numbers in lists. A number outside a
- * list is usually a count. If it compares two collections, these are the values that only one of them has, the expected ones first.
+ * Extracts the *subjects* of a failed invariant or assertion from its description: strings, identifiers such as
+ * `order-17`, and numbers in lists. Numbers outside lists are ignored, because they are usually counts. If the
+ * assertion compared two collections, returns only the values in which they differ, expected values first.
  */
 export function subjectsOf(history: History, event: number): string[] {
   const { details, actual, expected } = (history.value(event) ?? {}) as Description;
@@ -29,8 +30,8 @@ export function subjectsOf(history: History, event: number): string[] {
   const values = compared.length > 0 ? compared : valuesIn(history.error(event) ?? '');
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  const single = values.filter((value) => counts.get(value) === 1);
-  return (single.length > 0 ? single : [...counts.keys()]).slice(0, MAX_SUBJECTS);
+  const unique = values.filter((value) => counts.get(value) === 1);
+  return (unique.length > 0 ? unique : [...counts.keys()]).slice(0, MAX_SUBJECTS);
 }
 
 function valuesIn(text: string): string[] {
@@ -42,16 +43,16 @@ function valuesIn(text: string): string[] {
   return [...strings, ...numbers, ...(rest.match(IDENTIFIER) ?? [])];
 }
 
-/** The invocations before a failed invariant or assertion whose key or argument is one of its subjects, in their order. */
+/** Returns the invocations before a failed invariant or assertion whose key or argument is one of its subjects, in order. */
 export function operationsAbout(history: History, event: number): number[] {
-  const found = new Map(subjectsOf(history, event).map((subject) => [subject, [] as number[]]));
-  if (found.size === 0) return [];
+  const opsBySubject = new Map(subjectsOf(history, event).map((subject) => [subject, [] as number[]]));
+  if (opsBySubject.size === 0) return [];
   for (let i = 0; i < event; i++) {
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
     const { key, value } = history.op(i);
-    for (const part of new Set(scalarsIn([key, value]))) found.get(part)?.push(i);
+    for (const part of new Set(scalarsIn([key, value]))) opsBySubject.get(part)?.push(i);
   }
-  const events = [...found.values()].filter(({ length }) => length <= MAX_SHARING).flat();
+  const events = [...opsBySubject.values()].filter(({ length }) => length <= MAX_SHARING).flat();
   return [...new Set(events)].sort((a, b) => a - b).slice(0, MAX_SUBJECTS);
 }
 

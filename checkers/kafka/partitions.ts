@@ -47,9 +47,11 @@ export interface Logs {
 }
 
 /**
- * Reads operations as Jepsen's `kafka` workload records them: `send`, `poll` and `txn`, whose value is a list of
- * `["send", key, value]` (completed: `["send", key, [offset, value]]`) and `["poll"]` (completed:
- * `["poll", { key: [[offset, value], ...] }]`); `assign` and `subscribe`, whose value is a list of keys.
+ * Parses operations in the format of Jepsen's `kafka` workload.
+ *
+ * The value of `send`, `poll` and `txn` is a list of micro-operations. `["send", key, value]` completes as `["send",
+ * key, [offset, value]]`, and `["poll"]` completes as `["poll", { key: [[offset, value], ...] }]`. The value of
+ * `assign` and `subscribe` is a list of keys.
  */
 export function readLogs(history: History): Logs {
   const partitions = new Map<string, Partition>();
@@ -76,24 +78,25 @@ function readOperation(history: History, op: Operation): LogOperation {
   const polls: Message[][] = [];
   for (const micro of value as unknown[]) {
     if (!Array.isArray(micro)) throw malformed(history, op.event, expected);
-    const [kind, where, what] = micro as unknown[];
-    if (kind === 'send') sends.push(sentMessage(op, String(where), what));
-    else if (kind === 'poll') polls.push(polledMessages(op, where));
+    const [kind, keyOrResult, payload] = micro as unknown[];
+    if (kind === 'send') sends.push(sentMessage(op, String(keyOrResult), payload));
+    else if (kind === 'poll') polls.push(polledMessages(op, keyOrResult));
     else throw malformed(history, op.event, expected);
   }
   return { op, sends, polls };
 }
 
-function sentMessage(op: Operation, partition: string, what: unknown): Message {
-  if (op.outcome === 'fail' || !Array.isArray(what)) return { op, partition, value: what, offset: undefined };
-  const [offset, value] = what as unknown[];
+function sentMessage(op: Operation, partition: string, payload: unknown): Message {
+  if (op.outcome === 'fail' || !Array.isArray(payload))
+    return { op, partition, value: payload, offset: undefined };
+  const [offset, value] = payload as unknown[];
   return { op, partition, value, offset: typeof offset === 'number' ? offset : undefined };
 }
 
-function polledMessages(op: Operation, answer: unknown): Message[] {
-  if (typeof answer !== 'object' || answer === null) return [];
+function polledMessages(op: Operation, response: unknown): Message[] {
+  if (typeof response !== 'object' || response === null) return [];
   const out: Message[] = [];
-  for (const [partition, messages] of Object.entries(answer)) {
+  for (const [partition, messages] of Object.entries(response)) {
     // In a poll without a response, this is the requested start offset rather than a list of messages.
     if (!Array.isArray(messages)) continue;
     for (const [offset, value] of messages as [number, unknown][]) out.push({ op, partition, offset, value });
@@ -126,9 +129,9 @@ function noteSend(partition: Partition, message: Message): void {
     partition.failed.set(id, message);
     return;
   }
-  const same = partition.sends.get(id);
-  if (same === undefined) partition.sends.set(id, [message]);
-  else same.push(message);
+  const sameValue = partition.sends.get(id);
+  if (sameValue === undefined) partition.sends.set(id, [message]);
+  else sameValue.push(message);
   if (message.op.outcome === 'ok') noteOffset(partition, message);
 }
 
@@ -145,9 +148,10 @@ function notePoll(partition: Partition, message: Message): void {
 
 function noteOffset({ log }: Partition, message: Message): void {
   if (message.offset === undefined) return;
-  const at = log.get(message.offset);
-  if (at === undefined) log.set(message.offset, [message]);
-  else if (at.every((other) => identity(other.value) !== identity(message.value))) at.push(message);
+  const atOffset = log.get(message.offset);
+  if (atOffset === undefined) log.set(message.offset, [message]);
+  else if (atOffset.every((other) => identity(other.value) !== identity(message.value)))
+    atOffset.push(message);
 }
 
 function rankOffsets(partition: Partition): void {
