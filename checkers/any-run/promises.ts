@@ -80,7 +80,8 @@ function checkPromises(history: History): Verdict {
       const anomaly = anomalyOf(record, { index: i, time, node: history.node(i) });
       const since = record.heldBefore === undefined ? (lastHeldAt.get(name) ?? 0) : time - record.heldBefore;
       const isAlways = promise === 'always';
-      // Show the operations that the details mention, or else (for `always`) the operations since the invariant last held.
+      // If an `always` held earlier, show the operations since then. An invariant that never held, such as a final check,
+      // is unrelated to the latest operations, so prefer the operations that its details mention.
       const mentionedOps = isAlways && since > 0 ? [] : operationsAbout(history, i);
       const ops = mentionedOps.length > 0 || !isAlways ? mentionedOps : operationsFrom(history, since, i);
       anomalies.push({ ...anomaly, ...(isAlways && { since }), ops: [...ops, i] });

@@ -28,26 +28,26 @@ export interface Resolved {
   readonly checker: string;
   readonly txns: Transactions;
   readonly readsFrom: ReadsFrom;
-  /** The dependencies that are known. */
+  /** The known dependencies between transactions. */
   readonly graph: Graph;
   /** Whether the graph's version orders are complete, so that an acyclic graph proves the history valid. */
   readonly complete: boolean;
   readonly isKnown: KnownOrder;
   readonly reasons: Reasons;
   /**
-   * Finds sessions whose reads no order of the transactions explains, even one chosen for that session alone
-   * (PRAM).
+   * Checks PRAM: finds the sessions whose reads no order of the transactions explains, even an order chosen for that
+   * session alone.
    */
   readonly views: (steps: Steps) => ViewSearch;
-  /** Looks for sessions for which a guarantee does not hold. */
+  /** Finds the sessions that violate a session guarantee. */
   readonly guarantee: (guarantee: SessionGuarantee, sessions: Chains, steps: Steps) => SessionViolation[];
-  /** Anomalies that a single read shows. */
+  /** Anomalies already found by looking at single reads, such as aborted reads. */
   readonly findings: Findings;
   readonly vacuous: readonly string[];
 }
 
 /** Histories with at most this many committed transactions are checked against all possible version orders. */
-const SMALL = 200;
+const MAX_EXHAUSTIVE = 200;
 
 /** Step budget for refuting weaker models once the requested model is refuted. */
 const STEPS_FOR_WEAKER = 200_000;
@@ -75,7 +75,10 @@ function count(column: Uint8Array, value: number): number {
   return n;
 }
 
-/** State of one analysis. */
+/**
+ * Runs the checks from cheapest to most expensive: dependency cycles, unknown version orders, session guarantees, weak
+ * isolation models and PRAM. Skips the later checks once every model is proven or refuted.
+ */
 class Analysis {
   readonly found: Set<AnomalyKind>;
   /** Anomaly kinds that could be neither found nor ruled out, with the reason. */
@@ -83,8 +86,8 @@ class Analysis {
   private readonly resolved: Resolved;
   private readonly model: ConsistencyModel;
   private readonly budget: Budget;
-  /** Operations of each reported counterexample, so that it is not repeated under a less common name. */
-  private readonly proofs = new Set<string>();
+  /** The operations of each reported counterexample, so that it is not reported again under a less common name. */
+  private readonly counterexamples = new Set<string>();
 
   constructor(resolved: Resolved, model: ConsistencyModel, budget: Budget) {
     this.resolved = resolved;
@@ -95,9 +98,9 @@ class Analysis {
 
   run(): void {
     const { txns, graph, reasons, complete } = this.resolved;
-    const search = findCycles(graph, (t) => this.updates(t), this.model, this.steps());
+    const search = findCycles(graph, (t) => this.hasWrites(t), this.model, this.steps());
     for (const cycle of search.cycles) this.add(cycle.kind, explainCycle(txns, cycle, reasons));
-    this.giveUp(search.undecided, OUT_OF_STEPS);
+    this.markUndecided(search.undecided, OUT_OF_STEPS);
     const refuted = this.refuted();
     const settled = (complete && this.isSettled(search.proves, refuted)) || this.checkVersionOrders(refuted);
     // A valid order does not rule out that a transaction missed its own writes, so check that separately.
@@ -112,7 +115,7 @@ class Analysis {
     const { txns, readsFrom, graph, complete, isKnown } = this.resolved;
     const { model, budget } = this;
     const sessions = sessionChains(txns, readsFrom.committed);
-    const few = this.committed(SMALL);
+    const smallHistory = this.committed(MAX_EXHAUSTIVE);
     const search = searchOrders({
       txns,
       readsFrom,
@@ -121,24 +124,26 @@ class Analysis {
       isKnown,
       model,
       refuted,
-      complete: complete && few === undefined,
+      complete: complete && smallHistory === undefined,
       triesStronger: !complete,
-      thorough: few !== undefined,
+      thorough: smallHistory !== undefined,
       budget,
     });
     for (const finding of [...search.findings].reverse()) this.addRefutation(finding.problem, finding);
-    if (few === undefined || search.undecided.size === 0) {
-      this.giveUp(search.undecided, NO_ORDER_NO_PROOF);
+    if (smallHistory === undefined || search.undecided.size === 0) {
+      this.markUndecided(search.undecided, NO_ORDER_NO_PROOF);
       return search.possible;
     }
-    const problem = orderProblem(txns, readsFrom, sessions, few, isKnown);
-    const known = this.refuted();
-    const steps = new Steps(known.has(model) ? Math.min(budget.steps, STEPS_FOR_WEAKER) : budget.steps);
-    const rest = searchVersionOrders(problem, model, known, steps, search.undecided);
+    const problem = orderProblem(txns, readsFrom, sessions, smallHistory, isKnown);
+    const refutedSoFar = this.refuted();
+    const steps = new Steps(
+      refutedSoFar.has(model) ? Math.min(budget.steps, STEPS_FOR_WEAKER) : budget.steps,
+    );
+    const exhaustive = searchVersionOrders(problem, model, refutedSoFar, steps, search.undecided);
     // Report the strongest model's anomaly first, because it has the most familiar name.
-    for (const finding of [...rest.findings].reverse()) this.addRefutation(problem, finding);
-    this.giveUp(rest.undecided, OUT_OF_STEPS);
-    return rest.possible;
+    for (const finding of [...exhaustive.findings].reverse()) this.addRefutation(problem, finding);
+    this.markUndecided(exhaustive.undecided, OUT_OF_STEPS);
+    return exhaustive.possible;
   }
 
   private addRefutation(problem: OrderProblem, { kind, refutation }: OrderFinding): void {
@@ -161,7 +166,7 @@ class Analysis {
       const stories = new WeakStories(txns, readsFrom, graph, reasons);
       for (const violation of weak.violations) this.add(violation.model.kind, stories.explain(violation));
     }
-    this.giveUp(weak.undecided, OUT_OF_STEPS);
+    this.markUndecided(weak.undecided, OUT_OF_STEPS);
   }
 
   private checkGuarantees(): void {
@@ -173,7 +178,7 @@ class Analysis {
       const steps = this.steps();
       const violations = search(guarantee, sessions, steps);
       for (const violation of violations) this.add(kind, explainSessionViolation(txns, guarantee, violation));
-      if (violations.length === 0 && steps.exhausted) this.giveUp([kind], OUT_OF_STEPS);
+      if (violations.length === 0 && steps.exhausted) this.markUndecided([kind], OUT_OF_STEPS);
     }
   }
 
@@ -182,7 +187,7 @@ class Analysis {
     if (!refutedBy('PRAM-violation').has(this.model) || this.refuted().has('PRAM')) return;
     const search = views(this.steps());
     if ('reason' in search) {
-      this.giveUp(['PRAM-violation'], search.reason);
+      this.markUndecided(['PRAM-violation'], search.reason);
       return;
     }
     for (const edges of search.cycles) {
@@ -190,15 +195,15 @@ class Analysis {
     }
   }
 
-  private giveUp(kinds: Iterable<AnomalyKind>, reason: string): void {
+  private markUndecided(kinds: Iterable<AnomalyKind>, reason: string): void {
     for (const kind of kinds) this.undecided.set(kind, reason);
   }
 
   private add(kind: AnomalyKind, { message, ops, ...evidence }: Story): void {
     this.found.add(kind);
-    const proof = ops.join();
-    if (RARE.has(kind) && this.proofs.has(proof)) return;
-    this.proofs.add(proof);
+    const counterexample = ops.join();
+    if (REDUNDANT_KINDS.has(kind) && this.counterexamples.has(counterexample)) return;
+    this.counterexamples.add(counterexample);
     this.resolved.findings.add(
       kind,
       ops,
@@ -212,18 +217,18 @@ class Analysis {
     return new Set([...this.found].flatMap((kind) => [...refutedBy(kind)]));
   }
 
-  /** Whether all that the model implies is either proven or refuted. */
+  /** Whether every model that the requested model implies is either proven or refuted. */
   private isSettled(proven: ReadonlySet<ConsistencyModel>, refuted: ReadonlySet<ConsistencyModel>): boolean {
-    return [...impliedBy(this.model)].every((each) => proven.has(each) || refuted.has(each));
+    return [...impliedBy(this.model)].every((weaker) => proven.has(weaker) || refuted.has(weaker));
   }
 
-  private updates(t: number): boolean {
+  private hasWrites(t: number): boolean {
     const { firstOp, opKind } = this.resolved.txns;
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) if (opKind[o] === WRITE) return true;
     return false;
   }
 
-  /** The committed transactions, unless there are more than `limit`. */
+  /** Returns the committed transactions, or undefined if there are more than `limit`. */
   private committed(limit: number): Int32Array | undefined {
     const { txns, readsFrom } = this.resolved;
     const committed: number[] = [];
@@ -239,4 +244,8 @@ class Analysis {
 }
 
 /** Anomaly kinds that are omitted when another kind has the same counterexample. */
-const RARE: ReadonlySet<AnomalyKind> = new Set(['update-atomic-violation', 'prefix-violation', 'G-update']);
+const REDUNDANT_KINDS: ReadonlySet<AnomalyKind> = new Set([
+  'update-atomic-violation',
+  'prefix-violation',
+  'G-update',
+]);

@@ -6,7 +6,7 @@ import { brokenWith, type ConsistencyModel, SESSION_GUARANTEES } from './models.
  * the writes.
  */
 export const REFUTES = {
-  // Adya 1999, section 3. Only lists or assumed version orders can show the last two.
+  // Adya 1999, section 3. The last two can only be found with lists or with assumed version orders.
   G0: ['read-uncommitted'],
   'duplicate-elements': ['read-uncommitted', 'PRAM'],
   'cyclic-versions': ['read-uncommitted'],
@@ -59,19 +59,19 @@ export type AnomalyKind = keyof typeof REFUTES;
 /** Anomalies by severity, the worst first. */
 export const ANOMALY_KINDS = Object.keys(REFUTES) as readonly AnomalyKind[];
 
-/** Every model that cannot hold where an anomaly of this kind was found. */
+/** Returns every model that an anomaly of this kind refutes. */
 export function refutedBy(kind: AnomalyKind): ReadonlySet<ConsistencyModel> {
-  if (!REFUTED.has(kind)) REFUTED.set(kind, brokenWith(REFUTES[kind]));
-  return REFUTED.get(kind)!;
+  if (!refutedCache.has(kind)) refutedCache.set(kind, brokenWith(REFUTES[kind]));
+  return refutedCache.get(kind)!;
 }
 
 /**
- * Whether a read of a transaction's write proves that the transaction committed. It does not in models that allow aborted reads:
- * there an indeterminate transaction may have aborted after it was seen.
+ * Whether a read of a transaction's write proves that the transaction committed. This is false for models that allow
+ * aborted reads, where an indeterminate transaction may have aborted after it was read.
  */
 export function readsProveCommits(model: ConsistencyModel): boolean {
   return refutedBy('G1a').has(model);
 }
 
-/** Filled on demand, since every command loads this module. */
-const REFUTED = new Map<keyof typeof REFUTES, ReadonlySet<ConsistencyModel>>();
+/** Cache for `refutedBy`. It is filled lazily to save start-up time, since every command loads this module. */
+const refutedCache = new Map<keyof typeof REFUTES, ReadonlySet<ConsistencyModel>>();

@@ -25,8 +25,8 @@ export interface ListAppendOptions {
 }
 
 /**
- * Transactions that append unique elements to lists and read whole lists (Kingsbury and Alvaro, Elle, VLDB 2020): the
- * longest read of a list gives the order of its versions.
+ * Checks transactions that append unique elements to lists and read whole lists (Kingsbury and Alvaro, Elle, VLDB
+ * 2020). The longest read of a list gives the order of its versions.
  */
 export function listAppend(options: ListAppendOptions = {}): Checker {
   const model = options.model ?? 'strict-serializable';

@@ -1,9 +1,9 @@
 /**
- * The consistency models of transactions, and which anomaly refutes which.
+ * The consistency models of transactions, and the implications between them.
  *
  * Sources: Adya 1999 (PL-1 to PL-3 and the G phenomena), Bailis et al. 2014 (monotonic atomic view, read atomic),
  * Cerone, Bernardi and Gotsman 2015 (read atomic, causal, update atomic, parallel SI, prefix), Biswas and Enea 2019
- * (the same with session order), Terry et al. 1994 (session guarantees), Kingsbury and Alvaro 2020 (the lattice).
+ * (those models with session order), Terry et al. 1994 (session guarantees), Kingsbury and Alvaro 2020 (the lattice).
  * There are no predicate reads here, so `repeatable-read` differs from `serializable` only in name.
  */
 
@@ -15,7 +15,7 @@ export const SESSION_GUARANTEES = [
   'writes-follow-reads',
 ] as const;
 
-/** Each model with the models that it implies directly. Stronger ones first. */
+/** Maps each model to the models that it directly implies. Stronger models come first. */
 const IMPLIES = {
   'strict-serializable': ['strong-session-serializable', 'strong-snapshot-isolation'],
   'strong-session-serializable': ['serializable', 'strong-session-snapshot-isolation'],
@@ -85,14 +85,14 @@ export const MODEL_ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   CCv: 'causal',
 };
 
-const IMPLIED = closure();
+const IMPLIED = transitiveClosure();
 
 /** The models that `model` implies, including itself. */
 export function impliedBy(model: ConsistencyModel): ReadonlySet<ConsistencyModel> {
   return IMPLIED.get(model)!;
 }
 
-/** The models that are refuted if `broken` are: these and all stronger ones. */
+/** Returns the models in `broken` and all stronger models, which are refuted with them. */
 export function brokenWith(broken: Iterable<ConsistencyModel>): Set<ConsistencyModel> {
   const weakest = new Set(broken);
   return new Set(
@@ -105,7 +105,7 @@ export function directlyImpliedBy(model: ConsistencyModel): readonly Consistency
   return IMPLIES[model];
 }
 
-/** The maximal elements of `models`: those that no other one implies. */
+/** Returns the maximal elements of `models`, which no other model in the set implies. */
 export function strongest(models: ReadonlySet<ConsistencyModel>): ConsistencyModel[] {
   return CONSISTENCY_MODELS.filter(
     (model) =>
@@ -113,7 +113,7 @@ export function strongest(models: ReadonlySet<ConsistencyModel>): ConsistencyMod
   );
 }
 
-/** The minimal elements of `models`: those that imply no other one. */
+/** Returns the minimal elements of `models`, which imply no other model in the set. */
 export function weakest(models: ReadonlySet<ConsistencyModel>): ConsistencyModel[] {
   return CONSISTENCY_MODELS.filter(
     (model) =>
@@ -121,7 +121,7 @@ export function weakest(models: ReadonlySet<ConsistencyModel>): ConsistencyModel
   );
 }
 
-function closure(): Map<ConsistencyModel, ReadonlySet<ConsistencyModel>> {
+function transitiveClosure(): Map<ConsistencyModel, ReadonlySet<ConsistencyModel>> {
   const out = new Map<ConsistencyModel, ReadonlySet<ConsistencyModel>>();
   // Each row of `IMPLIES` names only rows below it, so one bottom-up pass is enough.
   for (const model of [...CONSISTENCY_MODELS].reverse()) {

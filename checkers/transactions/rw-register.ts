@@ -25,8 +25,9 @@ export interface RwRegisterOptions extends KeyAssumptions, InitialValues {
 }
 
 /**
- * Transactions that read and write registers, each value written to a key once only. So each read shows which write
- * it saw. The order of a key's versions is not known, and is inferred from what each model forbids.
+ * Checks transactions that read and write registers. Each value may be written to a key only once, so each read
+ * identifies the write that it saw. The order of a key's versions is unknown, and is inferred from what each model
+ * forbids.
  */
 export function rwRegister(options: RwRegisterOptions = {}): Checker {
   const model = options.model ?? 'strict-serializable';

@@ -5,7 +5,7 @@ import type { Transactions } from './input/micro-operations.ts';
 import { CONSISTENCY_MODELS, type ConsistencyModel, impliedBy, strongest, weakest } from './models.ts';
 
 export interface Searched {
-  /** All kinds of violation found, reported or not. */
+  /** Every kind of anomaly that was found, whether or not it is reported. */
   readonly found: ReadonlySet<AnomalyKind>;
   /** Anomaly kinds that could be neither found nor ruled out, with the reason. */
   readonly undecided: ReadonlyMap<AnomalyKind, string>;
@@ -14,7 +14,7 @@ export interface Searched {
   readonly acknowledged: number;
 }
 
-/** The verdict on a history of transactions: which models its anomalies refute, and whether `model` is among them. */
+/** Builds the verdict for a history of transactions: which models its anomalies refute, and whether `model` is among them. */
 export function transactionVerdict(
   checker: string,
   model: ConsistencyModel,
@@ -23,16 +23,16 @@ export function transactionVerdict(
   searched: Searched,
 ): Verdict {
   const anomalies = findings.anomalies();
-  const broken = new Set<ConsistencyModel>();
-  for (const kind of searched.found) for (const each of refutedBy(kind)) broken.add(each);
-  const open = new Set<ConsistencyModel>();
+  const refuted = new Set<ConsistencyModel>();
+  for (const kind of searched.found) for (const other of refutedBy(kind)) refuted.add(other);
+  const unproven = new Set<ConsistencyModel>();
   for (const kind of searched.undecided.keys()) {
-    for (const each of refutedBy(kind)) if (!broken.has(each)) open.add(each);
+    for (const other of refutedBy(kind)) if (!refuted.has(other)) unproven.add(other);
   }
-  const asked = CONSISTENCY_MODELS.filter((each) => impliedBy(model).has(each));
-  const undecided = asked.filter((each) => open.has(each));
-  const possible = new Set(asked.filter((each) => !broken.has(each) && !open.has(each)));
-  const valid = broken.has(model) ? false : open.has(model) ? 'unknown' : true;
+  const implied = CONSISTENCY_MODELS.filter((other) => impliedBy(model).has(other));
+  const undecided = implied.filter((other) => unproven.has(other));
+  const possible = new Set(implied.filter((other) => !refuted.has(other) && !unproven.has(other)));
+  const valid = refuted.has(model) ? false : unproven.has(model) ? 'unknown' : true;
   const vacuous = [...searched.vacuous];
   if (searched.acknowledged === 0) vacuous.push('no transaction was acknowledged');
   return {
@@ -51,7 +51,7 @@ export function transactionVerdict(
     ...(valid === 'unknown' ? { reason: reasonOf(model, searched.undecided) } : {}),
     details: {
       model,
-      weakestBroken: weakest(broken),
+      weakestBroken: weakest(refuted),
       strongestPossible: strongest(possible),
       undecided,
     },

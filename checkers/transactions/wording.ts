@@ -5,7 +5,7 @@ import { initialValue } from './input/initial-values.ts';
 import { eventOf, type Transactions } from './input/micro-operations.ts';
 import { NIL } from './input/value-ids.ts';
 
-/** `T14`: the transaction whose completion (or invocation, where there is none) is numbered 14. */
+/** Names a transaction by the event number of its completion, or else of its invocation: `T14`. */
 export function txnName(txns: Transactions, t: number): Phrase {
   const event = eventOf(txns, t);
   return new Phrase([{ event: txns.history.origin(event), text: `T${txns.history.number(event)}` }]);
@@ -16,13 +16,13 @@ export function keyOf(txns: Transactions, o: number): Key | undefined {
   return typeof key === 'string' || typeof key === 'number' ? key : undefined;
 }
 
-/** The key of a micro-operation as text: `x`, `key 10`. */
+/** Formats the key of a micro-operation: `x`, `key 10`. */
 export function keyText(txns: Transactions, o: number): string {
   const key = txns.keyNames[txns.opKey[o]!];
   return typeof key === 'string' && key !== '' ? key : `key ${formatValue(key)}`;
 }
 
-/** The value that a write wrote, or that a read of a register returned. */
+/** Formats the value of a write, or of a register read. */
 export function valueText(txns: Transactions, o: number): string {
   const id = txns.opValue[o]!;
   const value =
@@ -31,24 +31,24 @@ export function valueText(txns: Transactions, o: number): string {
 }
 
 /** Number of elements shown at each end of a long list. */
-const SHOWN = 5;
+const SHOWN_AT_EACH_END = 5;
 
-/** The value that a read returned. */
+/** Formats the value that a read returned. */
 export function resultText(txns: Transactions, o: number): string {
   const list = txns.lists[o];
   if (list === undefined) return valueText(txns, o);
   const shown =
-    list.length <= 2 * SHOWN + 2
+    list.length <= 2 * SHOWN_AT_EACH_END + 2
       ? list.map((element) => formatValue(element))
       : [
-          ...list.slice(0, SHOWN).map((element) => formatValue(element)),
+          ...list.slice(0, SHOWN_AT_EACH_END).map((element) => formatValue(element)),
           '...',
-          ...list.slice(-SHOWN).map((element) => formatValue(element)),
+          ...list.slice(-SHOWN_AT_EACH_END).map((element) => formatValue(element)),
         ];
   return `[${shown.join(', ')}]`;
 }
 
-/** `read x = [1, 2]`. */
+/** Formats a read: `read x = [1, 2]`. */
 export function readText(txns: Transactions, o: number): string {
   return `read ${keyText(txns, o)} = ${resultText(txns, o)}`;
 }

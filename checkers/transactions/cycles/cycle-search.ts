@@ -10,11 +10,11 @@ export interface CycleSearch {
   readonly cycles: readonly Cycle[];
   /** Anomaly kinds for which the search ran out of steps. */
   readonly undecided: ReadonlySet<AnomalyKind>;
-  /** Models that hold, apart from version orders that the graph lacks. */
+  /** Models that the search proved, provided that the graph has every version order. */
   readonly proves: ReadonlySet<ConsistencyModel>;
 }
 
-/** A set of orders, with its suffix for anomaly names and the model that holds if there is no cycle. */
+/** A `Level`, with its suffix for anomaly names and the model that holds if the graph has no cycle at that level. */
 interface NamedLevel extends Level {
   readonly suffix: string;
   readonly proves: ConsistencyModel;
@@ -42,9 +42,9 @@ const DECIDED_BY_CYCLES: readonly ConsistencyModel[] = [
 ];
 
 /**
- * Finds cycles that refute `model`. In each strongly connected component, it tries the most severe kinds
- * first and skips kinds that a cycle already found implies. Each cycle is the shortest found within the
- * budget.
+ * Finds cycles that refute `model`. In each strongly connected component, it tries the most severe kinds first, and
+ * skips a kind if it would refute no further model. Each cycle is the shortest found within the budget. `updates(t)`
+ * is whether transaction `t` writes.
  */
 export function findCycles(
   graph: Graph,
@@ -52,40 +52,40 @@ export function findCycles(
   model: ConsistencyModel,
   steps: Steps,
 ): CycleSearch {
-  const known = searchAll(graph, updates, model, 0, steps);
-  if (known.acyclic !== undefined) return { ...known, proves: impliedBy(known.acyclic) };
-  const open = new Set(DECIDED_BY_CYCLES.filter((each) => impliedBy(model).has(each)));
-  for (const kind of [...known.cycles.map((cycle) => cycle.kind), ...known.undecided]) {
-    for (const each of refutedBy(kind)) open.delete(each);
+  const definite = searchAll(graph, updates, model, 0, steps);
+  if (definite.acyclic !== undefined) return { ...definite, proves: impliedBy(definite.acyclic) };
+  const candidates = new Set(DECIDED_BY_CYCLES.filter((weaker) => impliedBy(model).has(weaker)));
+  for (const kind of [...definite.cycles.map((cycle) => cycle.kind), ...definite.undecided]) {
+    for (const weaker of refutedBy(kind)) candidates.delete(weaker);
   }
-  const proven = strongest(open).filter((each) => {
-    const { cycles, undecided } = searchAll(graph, updates, each, GUESSED, steps);
+  const proven = strongest(candidates).filter((weaker) => {
+    const { cycles, undecided } = searchAll(graph, updates, weaker, GUESSED, steps);
     return cycles.length === 0 && undecided.size === 0;
   });
-  return { ...known, proves: new Set(proven.flatMap((each) => [...impliedBy(each)])) };
+  return { ...definite, proves: new Set(proven.flatMap((weaker) => [...impliedBy(weaker)])) };
 }
 
-/** Looks for every kind of cycle that refutes `model`, over the dependencies and the edges of kind `also`. */
+/** Searches for every kind of cycle that refutes `model`, following the dependencies and the edges in `extraKinds`. */
 function searchAll(
   graph: Graph,
   updates: (t: number) => boolean,
   model: ConsistencyModel,
-  also: number,
+  extraKinds: number,
   steps: Steps,
 ): Omit<CycleSearch, 'proves'> & { readonly acyclic?: ConsistencyModel } {
   const levels = LEVELS.filter(({ suffix }) => CLASSES.some(({ kind }) => refutes(kind + suffix, model)));
   const widest = levels.at(-1) ?? LEVELS[1]!;
-  const everything = { ...widest, kinds: WW | WR | RW | also };
-  const sccs = components(graph, everything).sort((a, b) => a.length - b.length || a[0]! - b[0]!);
+  const allOrders = { ...widest, kinds: WW | WR | RW | extraKinds };
+  const sccs = components(graph, allOrders).sort((a, b) => a.length - b.length || a[0]! - b[0]!);
   const cycles: Cycle[] = [];
   const undecided = new Set<AnomalyKind>();
   if (sccs.length === 0) return { cycles, undecided, acyclic: widest.proves };
   for (const nodes of sccs) {
-    for (const cycle of search(induced(graph, nodes), levels, model, also, steps, undecided))
+    for (const cycle of searchComponent(induced(graph, nodes), levels, model, extraKinds, steps, undecided))
       cycles.push(cycle);
   }
   if (refutes('G-update', model)) {
-    const found = updateCycle(graph, sccs, cycles, updates, also, steps);
+    const found = updateCycle(graph, sccs, cycles, updates, extraKinds, steps);
     if (found === 'undecided') undecided.add('G-update');
     else if (found !== undefined) cycles.push(found);
   }
@@ -96,40 +96,41 @@ function refutes(kind: string, model: ConsistencyModel): kind is AnomalyKind {
   return refutedBy(kind as AnomalyKind)?.has(model) ?? false;
 }
 
-function search(
+/** Searches one strongly connected component. Adds the kinds for which the budget ran out to `undecided`. */
+function searchComponent(
   part: Part,
   levels: readonly NamedLevel[],
   model: ConsistencyModel,
-  also: number,
+  extraKinds: number,
   steps: Steps,
   undecided: Set<AnomalyKind>,
 ): Cycle[] {
   const cycles: Cycle[] = [];
   const refuted = new Set<ConsistencyModel>();
   for (const level of levels) {
-    for (const each of CLASSES) {
-      const kind = each.kind + level.suffix;
+    for (const cycleClass of CLASSES) {
+      const kind = cycleClass.kind + level.suffix;
       if (!refutes(kind, model) || isSubset(refutedBy(kind), refuted)) continue;
-      const edges = cycleOf(part, withKinds(each, also), level, steps);
+      const edges = cycleOf(part, withKinds(cycleClass, extraKinds), level, steps);
       if (edges === 'undecided') undecided.add(kind);
       else if (edges !== undefined) {
-        const cycle = { kind: kindOf(each, edges), edges };
+        const cycle = { kind: kindOf(cycleClass, edges), edges };
         cycles.push(cycle);
-        for (const broken of refutedBy(cycle.kind)) refuted.add(broken);
+        for (const refutedModel of refutedBy(cycle.kind)) refuted.add(refutedModel);
       }
     }
   }
   return cycles;
 }
 
-/** Extends a cycle class with the edge kinds `also`, which are treated like `WW`. */
-function withKinds(each: CycleClass, also: number): CycleClass {
-  const blocks = (each.blocks & WW) === 0 ? each.blocks : each.blocks | also;
-  return { ...each, kinds: each.kinds | also, blocks };
+/** Extends a cycle class with the edge kinds `extraKinds`, which are treated like `WW`. */
+function withKinds(cycleClass: CycleClass, extraKinds: number): CycleClass {
+  const blocks = (cycleClass.blocks & WW) === 0 ? cycleClass.blocks : cycleClass.blocks | extraKinds;
+  return { ...cycleClass, kinds: cycleClass.kinds | extraKinds, blocks };
 }
 
 function isSubset<T>(small: ReadonlySet<T>, large: ReadonlySet<T>): boolean {
-  for (const each of small) if (!large.has(each)) return false;
+  for (const item of small) if (!large.has(item)) return false;
   return true;
 }
 
@@ -142,7 +143,7 @@ function updateCycle(
   sccs: readonly Int32Array[],
   cycles: readonly Cycle[],
   updates: (t: number) => boolean,
-  also: number,
+  extraKinds: number,
   steps: Steps,
 ): Cycle | 'undecided' | undefined {
   const kind = 'G-update';
@@ -155,7 +156,7 @@ function updateCycle(
   if (found !== undefined) return { kind, edges: found.edges };
   let outcome: undefined | 'undecided';
   for (const nodes of sccs) {
-    const edges = cycleOfUpdates(induced(graph, nodes).graph, (v) => updates(nodes[v]!), also, steps);
+    const edges = cycleOfUpdates(induced(graph, nodes).graph, (v) => updates(nodes[v]!), extraKinds, steps);
     if (edges === 'undecided') outcome = edges;
     else if (edges !== undefined) {
       return {

@@ -6,7 +6,7 @@ import { Steps } from '../graph/steps.ts';
 import { tanglesWithRw } from './tangles-with-rw.ts';
 import { cycleOfUpdates } from './update-cycles.ts';
 
-/** A cycle of dependencies, with the transactions' numbers in the whole graph. */
+/** A cycle of dependencies. Transactions are numbered as in the whole graph. */
 export interface Cycle {
   readonly kind: AnomalyKind;
   readonly edges: readonly CycleEdge[];
@@ -31,14 +31,14 @@ export const CLASSES: readonly CycleClass[] = [
   { kind: 'G2-item', kinds: WW | WR | RW, blocks: 0, rw: 'some' },
 ];
 
-/** The orders that count in addition to the dependencies. */
+/** Which orders between transactions apply in addition to the dependencies. */
 export interface Level {
   readonly session: boolean;
   readonly realtime: boolean;
 }
 
-/** Step budget for finding a shorter cycle after the first. */
-const STEPS_FOR_SHORTER = 500_000;
+/** Step budget for finding a shorter cycle once a first cycle is found. */
+const SHORTENING_STEPS = 500_000;
 
 /**
  * Classifies a cycle by its edges, so that the name is right even if the search for a more severe class ran
@@ -55,7 +55,7 @@ export function kindOf({ kind }: CycleClass, edges: readonly CycleEdge[]): Anoma
   return adjacent ? `G2-item${suffix}` : `G-nonadjacent-item${suffix}`;
 }
 
-/** A shortest cycle of a class; undefined when there is none. */
+/** Returns a shortest cycle of the class, undefined if there is none, or `undecided` if the step budget ran out. */
 export function cycleOf(
   part: Part,
   { kinds, blocks, rw }: CycleClass,
@@ -63,15 +63,16 @@ export function cycleOf(
   steps: Steps,
 ): readonly CycleEdge[] | undefined | 'undecided' {
   const walk = { kinds, blocks, session, realtime };
-  if (rw === 'none') return firstOf(part, components(part.graph, walk), (sub) => anyCycle(sub, walk, steps));
+  if (rw === 'none')
+    return firstCycleIn(part, components(part.graph, walk), (sub) => anyCycle(sub, walk, steps));
   const sccs = tanglesWithRw(part.graph, walk);
   const back = rw === 'one' ? { ...walk, kinds: kinds & ~RW } : walk;
-  return firstOf(part, sccs, (sub) => cycleWithRw(sub, new PathSearch(sub), back, steps));
+  return firstCycleIn(part, sccs, (sub) => cycleWithRw(sub, new PathSearch(sub), back, steps));
 }
 
 /**
- * Returns a shortest cycle of the given or a more severe kind. The graph must have one. `updates[t]` is
- * whether transaction `t` writes.
+ * Returns a shortest cycle of the given kind or of a more severe kind. The graph must contain such a cycle.
+ * `updates[t]` is whether transaction `t` writes.
  */
 export function cycleAmong(
   graph: Graph,
@@ -84,9 +85,9 @@ export function cycleAmong(
   if (cycle !== undefined && cycle !== 'undecided') return cycle;
   const name = kind.replace(/-(process|realtime)$/, '');
   const whole = { graph, nodes: Int32Array.from({ length: graph.size }, (_, v) => v) };
-  const wanted = CLASSES.filter((each) => each.rw === 'none' || each.kind === name);
-  for (const each of wanted) {
-    const edges = cycleOf(whole, each, level, unlimited);
+  const wanted = CLASSES.filter((cycleClass) => cycleClass.rw === 'none' || cycleClass.kind === name);
+  for (const cycleClass of wanted) {
+    const edges = cycleOf(whole, cycleClass, level, unlimited);
     if (edges !== undefined && edges !== 'undecided') return edges;
   }
   const pair = twoEdgeCycle(graph, kind === 'lost-update' ? WW : WW | WR);
@@ -94,7 +95,7 @@ export function cycleAmong(
   return pair;
 }
 
-/** Finds a cycle of two edges: an anti-dependency, and an edge of one of `kinds` back. */
+/** Finds a cycle of two edges: an anti-dependency, and a reverse edge whose kind is in `kinds`. */
 function twoEdgeCycle(
   { size, first, to, kind, witness }: Graph,
   kinds: number,
@@ -121,7 +122,7 @@ function twoEdgeCycle(
  * Searches the subgraphs of these node sets, smallest first. Returns the first cycle, numbered as in the
  * whole graph.
  */
-function firstOf(
+function firstCycleIn(
   part: Part,
   sccs: readonly Int32Array[],
   find: (graph: Graph) => readonly CycleEdge[] | undefined | 'undecided',
@@ -132,23 +133,23 @@ function firstOf(
     const found = find(sub?.graph ?? part.graph);
     if (found === 'undecided') outcome = found;
     else if (found !== undefined) {
-      const whole = (v: number) => part.nodes[sub === undefined ? v : sub.nodes[v]!]!;
-      return found.map((edge) => ({ ...edge, from: whole(edge.from), to: whole(edge.to) }));
+      const toWholeGraph = (v: number) => part.nodes[sub === undefined ? v : sub.nodes[v]!]!;
+      return found.map((edge) => ({ ...edge, from: toWholeGraph(edge.from), to: toWholeGraph(edge.to) }));
     }
   }
   return outcome;
 }
 
-/** A shortest cycle in a strongly connected graph of two or more nodes. */
+/** Returns a shortest cycle in a strongly connected graph of two or more nodes. */
 export function anyCycle(graph: Graph, walk: Walk, steps: Steps): readonly CycleEdge[] | undefined {
   const paths = new PathSearch(graph);
-  const effort = new Steps(Math.min(STEPS_FOR_SHORTER, steps.remaining));
+  const shorteningSteps = new Steps(Math.min(SHORTENING_STEPS, steps.remaining));
   let best: readonly CycleEdge[] | undefined;
   for (let v = 0; v < graph.txnCount && best?.length !== 2; v++) {
-    // A cycle is known to exist, so the search for the first one has no budget.
-    const spending = best === undefined ? new Steps(Number.POSITIVE_INFINITY) : effort;
-    best = paths.shortest(v, v, walk, best === undefined ? graph.size : best.length - 1, 0, spending) ?? best;
-    if (effort.exhausted) break;
+    // A cycle is known to exist, so the search for the first cycle is not limited.
+    const budget = best === undefined ? new Steps(Number.POSITIVE_INFINITY) : shorteningSteps;
+    best = paths.shortest(v, v, walk, best === undefined ? graph.size : best.length - 1, 0, budget) ?? best;
+    if (shorteningSteps.exhausted) break;
   }
   return best;
 }
@@ -160,14 +161,14 @@ function cycleWithRw(
   back: Walk,
   steps: Steps,
 ): readonly CycleEdge[] | undefined | 'undecided' {
-  const effort = new Steps(STEPS_FOR_SHORTER);
+  const shorteningSteps = new Steps(SHORTENING_STEPS);
   let best: readonly CycleEdge[] | undefined;
   for (let v = 0; v < txnCount; v++) {
     for (let e = first[v]!; e < first[v + 1]!; e++) {
       if (kind[e] !== RW) continue;
-      if (steps.exhausted || effort.exhausted) return best ?? 'undecided';
+      if (steps.exhausted || shorteningSteps.exhausted) return best ?? 'undecided';
       const limit = best === undefined ? size : best.length - 2;
-      const rest = paths.shortest(to[e]!, v, back, limit, RW, best === undefined ? steps : effort);
+      const rest = paths.shortest(to[e]!, v, back, limit, RW, best === undefined ? steps : shorteningSteps);
       if (rest === undefined) continue;
       best = [{ from: v, to: rest[0]!.from, kind: RW, witness: witness[e]! }, ...rest];
       if (best.length === 2) return best;

@@ -13,15 +13,15 @@ export function tanglesWithRw(graph: Graph, walk: Walk): Int32Array[] {
   return tangles.map((states) => Int32Array.from(new Set(states.map((state) => state % graph.size))).sort());
 }
 
-/** Keeps the node sets that contain an anti-dependency. Its target is looked up as node `to + offset`. */
+/** Keeps the node sets that contain both ends of an anti-dependency. The edge's target is looked up as node `to + offset`. */
 function withRw({ size, first, to, kind }: Graph, sets: readonly Int32Array[], offset: number): Int32Array[] {
   const label = new Int32Array(size + offset);
   sets.forEach((nodes, i) => {
     for (const v of nodes) label[v] = i + 1;
   });
-  return sets.filter((nodes) => nodes.some((v) => v < size && leadsInside(v)));
+  return sets.filter((nodes) => nodes.some((v) => v < size && hasRwInsideSet(v)));
 
-  function leadsInside(v: number): boolean {
+  function hasRwInsideSet(v: number): boolean {
     for (let e = first[v]!; e < first[v + 1]!; e++) {
       if (kind[e] === RW && label[to[e]! + offset] === label[v]) return true;
     }
@@ -56,12 +56,12 @@ function productGraph(graph: Graph, blocks: number): Graph {
     to,
     kind,
     witness: to,
-    next: repeated(graph.next),
-    after: repeated(graph.after),
+    next: doubled(graph.next),
+    after: doubled(graph.after),
   };
 }
 
-function repeated(column: Int32Array): Int32Array {
+function doubled(column: Int32Array): Int32Array {
   const out = new Int32Array(column.length * 2);
   out.set(column);
   out.set(column, column.length);

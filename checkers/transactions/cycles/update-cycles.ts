@@ -2,29 +2,29 @@ import { type Graph, GraphBuilder, RW, WR, WW } from '../graph/graph.ts';
 import { type CycleEdge, PathSearch } from '../graph/path-search.ts';
 import { Steps } from '../graph/steps.ts';
 
-/** Step budget for finding a shorter cycle after the first. */
-const STEPS_FOR_SHORTER = 500_000;
+/** Step budget for finding a shorter cycle once a first cycle is found. */
+const SHORTENING_STEPS = 500_000;
 
 /**
- * Finds a shortest cycle with at most one read-only transaction (Adya 1999, section 4.3.2). Edges of kind
- * `also` count as dependencies.
+ * Finds a shortest cycle with at most one read-only transaction (Adya 1999, section 4.3.2). `updates(v)` is whether
+ * transaction `v` writes. Edges in `extraKinds` count as dependencies.
  */
 export function cycleOfUpdates(
   graph: Graph,
   updates: (v: number) => boolean,
-  also: number,
+  extraKinds: number,
   steps: Steps,
 ): readonly CycleEdge[] | undefined | 'undecided' {
   const { size, txnCount } = graph;
-  const walk = { kinds: WW | WR | RW | also, blocks: 0, session: false, realtime: false };
+  const walk = { kinds: WW | WR | RW | extraKinds, blocks: 0, session: false, realtime: false };
   const paths = new PathSearch(withSplitReaders(graph, updates));
-  const effort = new Steps(STEPS_FOR_SHORTER);
+  const shorteningSteps = new Steps(SHORTENING_STEPS);
   let best: readonly CycleEdge[] | undefined;
   for (let v = 0; v < txnCount && best?.length !== 2; v++) {
-    if (steps.exhausted || effort.exhausted) return best ?? 'undecided';
+    if (steps.exhausted || shorteningSteps.exhausted) return best ?? 'undecided';
     const limit = best === undefined ? size : best.length - 1;
     const start = updates(v) ? v : size + v;
-    best = paths.shortest(start, v, walk, limit, 0, best === undefined ? steps : effort) ?? best;
+    best = paths.shortest(start, v, walk, limit, 0, best === undefined ? steps : shorteningSteps) ?? best;
   }
   return best?.map((edge) => ({ ...edge, from: edge.from % size }));
 }

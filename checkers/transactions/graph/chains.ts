@@ -6,12 +6,12 @@ export interface Chains {
   readonly chain: Int32Array;
   /** One-based position in the chain, or 0 for a transaction in no chain. */
   readonly place: Int32Array;
-  /** The transactions of chain `c`, in order: `first[c] <= i < first[c + 1]`. */
+  /** The transactions of chain `c`, in order, are `members[i]` for `first[c] <= i < first[c + 1]`. */
   readonly first: Int32Array;
   readonly members: Int32Array;
 }
 
-/** The committed transactions of each session. */
+/** Returns one chain per session, with the session's committed transactions. */
 export function sessionChains(txns: Transactions, committed: Uint8Array): Chains {
   const first = new Int32Array(txns.sessionCount + 1);
   for (let t = 0; t < txns.size; t++) if (committed[t] === 1) first[txns.session[t]! + 1]!++;

@@ -7,7 +7,7 @@ import type { Chains } from './chains.ts';
  * transactions of each chain that precede it in session order and reads-from.
  */
 export class Clocks {
-  /** `times[t * width + c - from]`: transactions of chain `c` that happened before `t`. */
+  /** `times[t * width + c - from]` is the number of transactions of chain `c` that happened before `t`. */
   readonly times: Int32Array | Uint16Array;
   readonly from: number;
   readonly width: number;
@@ -24,7 +24,7 @@ export class Clocks {
     this.from = from;
     this.width = to - from;
     // Comparing clocks is memory-bound, so use the narrowest element type.
-    const Times = longest(chains) < 0x1_0000 ? Uint16Array : Int32Array;
+    const Times = longestChain(chains) < 0x1_0000 ? Uint16Array : Int32Array;
     this.times = new Times(txns.size * this.width);
     const { opKind, firstOp } = txns;
     const { chain, place, first, members } = chains;
@@ -56,8 +56,8 @@ export class Clocks {
   }
 }
 
-function longest({ count, first }: Chains): number {
-  let most = 0;
-  for (let c = 0; c < count; c++) most = Math.max(most, first[c + 1]! - first[c]!);
-  return most;
+function longestChain({ count, first }: Chains): number {
+  let max = 0;
+  for (let c = 0; c < count; c++) max = Math.max(max, first[c + 1]! - first[c]!);
+  return max;
 }

@@ -1,6 +1,6 @@
 import { lowerBound } from '../../../src/core/binary-search.ts';
 
-/** Kinds of dependency (Adya 1999, section 3.1), as bits so that sets of them are masks. */
+/** Kinds of dependency (Adya 1999, section 3.1): write-write, write-read and read-write. A set of kinds is a bit mask. */
 export const WW = 1;
 export const WR = 2;
 export const RW = 4;
@@ -15,7 +15,7 @@ export const SESSION = 16;
 export const REALTIME = 32;
 /** Commit order: a reader saw the source, which wrote a key, but read that key from the target. */
 export const COMMIT = 64;
-/** A guessed order of unread versions. It can prove that a valid order exists, but never that none does. */
+/** A guessed order of versions that no transaction read. It can prove that a valid order exists, but never that none exists. */
 export const GUESSED = 128;
 
 /**
@@ -24,24 +24,24 @@ export const GUESSED = 128;
  * numbered in invocation order.
  */
 export interface Graph {
-  /** Transactions, then junctions. */
+  /** Number of nodes. Transactions are numbered first, then junctions. */
   readonly size: number;
   readonly txnCount: number;
   /** Edges of node `v`: `first[v] <= e < first[v + 1]`. */
   readonly first: Int32Array;
   readonly to: Int32Array;
   readonly kind: Uint16Array;
-  /** A micro-operation that shows the dependency: the read of `WR` and `RW`, for `WW` a write of the same key. */
+  /** For each edge, a micro-operation that shows the dependency: the read for `WR` and `RW`, a write of the key for `WW`. */
   readonly witness: Int32Array;
   /** The next transaction of the same session, or -1. */
   readonly next: Int32Array;
-  /** The first transaction in order that began after this one ended; `txnCount` when there is none. */
+  /** The first transaction that began after this transaction ended, or `txnCount` if there is none. */
   readonly after: Int32Array;
 }
 
-/** Which orders to follow. */
+/** Selects the edges that a search follows. */
 export interface Orders {
-  /** A union of kinds of stored edges. */
+  /** Bit mask of the kinds of stored edges. */
   readonly kinds: number;
   readonly session: boolean;
   readonly realtime: boolean;
@@ -130,16 +130,16 @@ function extended<A extends { set(from: A): void }>(from: A, to: A): A {
   return to;
 }
 
-/** Calls `visit` for the transactions whose versions are known to come next after those of `v`, also through junctions. */
+/** Calls `visit` for each transaction that is known to directly overwrite a version of `v`, following junctions. */
 export function eachNewer(graph: Graph, v: number, visit: (w: number, witness: number) => void): void {
-  const open: [node: number, witness: number][] = [[v, -1]];
-  for (let at = open.pop(); at !== undefined; at = open.pop()) {
-    const [node, shown] = at;
+  const stack: [node: number, witness: number][] = [[v, -1]];
+  for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
+    const [node, inheritedWitness] = entry;
     for (let e = graph.first[node]!; e < graph.first[node + 1]!; e++) {
       if ((graph.kind[e]! & (WW | VIA)) === 0) continue;
-      const witness = graph.kind[e] === WW ? graph.witness[e]! : shown;
+      const witness = graph.kind[e] === WW ? graph.witness[e]! : inheritedWitness;
       if (graph.to[e]! < graph.txnCount) visit(graph.to[e]!, witness);
-      else open.push([graph.to[e]!, witness]);
+      else stack.push([graph.to[e]!, witness]);
     }
   }
 }
@@ -168,7 +168,7 @@ export interface Part {
   readonly nodes: Int32Array;
 }
 
-/** The subgraph of `nodes`, which must be sorted. */
+/** Returns the subgraph induced by `nodes`, which must be sorted. */
 export function induced(whole: Graph, nodes: Int32Array): Part {
   const txnCount = lowerBound(nodes, whole.txnCount);
   const builder = new GraphBuilder(nodes.length);

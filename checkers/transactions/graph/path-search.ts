@@ -28,7 +28,7 @@ export class PathSearch {
   private readonly graph: Graph;
   private readonly seen: Int32Array;
   private readonly parent: Int32Array;
-  /** The edge that led to a state; negative for the implicit ones, `-SESSION` and `-REALTIME`. */
+  /** The edge that led to each state. Implicit edges are stored as `-SESSION` and `-REALTIME`. */
   private readonly via: Int32Array;
   private readonly queue: Int32Array;
   private epoch = 0;
@@ -61,11 +61,11 @@ export class PathSearch {
     const kinds = walk.kinds | VIA;
     const { blocks } = walk;
     const junctions: number[] = [];
-    /** All transactions from here on have been reached by real time. */
+    /** Real-time edges have already reached every transaction from this number on. */
     let reachedFrom = txnCount;
     let goalFrom = -1;
     let goalVia = 0;
-    // The origin isn't marked as seen: a walk may come back to it.
+    // The origin is not marked as seen, because a walk may return to it.
     const origin = start * 2 + ((incoming & blocks) === 0 ? 0 : 1);
     queue[0] = origin;
     let head = 0;

@@ -1,4 +1,4 @@
-/** A binary relation on 0 to `size - 1`, a row of bits for each element. */
+/** A binary relation on the numbers 0 to `size - 1`, stored as a bit matrix. */
 export class Relation {
   readonly size: number;
   readonly words: number;
@@ -22,13 +22,13 @@ export class Relation {
     this.bits[a * this.words + (b >>> 5)]! |= 1 << (b & 31);
   }
 
-  /** Adds to row `a` all of row `b` of another relation on the same elements. */
+  /** Merges row `b` of `other`, a relation of the same size, into row `a`. */
   addRow(a: number, other: Relation, b: number): void {
     const { words, bits } = this;
     for (let w = 0; w < words; w++) bits[a * words + w]! |= other.bits[b * words + w]!;
   }
 
-  /** Adds `a` before `b` to a transitive relation and keeps it transitive. */
+  /** Adds the pair `(a, b)` to a transitive relation, and keeps it transitive. */
   addClosed(a: number, b: number): void {
     if (this.has(a, b)) return;
     for (let p = 0; p < this.size; p++) {

@@ -1,7 +1,7 @@
 /** Reason given when a search exhausts its step budget. */
 export const OUT_OF_STEPS = 'the steps ran out';
 
-/** Counts the steps of a search, so that giving up is reproducible. */
+/** A work budget. It counts steps rather than time, so that a search always gives up at the same point. */
 export class Steps {
   private left: number;
 

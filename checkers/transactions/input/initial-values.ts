@@ -2,7 +2,7 @@ import { identity } from '../../history/identity.ts';
 
 /** Values of registers before the first transaction; `null` by default. */
 export interface InitialValues {
-  /** The value of every register. */
+  /** The initial value of every register. */
   readonly initial?: unknown;
   /** Overrides for individual registers, by key. Numeric keys are converted to strings. */
   readonly initialKeys?: Readonly<Record<string, unknown>> | undefined;

@@ -4,14 +4,14 @@ import { NONE, type ReadsFrom } from './reads-from.ts';
 
 /** Readers and writers of each key, sorted by chain and then by position in the chain. */
 export interface KeyAccesses {
-  /** The transactions that wrote key `k`, each once: `firstWriter[k] <= i < firstWriter[k + 1]`. */
+  /** The distinct transactions that wrote key `k` are `writers[i]` for `firstWriter[k] <= i < firstWriter[k + 1]`. */
   readonly firstWriter: Int32Array;
   readonly writers: Int32Array;
   /** Each writer's position in its chain, copied here to avoid cache misses. */
   readonly places: Int32Array;
   /** For each write micro-operation, the index of its transaction in `writers`. */
   readonly writerOf: Int32Array;
-  /** The reads of key `k` that have a known source: `firstRead[k] <= i < firstRead[k + 1]`. */
+  /** The reads of key `k` that have a known source are `reads[i]` for `firstRead[k] <= i < firstRead[k + 1]`. */
   readonly firstRead: Int32Array;
   readonly reads: Int32Array;
 }

@@ -12,10 +12,12 @@ export const WRITE = 1;
 export type Dialect = 'list-append' | 'rw-register';
 
 /**
- * A history's transactions as columns, numbered in invocation order. Transactions without a recorded
- * invocation come first, because they may have begun at any earlier time. Transaction `t` has the
- * micro-operations `firstOp[t] <= o < firstOp[t + 1]`. Failed and indeterminate transactions keep only their
+ * A history's transactions as columns, numbered in invocation order. Transactions without a recorded invocation come
+ * first, because they may have begun at any earlier time. Failed and indeterminate transactions keep only their
  * writes, because their reads have no result.
+ *
+ * A micro-operation is one read or write, such as `["r", "x", 1]`. Transaction `t` has the micro-operations
+ * `firstOp[t] <= o < firstOp[t + 1]`.
  */
 export interface Transactions {
   readonly history: History;
@@ -32,7 +34,10 @@ export interface Transactions {
    */
   readonly session: Int32Array;
   readonly sessionCount: number;
-  /** The first transaction invoked after this one completed; `size` when it is not `OK` or there is none. */
+  /**
+   * The first transaction invoked after this transaction completed. It is `size` if there is none, or the status is
+   * not `OK`.
+   */
   readonly after: Int32Array;
   readonly firstOp: Int32Array;
   /** The transaction of each micro-operation. */
@@ -69,7 +74,7 @@ export function readTransactions(
   // Count first: growing the columns would trigger garbage collections of a heap that holds the whole
   // history.
   let capacity = 0;
-  for (let t = 0; t < size; t++) capacity += microsOf(history, frame, t).length;
+  for (let t = 0; t < size; t++) capacity += microOpsOf(history, frame, t).length;
   const opTxn = new Int32Array(capacity);
   const opKind = new Uint8Array(capacity);
   const opKey = new Int32Array(capacity);
@@ -81,24 +86,25 @@ export function readTransactions(
   let o = 0;
   for (let t = 0; t < size; t++) {
     firstOp[t] = o;
-    for (const micro of microsOf(history, frame, t)) {
+    for (const micro of microOpsOf(history, frame, t)) {
       const [kind, key, value] = micro as readonly unknown[];
       if (kind === 'r') {
         if (status[t] !== OK) continue;
         opKind[o] = READ;
         if (dialect === 'rw-register') {
-          const isFirst = hasInitialValues ? isInitial(initial, key, value) : value == null;
-          opValue[o] = isFirst ? NIL : values.id(value ?? null);
+          const isInitialValue = hasInitialValues ? isInitial(initial, key, value) : value == null;
+          opValue[o] = isInitialValue ? NIL : values.id(value ?? null);
         } else {
           const list = value ?? EMPTY_LIST;
-          if (!Array.isArray(list)) throw malformed(history, eventRead(history, frame, t), 'reads of lists');
+          if (!Array.isArray(list))
+            throw malformed(history, eventWithOps(history, frame, t), 'reads of lists');
           opValue[o] = list.length;
           lists[o] = list;
         }
       } else if (kind === writeName && value != null) {
         if (hasInitialValues && isInitial(initial, key, value))
           throw new MalformedOp(
-            `event ${history.number(eventRead(history, frame, t))} writes ${formatValue(value)} to key ${formatValue(key)}, ` +
+            `event ${history.number(eventWithOps(history, frame, t))} writes ${formatValue(value)} to key ${formatValue(key)}, ` +
               'which held that at first; this checker needs values that are written to a key once only',
           );
         opKind[o] = WRITE;
@@ -106,7 +112,7 @@ export function readTransactions(
         if (dialect === 'list-append') lists[o] = undefined;
       } else {
         const expected = `micro-operations ["r", key, ...] and ["${writeName}", key, value]`;
-        throw malformed(history, eventRead(history, frame, t), expected);
+        throw malformed(history, eventWithOps(history, frame, t), expected);
       }
       opTxn[o] = t;
       opKey[o] = keys.id(key);
@@ -127,13 +133,13 @@ export function readTransactions(
  * The event that holds a transaction's micro-operations: the completion if it has results, otherwise the
  * invocation.
  */
-function eventRead(history: History, { status, invoke, complete }: Frame, t: number): number {
-  const answered = status[t] === OK && history.value(complete[t]!) != null;
-  return answered || invoke[t]! < 0 ? complete[t]! : invoke[t]!;
+function eventWithOps(history: History, { status, invoke, complete }: Frame, t: number): number {
+  const hasResults = status[t] === OK && history.value(complete[t]!) != null;
+  return hasResults || invoke[t]! < 0 ? complete[t]! : invoke[t]!;
 }
 
-function microsOf(history: History, frame: Frame, t: number): readonly unknown[] {
-  const event = eventRead(history, frame, t);
+function microOpsOf(history: History, frame: Frame, t: number): readonly unknown[] {
+  const event = eventWithOps(history, frame, t);
   const micros = history.value(event);
   if (!Array.isArray(micros)) throw malformed(history, event, 'a list of micro-operations');
   for (const micro of micros) {
@@ -147,7 +153,7 @@ type Frame = Pick<
   'size' | 'invoke' | 'complete' | 'status' | 'session' | 'sessionCount' | 'after'
 >;
 
-/** When each transaction began and ended, and in which session. */
+/** Reads when each transaction began and ended, its status, and its session. */
 function readFrame(history: History): Frame {
   const txn = history.fCode('txn');
   const { f, type, process, pair } = history;
@@ -164,9 +170,9 @@ function readFrame(history: History): Frame {
   const session = new Int32Array(size);
   const after = new Int32Array(size).fill(size);
   const sessions = new Map<number, number>();
-  const lastOf: number[] = [];
+  const lastInSession: number[] = [];
   let sessionCount = 0;
-  const begun = new Int32Array(history.length);
+  const txnByEvent = new Int32Array(history.length);
   let next = uninvoked;
   let nextUninvoked = 0;
   for (let i = 0; i < history.length; i++) {
@@ -175,26 +181,26 @@ function readFrame(history: History): Frame {
       if (type[i] === INVOKE) invoke[t] = i;
       let s = sessions.get(process[i]!);
       if (s === undefined) sessions.set(process[i]!, (s = sessionCount++));
-      const before = lastOf[s];
-      if (before !== undefined && status[before] === INFO) session[before] = sessionCount++;
-      if (before !== undefined && before > t) {
-        // This transaction is numbered before an earlier one of its process, so it cannot share that session.
+      const previous = lastInSession[s];
+      if (previous !== undefined && status[previous] === INFO) session[previous] = sessionCount++;
+      if (previous !== undefined && previous > t) {
+        // This transaction is numbered before an earlier transaction of its process, so it cannot share that session.
         session[t] = sessionCount++;
       } else {
         session[t] = s;
-        lastOf[s] = t;
+        lastInSession[s] = t;
       }
-      begun[i] = t;
+      txnByEvent[i] = t;
     }
     if (f[i] !== txn || process[i]! < 0 || type[i] === INVOKE) continue;
-    const t = begun[pair[i]! < 0 ? i : pair[i]!]!;
+    const t = txnByEvent[pair[i]! < 0 ? i : pair[i]!]!;
     complete[t] = i;
     status[t] = type[i]!;
     if (type[i] === OK) after[t] = next;
   }
   return { size, invoke, complete, status, session, sessionCount, after };
 
-  /** Whether event `i` starts a transaction: an invocation, or a completion without one. */
+  /** Whether event `i` starts a transaction: it is an invocation, or a completion without an invocation. */
   function begins(i: number): boolean {
     return f[i] === txn && process[i]! >= 0 && (type[i] === INVOKE || pair[i]! < 0);
   }
@@ -210,7 +216,7 @@ export function events(txns: Transactions, members: readonly number[]): number[]
   return [...new Set(members)].map((t) => eventOf(txns, t)).sort((a, b) => a - b);
 }
 
-/** The acknowledged transactions in the order of their completions. */
+/** Returns the acknowledged transactions in completion order. */
 export function acknowledged({ history, size, status, complete }: Transactions): Int32Array {
   /** For each event, 1 + the transaction that it completes. This bucket sort is faster than a comparison sort. */
   const completed = new Int32Array(history.length);
@@ -232,7 +238,7 @@ export function firstWrite({ firstOp, opKind, opKey }: Transactions, t: number, 
   return -1;
 }
 
-/** Whether write `o` is the last of its transaction to its key. */
+/** Whether write `o` is its transaction's last write to that key. */
 export function isFinalWrite({ opTxn, opKind, opKey, firstOp }: Transactions, o: number): boolean {
   const end = firstOp[opTxn[o]! + 1]!;
   for (let p = o + 1; p < end; p++) if (opKind[p] === WRITE && opKey[p] === opKey[o]) return false;

@@ -10,7 +10,7 @@ export const INITIAL = -1;
  */
 export const NONE = -2;
 
-/** The writers of the values that reads returned. */
+/** The reads-from relation, which maps each read to the write that it returned. */
 export interface ReadsFrom {
   /** For each read, the micro-operation that wrote its version, `INITIAL` or `NONE`. `NONE` for writes. */
   readonly source: Int32Array;
@@ -36,7 +36,7 @@ export function listReadsFrom(txns: Transactions, writes: WriteIndex, versions: 
   return { source, committed: versions.committed };
 }
 
-/** The transaction that wrote what read `o` returned, or `INITIAL` or `NONE`. */
+/** Returns the transaction whose write read `o` returned, or `INITIAL` or `NONE`. */
 export function sourceTxn(txns: Transactions, { source }: ReadsFrom, o: number): number {
   const write = source[o]!;
   return write < 0 ? write : txns.opTxn[write]!;

@@ -11,8 +11,8 @@ import { READ, type Transactions, WRITE } from './micro-operations.ts';
  */
 export class RecentWriters {
   /**
-   * One entry per writer, with the same range per key as in `KeyAccesses`: the writer's index there, its
-   * chain, and its position in the chain.
+   * These three arrays have one entry per writer, with the same range per key as `KeyAccesses.writers`. They hold the
+   * writer's index in `KeyAccesses.writers`, its chain, and its position in the chain.
    */
   readonly writers: Int32Array;
   readonly chains: Int32Array;
@@ -39,7 +39,7 @@ export class RecentWriters {
     this.end = new Int32Array(opKind.length);
     const orderOf = new Int32Array(txns.size);
     for (let i = 0; i < order.length; i++) orderOf[order[i]!] = i;
-    const settled = new Settled(
+    const frontier = new Settled(
       { count: clocks.width, start: first },
       {
         known: (m, c) =>
@@ -49,11 +49,11 @@ export class RecentWriters {
       },
     );
     const end = accesses.firstWriter.slice(0, keyNames.length);
-    const since = end.slice();
+    const firstUnstable = end.slice();
     for (let i = 0; i < order.length; i++) {
       const t = order[i]!;
       if (place[t] === 0) continue;
-      const before = settled.pass(i, first[chain[t]!]! + place[t]! - 1, chain[t]!);
+      const stableIndex = frontier.pass(i, first[chain[t]!]! + place[t]! - 1, chain[t]!);
       for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
         const key = opKey[o]!;
         if (opKind[o] === READ) {
@@ -63,9 +63,12 @@ export class RecentWriters {
         const writer = accesses.writerOf[o]!;
         const at = end[key]!;
         if (at > accesses.firstWriter[key]! && this.writers[at - 1] === writer) continue;
-        while (since[key]! < at && orderOf[accesses.writers[this.writers[since[key]!]!]!]! < before)
-          since[key]!++;
-        this.begin[writer] = since[key]!;
+        while (
+          firstUnstable[key]! < at &&
+          orderOf[accesses.writers[this.writers[firstUnstable[key]!]!]!]! < stableIndex
+        )
+          firstUnstable[key]!++;
+        this.begin[writer] = firstUnstable[key]!;
         this.writers[at] = writer;
         this.chains[at] = chain[t]!;
         this.places[at] = place[t]!;

@@ -1,7 +1,7 @@
 import { identity } from '../../history/identity.ts';
 
 /** Small integers are their own ids. Other values get ids from this number up. */
-const FIRST_OTHER = 1 << 30;
+const FIRST_INTERNED_ID = 1 << 30;
 
 /** Id of a register's value before its first write. */
 export const NIL = -0x80000000;
@@ -12,13 +12,18 @@ export class ValueIds {
   private readonly ids = new Map<unknown, number>();
 
   id(value: unknown): number {
-    if (typeof value === 'number' && Number.isInteger(value) && value > -FIRST_OTHER && value < FIRST_OTHER) {
+    if (
+      typeof value === 'number' &&
+      Number.isInteger(value) &&
+      value > -FIRST_INTERNED_ID &&
+      value < FIRST_INTERNED_ID
+    ) {
       return value;
     }
     const canonical = identity(value);
     let id = this.ids.get(canonical);
     if (id === undefined) {
-      id = FIRST_OTHER + this.others.length;
+      id = FIRST_INTERNED_ID + this.others.length;
       this.ids.set(canonical, id);
       this.others.push(value);
     }
@@ -27,14 +32,14 @@ export class ValueIds {
 
   value(id: number): unknown {
     if (id === NIL) return null;
-    return id >= FIRST_OTHER ? this.others[id - FIRST_OTHER] : id;
+    return id >= FIRST_INTERNED_ID ? this.others[id - FIRST_INTERNED_ID] : id;
   }
 }
 
 /** Integer keys below this limit use a direct lookup table. */
 const TABLE_LIMIT = 1 << 22;
 
-/** Dense numbers for keys, in the order of their first appearance. */
+/** Numbers keys consecutively, in order of first appearance. */
 export class KeyIds {
   readonly names: unknown[] = [];
   private table = new Int32Array(1024).fill(-1);

@@ -1,11 +1,14 @@
 import { READ, type Transactions } from './micro-operations.ts';
 import { INITIAL, NONE, type ReadsFrom } from './reads-from.ts';
 
-/** Readers of each version, in the order of the history. */
+/** The reads of each version, in history order. A version is numbered by the micro-operation that wrote it. */
 export class VersionReads {
   readonly txns: Transactions;
   readonly source: Int32Array;
-  /** Reads of version `v` are `first[v] <= i < first[v + 1]`; the initial version of key `k` is number `ops + k`. */
+  /**
+   * The reads of version `v` are `reads[i]` for `first[v] <= i < first[v + 1]`. The initial version of key `k` is
+   * number `ops + k`.
+   */
   readonly first: Int32Array;
   readonly reads: Int32Array;
   /** Index of each read in `reads`. */
@@ -16,20 +19,20 @@ export class VersionReads {
     this.source = source;
     const ops = txns.opKind.length;
     this.first = new Int32Array(ops + txns.keyNames.length + 1);
-    for (let o = 0; o < ops; o++) if (this.counts(o)) this.first[this.version(o) + 1]!++;
+    for (let o = 0; o < ops; o++) if (this.hasSource(o)) this.first[this.version(o) + 1]!++;
     for (let v = 1; v < this.first.length; v++) this.first[v]! += this.first[v - 1]!;
     this.reads = new Int32Array(this.first[this.first.length - 1]!);
     this.place = new Int32Array(ops);
     const end = this.first.slice(0, -1);
     for (let o = 0; o < ops; o++) {
-      if (!this.counts(o)) continue;
+      if (!this.hasSource(o)) continue;
       this.place[o] = end[this.version(o)]!++;
       this.reads[this.place[o]!] = o;
     }
   }
 
   /** Whether micro-operation `o` is a read with a known source. */
-  counts(o: number): boolean {
+  hasSource(o: number): boolean {
     return this.txns.opKind[o] === READ && this.source[o] !== NONE;
   }
 
@@ -43,28 +46,31 @@ export class VersionReads {
   }
 }
 
-/** Tracks which reads of each version are not yet placed (served) during a search for a serial order. */
+/**
+ * Tracks the pending reads of each version during a search for a serial order. A read is *served* once the search has
+ * placed it in the order.
+ */
 export class VersionReaders {
-  private readonly all: VersionReads;
-  private readonly left: Int32Array;
-  /** All reads of a version from here on are served. */
+  private readonly versionReads: VersionReads;
+  private readonly unservedCount: Int32Array;
+  /** For each version, the index in `reads` from which all of its reads are served. */
   private readonly end: Int32Array;
   private readonly served: Uint8Array;
 
-  constructor(all: VersionReads) {
-    this.all = all;
-    const { first, place } = all;
+  constructor(versionReads: VersionReads) {
+    this.versionReads = versionReads;
+    const { first, place } = versionReads;
     this.end = first.slice(1);
-    this.left = new Int32Array(this.end.length);
-    for (let v = 0; v < this.left.length; v++) this.left[v] = first[v + 1]! - first[v]!;
+    this.unservedCount = new Int32Array(this.end.length);
+    for (let v = 0; v < this.unservedCount.length; v++) this.unservedCount[v] = first[v + 1]! - first[v]!;
     this.served = new Uint8Array(place.length);
   }
 
   /** Returns the last transaction other than `t` with an unserved read of the version, or -1. */
   waiting(version: number, key: number, t: number): number {
-    const { first, reads, txns } = this.all;
-    const v = this.all.number(version, key);
-    if (this.left[v] === 0) return -1;
+    const { first, reads, txns } = this.versionReads;
+    const v = this.versionReads.number(version, key);
+    if (this.unservedCount[v] === 0) return -1;
     while (this.served[reads[this.end[v]! - 1]!] === 1) this.end[v]!--;
     for (let i = this.end[v]! - 1; i >= first[v]!; i--) {
       const o = reads[i]!;
@@ -73,11 +79,11 @@ export class VersionReaders {
     return -1;
   }
 
-  /** Whether a transaction for which `served` is false has yet to read a version. */
+  /** Whether the version has an unserved read by a transaction for which the predicate `served` is false. */
   someWaiting(version: number, key: number, served: (t: number) => boolean): boolean {
-    const { first, reads, txns } = this.all;
-    const v = this.all.number(version, key);
-    if (this.left[v] === 0) return false;
+    const { first, reads, txns } = this.versionReads;
+    const v = this.versionReads.number(version, key);
+    if (this.unservedCount[v] === 0) return false;
     for (let i = first[v + 1]! - 1; i >= first[v]!; i--) {
       const o = reads[i]!;
       if (this.served[o] === 0 && !served(txns.opTxn[o]!)) return true;
@@ -86,16 +92,16 @@ export class VersionReaders {
   }
 
   serve(o: number): void {
-    if (!this.all.counts(o) || this.served[o] === 1) return;
+    if (!this.versionReads.hasSource(o) || this.served[o] === 1) return;
     this.served[o] = 1;
-    this.left[this.all.version(o)]!--;
+    this.unservedCount[this.versionReads.version(o)]!--;
   }
 
   unserve(o: number): void {
-    if (!this.all.counts(o) || this.served[o] === 0) return;
+    if (!this.versionReads.hasSource(o) || this.served[o] === 0) return;
     this.served[o] = 0;
-    const v = this.all.version(o);
-    this.left[v]!++;
-    if (this.end[v]! <= this.all.place[o]!) this.end[v] = this.all.place[o]! + 1;
+    const v = this.versionReads.version(o);
+    this.unservedCount[v]!++;
+    if (this.end[v]! <= this.versionReads.place[o]!) this.end[v] = this.versionReads.place[o]! + 1;
   }
 }

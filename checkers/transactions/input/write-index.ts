@@ -2,14 +2,14 @@ import { formatValue } from '../../history/describe.ts';
 import { MalformedOp } from '../../history/malformed.ts';
 import { eventOf, type Transactions, WRITE } from './micro-operations.ts';
 
-/** Finds the write of a value: a hash table of micro-operations with open addressing. */
+/** Maps each key and value to the micro-operation that wrote it. A hash table with open addressing. */
 export class WriteIndex {
   private readonly txns: Transactions;
   /** A micro-operation's number plus one; 0 is an empty slot. */
   private readonly slots: Int32Array;
   private readonly mask: number;
 
-  /** Throws a `MalformedOp` when one value was written twice to one key: its readers would be ambiguous. */
+  /** Throws `MalformedOp` if a value was written twice to one key, because reads of it would be ambiguous. */
   constructor(txns: Transactions) {
     this.txns = txns;
     const { opKind, opKey, opValue } = txns;

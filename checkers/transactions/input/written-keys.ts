@@ -1,6 +1,6 @@
 import { type Transactions, WRITE } from './micro-operations.ts';
 
-/** Which keys each transaction wrote: a hash table with open addressing. */
+/** Records which keys each transaction wrote. A hash table with open addressing. */
 export class WrittenKeys {
   private readonly txns: Transactions;
   /** 1 + the first micro-operation by which a transaction wrote a key, or 0 for an empty slot. */

@@ -12,21 +12,23 @@ export function withLostAppends(verdict: Verdict, txns: Transactions): Verdict {
   if (verdict.anomalies.length === 0) return verdict;
   const lost = new Map<number, number[]>();
   for (const o of lostAppends(txns)) addTo(lost, txns.history.origin(eventOf(txns, txns.opTxn[o]!)), o);
-  const described = (anomaly: Anomaly): Anomaly => {
+  const withLoss = (anomaly: Anomaly): Anomaly => {
     const { ops, key, keys = key === undefined ? undefined : [key] } = anomaly;
     const o = ops
       .flatMap((event) => lost.get(event) ?? [])
-      .find((append) => keys === undefined || keys.some((one) => one === keyOf(txns, append)));
+      .find((append) => keys === undefined || keys.some((involved) => involved === keyOf(txns, append)));
     if (o === undefined) return anomaly;
     const append = `${txnName(txns, txns.opTxn[o]!)} appended ${valueText(txns, o)} to ${keyText(txns, o)}`;
     return { ...anomaly, loss: `An acknowledged write is lost: ${append}, and the list ends without it.` };
   };
-  return { ...verdict, anomalies: verdict.anomalies.map(described) };
+  return { ...verdict, anomalies: verdict.anomalies.map(withLoss) };
 }
 
 /**
- * The acknowledged appends that all final reads of their list lack. Without final reads, a read may just be stale: then no read may contain the
- * append, and some read must contain an append that began after its acknowledgement.
+ * Returns the acknowledged appends that are missing from all final reads of their list.
+ *
+ * Without final reads, a read may just be stale. An append then counts as lost only if no read contains it, and some
+ * read contains an append that began after it was acknowledged.
  */
 function lostAppends(txns: Transactions): number[] {
   const { history, opKind, opKey, opTxn, opValue, invoke, complete, status } = txns;
@@ -37,15 +39,15 @@ function lostAppends(txns: Transactions): number[] {
       (healing.index >= 0 && !healing.faulty && invoke[t]! > healing.index));
   const byKey = new Map<number, number[]>();
   for (let o = 0; o < txns.firstOp[txns.size]!; o++) addTo(byKey, opKey[o]!, o);
-  return [...byKey.values()].flatMap((micros) => {
-    const reads = micros.filter((o) => opKind[o] === READ);
-    const appends = micros.filter((o) => opKind[o] === WRITE);
-    const finals = reads.filter((o) => isFinal(opTxn[o]!));
+  return [...byKey.values()].flatMap((microOps) => {
+    const reads = microOps.filter((o) => opKind[o] === READ);
+    const appends = microOps.filter((o) => opKind[o] === WRITE);
+    const finalReads = reads.filter((o) => isFinal(opTxn[o]!));
     const present = new Set<number>();
-    for (const o of finals.length > 0 ? finals : reads)
+    for (const o of finalReads.length > 0 ? finalReads : reads)
       for (const element of txns.lists[o] ?? []) present.add(txns.values.id(element));
-    const proofs = finals.length > 0 ? finals : appends.filter((o) => present.has(opValue[o]!));
-    const latest = proofs.reduce((last, o) => Math.max(last, invoke[opTxn[o]!]!), -1);
+    const evidence = finalReads.length > 0 ? finalReads : appends.filter((o) => present.has(opValue[o]!));
+    const latest = evidence.reduce((last, o) => Math.max(last, invoke[opTxn[o]!]!), -1);
     return appends.filter(
       (o) => status[opTxn[o]!] === OK && complete[opTxn[o]!]! < latest && !present.has(opValue[o]!),
     );

@@ -4,7 +4,12 @@ import type { KnownOrder } from '../input/known-order.ts';
 import { READ, type Transactions } from '../input/micro-operations.ts';
 import type { WriteIndex } from '../input/write-index.ts';
 
-/** The version order of each list, as the longest read of it shows (Kingsbury and Alvaro 2020, section 4.2.2). */
+/**
+ * The version order of each list, taken from its longest read (Kingsbury and Alvaro 2020, section 4.2.2).
+ *
+ * Example: the read [1, 3, 2] shows that the appends took effect in the order 1, 3, 2. A read of [1, 3] is compatible
+ * with it. A read of [1, 2] is not, and leaves the version order unknown.
+ */
 export interface ListVersions {
   /** Versions of key `k`, in order: `first[k] <= i < first[k + 1]`. */
   readonly first: Int32Array;
@@ -14,7 +19,7 @@ export interface ListVersions {
   readonly position: Int32Array;
   /** For each key, the read that returned the longest list, or -1. */
   readonly longest: Int32Array;
-  /** Whether each read is a prefix of the longest one. */
+  /** For each read, whether it is a prefix of the longest read of its key. */
   readonly compatible: Uint8Array;
   /** For each key, whether its reads agree on one order. If not, its version order is unknown. */
   readonly ordered: Uint8Array;
@@ -29,11 +34,11 @@ export interface ListVersions {
 export function listVersions(txns: Transactions, writes: WriteIndex, readsProveCommits = true): ListVersions {
   const longest = longestReads(txns);
   const ordered = new Uint8Array(txns.keyNames.length).fill(1);
-  const { first, writer, position } = orders(txns, writes, longest, ordered);
+  const { first, writer, position } = versionOrders(txns, writes, longest, ordered);
   const compatible = new Uint8Array(txns.opKind.length);
   const committed = new Uint8Array(txns.size);
   for (let t = 0; t < txns.size; t++) if (txns.status[t] === OK) committed[t] = 1;
-  for (let i = 0; i < writer.length; i++) witness(writer[i]!);
+  for (let i = 0; i < writer.length; i++) markCommitted(writer[i]!);
   for (let o = 0; o < txns.opKind.length; o++) {
     if (txns.opKind[o] !== READ) continue;
     const key = txns.opKey[o]!;
@@ -41,12 +46,12 @@ export function listVersions(txns: Transactions, writes: WriteIndex, readsProveC
     if (isPrefix(list, txns.lists[longest[key]!]!)) compatible[o] = 1;
     else {
       ordered[key] = 0;
-      for (const element of list) witness(writes.find(key, txns.values.id(element)));
+      for (const element of list) markCommitted(writes.find(key, txns.values.id(element)));
     }
   }
   return { first, writer, position, longest, compatible, ordered, committed };
 
-  function witness(write: number): void {
+  function markCommitted(write: number): void {
     if (readsProveCommits && write >= 0 && txns.status[txns.opTxn[write]!] === INFO)
       committed[txns.opTxn[write]!] = 1;
   }
@@ -62,7 +67,7 @@ function longestReads({ keyNames, opKind, opKey, opValue }: Transactions): Int32
   return longest;
 }
 
-function orders(
+function versionOrders(
   txns: Transactions,
   writes: WriteIndex,
   longest: Int32Array,
@@ -135,12 +140,12 @@ export function knownListOrder(
 ): KnownOrder {
   return (key, a, b) => {
     if (ordered[key] === 0) return false;
-    const [p, q] = [placeOf(key, a), placeOf(key, b)];
+    const [p, q] = [positionOf(key, a), positionOf(key, b)];
     return p !== q && (q < 0 ? p >= 0 : p >= 0 && p < q);
   };
 
-  /** The place of a transaction's first append that reads show, or -1. */
-  function placeOf(key: number, t: number): number {
+  /** The position in the list of the first append by `t` that some read returned, or -1. */
+  function positionOf(key: number, t: number): number {
     for (let i = first[key]!; i < first[key + 1]!; i++) {
       const write = writer[i]!;
       if (write >= 0 && txns.opTxn[write] === t) return position[write]!;

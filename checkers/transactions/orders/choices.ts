@@ -8,10 +8,10 @@ export type Edges = readonly number[];
 /** One alternative of a choice: `2 * choice` for the first, `2 * choice + 1` for the second. */
 type Literal = number;
 
-/** Literals of which one must be true. */
+/** A disjunction: at least one of the literals must be true. */
 interface Clause {
   readonly literals: Literal[];
-  /** Clauses from which this one was derived. */
+  /** The clauses from which this clause was derived. */
   readonly parents: readonly number[];
   /** Nodes of the cycle that it forbids. */
   readonly cycle: readonly number[];
@@ -31,8 +31,12 @@ const RESTART_GROWTH = 1.3;
 
 /**
  * A SAT solver that picks one of two edge sets for each choice, such that the graph stays acyclic. It uses
- * conflict-driven clause learning (Marques Silva and Sakallah 1996), with cycles as conflicts (Bayless et al.
- * 2015, "SAT modulo monotonic theories").
+ * conflict-driven clause learning (Marques Silva and Sakallah 1996), with cycles as conflicts (Bayless et al. 2015,
+ * "SAT modulo monotonic theories").
+ *
+ * Example: T1 and T2 both write x, and T3 reads T1's version. One alternative orders T1's version first, which adds
+ * the edges T1 → T2 and T3 → T2. The other adds T2 → T1. If the graph already has T2 → T3, the first alternative
+ * closes a cycle, and the solver learns to pick the second.
  */
 export class Choices {
   private readonly graph: AcyclicGraph;
@@ -42,7 +46,7 @@ export class Choices {
   private readonly watches: number[][] = [];
   private readonly isTrue: boolean[] = [];
   /** Indexed by choice: the nodes involved, the saved phase, the decision level and the reason clause. */
-  private readonly about: (readonly number[])[] = [];
+  private readonly choiceNodes: (readonly number[])[] = [];
   private readonly preferred: Literal[] = [];
   private readonly level: number[] = [];
   private readonly reason: number[] = [];
@@ -62,24 +66,33 @@ export class Choices {
     this.steps = steps;
   }
 
-  /** Adds a choice. `preferred` is the alternative to try first. With `only`, it is forced. */
-  add(first: Edges, second: Edges, about: readonly number[], preferred: 0 | 1, only: boolean): void {
-    const choice = this.about.length;
+  /**
+   * Adds a choice between two edge sets. `preferred` is the alternative to try first; with `isForced`, the only
+   * alternative.
+   */
+  add(
+    first: Edges,
+    second: Edges,
+    choiceNodes: readonly number[],
+    preferred: 0 | 1,
+    isForced: boolean,
+  ): void {
+    const choice = this.choiceNodes.length;
     this.edges.push(first, second);
     this.watches.push([], []);
     this.isTrue.push(false, false);
-    this.about.push(about);
+    this.choiceNodes.push(choiceNodes);
     this.preferred.push(choice * 2 + preferred);
     this.level.push(0);
     this.reason.push(NO_REASON);
     this.queue.add(choice);
-    if (!only) return;
+    if (!isForced) return;
     this.backtrack(0);
     this.assign(choice * 2 + preferred, NO_REASON);
   }
 
   /** Solves the problem. Returns whether it is satisfiable, or `undecided` if the steps ran out. */
-  makeAll(): boolean | 'undecided' {
+  solve(): boolean | 'undecided' {
     let conflicts = 0;
     let restart = FIRST_RESTART;
     while (this.refutation < 0) {
@@ -93,7 +106,7 @@ export class Choices {
         this.backtrack(0);
         continue;
       }
-      const choice = this.queue.next((each) => this.isOpen(each));
+      const choice = this.queue.next((item) => this.isUnassigned(item));
       if (choice < 0) return true;
       this.levels.push([this.trail.length, this.graph.from.length]);
       this.assign(this.preferred[choice]!, NO_REASON);
@@ -101,27 +114,27 @@ export class Choices {
     return false;
   }
 
-  /** Returns the nodes of the unsatisfiable core, after `makeAll` has returned false. */
+  /** Returns the nodes of the unsatisfiable core, after `solve` has returned false. */
   core(): Set<number> {
     const nodes = new Set<number>();
     const seen = new Set<number>();
-    const open = [this.refutation];
-    for (let at = open.pop(); at !== undefined; at = open.pop()) {
+    const stack = [this.refutation];
+    for (let at = stack.pop(); at !== undefined; at = stack.pop()) {
       if (at < 0 || seen.has(at)) continue;
       seen.add(at);
       const { literals, parents, cycle } = this.clauses[at]!;
       for (const node of cycle) nodes.add(node);
       for (const literal of literals) {
         const choice = literal >> 1;
-        for (const node of this.about[choice]!) nodes.add(node);
-        if (!this.isOpen(choice) && this.level[choice] === 0) open.push(this.reason[choice]!);
+        for (const node of this.choiceNodes[choice]!) nodes.add(node);
+        if (!this.isUnassigned(choice) && this.level[choice] === 0) stack.push(this.reason[choice]!);
       }
-      open.push(...parents);
+      stack.push(...parents);
     }
     return nodes;
   }
 
-  private isOpen(choice: number): boolean {
+  private isUnassigned(choice: number): boolean {
     return !this.isTrue[choice * 2] && !this.isTrue[choice * 2 + 1];
   }
 
@@ -136,7 +149,7 @@ export class Choices {
   private propagate(): number {
     while (this.propagated < this.trail.length) {
       const literal = this.trail[this.propagated++]!;
-      const conflict = this.connect(literal);
+      const conflict = this.addEdges(literal);
       if (conflict >= 0) return conflict;
       const broken = this.updateWatches(literal ^ 1);
       if (broken >= 0) return broken;
@@ -145,7 +158,7 @@ export class Choices {
   }
 
   /** Adds a literal's edges to the graph. Returns a conflict clause if they close a cycle, or -1. */
-  private connect(literal: Literal): number {
+  private addEdges(literal: Literal): number {
     const { graph } = this;
     const edges = this.edges[literal]!;
     const before = graph.work;
@@ -178,7 +191,7 @@ export class Choices {
       this.steps.spend(1);
       if (literals[0] === literal) [literals[0], literals[1]] = [literals[1]!, literal];
       const other = literals[0]!;
-      const next = this.isTrue[other] ? -1 : literals.findIndex((each, n) => n > 1 && !this.isTrue[each ^ 1]);
+      const next = this.isTrue[other] ? -1 : literals.findIndex((item, n) => n > 1 && !this.isTrue[item ^ 1]);
       if (next > 0) {
         [literals[1], literals[next]] = [literals[next]!, literal];
         this.watches[literals[1]!]!.push(at);
@@ -199,8 +212,7 @@ export class Choices {
 
   /** Analyzes a conflict, learns the clause at the first unique implication point, and backtracks. */
   private learn(conflict: number): void {
-    // A settled choice may have been reassigned at a later level, so the conflict may belong to an earlier
-    // one.
+    // A settled choice may have been reassigned at a later level, so the conflict may belong to an earlier level.
     this.backtrack(this.maxLevel(this.clauses[conflict]!.literals));
     if (this.levels.length === 0) {
       this.refutation = conflict;
@@ -209,7 +221,7 @@ export class Choices {
     const parents = [conflict];
     const seen = new Set<number>();
     const learned: Literal[] = [];
-    let open = 0;
+    let stack = 0;
     let at = this.trail.length;
     let literals: readonly Literal[] = this.clauses[conflict]!.literals;
     let pivot: Literal;
@@ -219,27 +231,26 @@ export class Choices {
         if (seen.has(choice)) continue;
         seen.add(choice);
         if (this.level[choice] === 0) parents.push(this.reason[choice]!);
-        else if (this.level[choice] === this.levels.length) open++;
+        else if (this.level[choice] === this.levels.length) stack++;
         else learned.push(literal);
       }
       do pivot = this.trail[--at]!;
       while (!seen.has(pivot >> 1) || this.level[pivot >> 1] !== this.levels.length);
-      if (--open === 0) break;
+      if (--stack === 0) break;
       const reason = this.reason[pivot >> 1]!;
       parents.push(reason);
       literals = this.clauses[reason]!.literals;
     }
     for (const choice of seen) this.queue.touch(choice);
     const level = this.maxLevel(learned);
-    // The second literal is also watched, so it must be the first of the rest to be unassigned by
-    // backtracking.
+    // The second literal is also watched, so put there the literal that backtracking will unassign first.
     const last = learned.findIndex((literal) => this.level[literal >> 1] === level);
     if (last > 0) [learned[0], learned[last]] = [learned[last]!, learned[0]!];
     const asserted = pivot ^ 1;
     const clause = this.addClause([asserted, ...learned], parents, []);
     const before = this.levels.length - 1;
     this.backtrack(before - level > MAX_BACKJUMP ? before : level);
-    if (learned.length > 0) for (const each of [asserted, learned[0]!]) this.watches[each]!.push(clause);
+    if (learned.length > 0) for (const item of [asserted, learned[0]!]) this.watches[item]!.push(clause);
     else this.settled.add(asserted >> 1);
     this.assign(asserted, clause);
   }

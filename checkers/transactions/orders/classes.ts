@@ -12,8 +12,8 @@ export interface OrderClass {
   /** Whether the version orders decided so far imply a forbidden cycle. */
   isBroken(state: OrderState): boolean;
   /**
-   * A transitive relation that holds for `(a, b)` if ordering a version of `b` before one of `a` would close
-   * a forbidden cycle.
+   * Returns a transitive relation that holds for `(a, b)` if ordering a version of `b` before a version of `a` would
+   * close a forbidden cycle.
    */
   precedes(state: OrderState): Relation;
   /** Whether a transaction must read the writes of its predecessors in `precedes`, or later versions. */
@@ -52,7 +52,7 @@ export const ORDER_CLASSES: readonly OrderClass[] = [
     ([kind, level]): OrderClass => ({
       kind,
       level,
-      isBroken: hasSingle,
+      isBroken: hasSingleRwCycle,
       precedes: dependencies,
       readsAreCurrent: true,
     }),
@@ -74,7 +74,7 @@ export const ORDER_CLASSES: readonly OrderClass[] = [
     ([kind, level]): OrderClass => ({
       kind,
       level,
-      isBroken: hasNonadjacent,
+      isBroken: hasNonadjacentRwCycle,
       precedes: dependencies,
       readsAreCurrent: true,
     }),
@@ -114,8 +114,11 @@ function losesUpdate(state: OrderState): boolean {
   const { keys } = state.problem;
   return keys.some(({ writers, readers, initialReaders }, key) => {
     const overwrites = (reader: { txn: number }, isNewer: (w: number) => boolean) => {
-      const own = writers.indexOf(reader.txn);
-      return own >= 0 && writers.some((_, w) => w !== own && isNewer(w) && state.isOlder(key, w, own));
+      const ownIndex = writers.indexOf(reader.txn);
+      return (
+        ownIndex >= 0 &&
+        writers.some((_, w) => w !== ownIndex && isNewer(w) && state.isOlder(key, w, ownIndex))
+      );
     };
     return (
       initialReaders.some((reader) => overwrites(reader, () => true)) ||
@@ -142,7 +145,7 @@ function missesOverwritten(state: OrderState): boolean {
 }
 
 /** Whether there is a cycle with at most one anti-dependency. */
-function hasSingle({ depends, missed }: OrderState): boolean {
+function hasSingleRwCycle({ depends, missed }: OrderState): boolean {
   if (depends.isCyclic()) return true;
   for (let a = 0; a < missed.size; a++) {
     let found = false;
@@ -155,11 +158,11 @@ function hasSingle({ depends, missed }: OrderState): boolean {
 }
 
 /** Whether there is a cycle without two adjacent anti-dependencies. */
-function hasNonadjacent({ depends, missed }: OrderState): boolean {
-  const steps = depends.clone();
-  for (let a = 0; a < steps.size; a++) depends.each(a, (b) => steps.addRow(a, missed, b));
-  steps.close();
-  return steps.isCyclic();
+function hasNonadjacentRwCycle({ depends, missed }: OrderState): boolean {
+  const paths = depends.clone();
+  for (let a = 0; a < paths.size; a++) depends.each(a, (b) => paths.addRow(a, missed, b));
+  paths.close();
+  return paths.isCyclic();
 }
 
 /**
@@ -167,13 +170,13 @@ function hasNonadjacent({ depends, missed }: OrderState): boolean {
  * prefix consistency).
  */
 function breaksPrefix({ given, versions, missed }: OrderState): boolean {
-  const steps = given.clone();
-  for (let a = 0; a < steps.size; a++) {
-    given.each(a, (b) => steps.addRow(a, missed, b));
-    steps.addRow(a, versions, a);
+  const paths = given.clone();
+  for (let a = 0; a < paths.size; a++) {
+    given.each(a, (b) => paths.addRow(a, missed, b));
+    paths.addRow(a, versions, a);
   }
-  steps.close();
-  return steps.isCyclic();
+  paths.close();
+  return paths.isCyclic();
 }
 
 /**
@@ -184,21 +187,21 @@ function breaksUpdates(state: OrderState): boolean {
   const { depends, missed, problem } = state;
   if (depends.isCyclic()) return true;
   const { updates } = problem;
-  const among = new Relation(updates.length);
+  const updateGraph = new Relation(updates.length);
   const keep = (a: number, b: number) => {
-    if (updates[a] && updates[b]) among.add(a, b);
+    if (updates[a] && updates[b]) updateGraph.add(a, b);
   };
   for (let a = 0; a < updates.length; a++) {
     depends.each(a, (b) => keep(a, b));
     missed.each(a, (b) => keep(a, b));
   }
-  among.close();
-  if (among.isCyclic()) return true;
+  updateGraph.close();
+  if (updateGraph.isCyclic()) return true;
   return problem.readsFrom.some(({ from, to }) => {
     if (updates[to]) return false;
     let found = false;
     missed.each(to, (b) => {
-      found ||= b === from || among.has(b, from);
+      found ||= b === from || updateGraph.has(b, from);
     });
     return found;
   });

@@ -45,12 +45,12 @@ export interface LargeInput {
   readonly budget: Budget;
 }
 
-/** Maximum number of deadlocks analyzed per pass. */
+/** Maximum number of deadlocks analyzed per pass. A deadlock is a set of transactions that the greedy search cannot order. */
 const MAX_DEADLOCKS = 5;
 /** Size, in transactions, of the largest deadlock that is analyzed. */
 const MAX_DEADLOCK_SIZE = 150;
 /** Size, in transactions, of the largest history for which the exhaustive search runs. */
-const MAX_DECIDED = 100_000;
+const MAX_EXHAUSTIVE = 100_000;
 /** Step budget for analyzing one deadlock. */
 const STEPS_FOR_DEADLOCK = 2_000_000;
 
@@ -63,7 +63,7 @@ const TRANSITIVE_KINDS = [
   'writes-follow-reads-violation',
 ] as const satisfies readonly AnomalyKind[];
 
-/** Models that an order of the transactions proves, strongest first. */
+/** The searches for an order, strongest first. A pass that finds an order proves its model. */
 const PASSES: readonly { readonly proves: ConsistencyModel; readonly level: Level; readonly mode: Mode }[] = [
   { proves: 'strict-serializable', level: { session: true, realtime: true }, mode: 'serial' },
   { proves: 'strong-session-serializable', level: { session: true, realtime: false }, mode: 'serial' },
@@ -78,9 +78,9 @@ const PASSES: readonly { readonly proves: ConsistencyModel; readonly level: Leve
 ];
 
 /**
- * Checks a model that depends on the version order. An order of the transactions that explains all reads
- * proves the model. If the search for one deadlocks, the transactions involved are usually few enough to try
- * all of their version orders, which yields the counterexample.
+ * Checks a model that depends on the version order, for histories of any size. An order of the transactions that
+ * explains all reads proves the model. If the search for that order deadlocks, the transactions involved are usually
+ * few enough to try all of their version orders, which yields the counterexample.
  */
 export function searchOrders(input: LargeInput): LargeSearch {
   const { model } = input;
@@ -92,8 +92,8 @@ export function searchOrders(input: LargeInput): LargeSearch {
   }
   const search = new Search(input, strongest === undefined ? 0 : MAX_DEADLOCKS);
   // Most histories satisfy a stronger model than requested, and a real-time order is the easiest to find.
-  const above = input.triesStronger && !search.refuted.has(model) ? stronger(model) : [];
-  const isPossible = above.some((pass) => search.isEasy(pass));
+  const strongerPasses = input.triesStronger && !search.refuted.has(model) ? strongerPassesFor(model) : [];
+  const isPossible = strongerPasses.some((pass) => search.succeedsGreedily(pass));
   if (isPossible) return { possible: true, findings: [], undecided };
   const proven = new Set<ConsistencyModel>();
   for (const { proves, level, mode } of passesFor(model)) {
@@ -101,14 +101,15 @@ export function searchOrders(input: LargeInput): LargeSearch {
     if (search.pass(level, mode) !== true) continue;
     const possible = impliedBy(proves).has(model) && !search.refuted.has(model);
     if (possible) return { possible, findings: [], undecided };
-    for (const each of impliedBy(proves)) proven.add(each);
+    for (const other of impliedBy(proves)) proven.add(other);
     if (!input.thorough) break;
   }
-  // Proving a stronger model settles this one. Skip refuted models: a single read can show an anomaly that no
-  // order does.
-  const last = proven.size > 0 ? undefined : above[0];
-  const mayProve = last !== undefined && !search.refuted.has(model) && !search.refuted.has(last.proves);
-  if (mayProve && search.decide(last.level, last.mode) === true)
+  // Try to prove a stronger model, which would settle the requested model. Skip models that are already refuted: a single
+  // read can show an anomaly even if a valid order exists.
+  const fallback = proven.size > 0 ? undefined : strongerPasses[0];
+  const mayProve =
+    fallback !== undefined && !search.refuted.has(model) && !search.refuted.has(fallback.proves);
+  if (mayProve && search.decide(fallback.level, fallback.mode) === true)
     return { possible: true, findings: search.findings, undecided };
   if (input.complete) {
     if (strongest !== undefined && !search.refuted.has(model)) undecided.add(strongest.kind);
@@ -116,30 +117,31 @@ export function searchOrders(input: LargeInput): LargeSearch {
   }
   for (const { kind } of ORDER_CLASSES) {
     const models = [...refutedBy(kind)];
-    const open = models.some((each) => impliedBy(model).has(each) && !search.refuted.has(each));
-    if (refutedBy(kind).has(model) && open && !models.some((each) => proven.has(each))) undecided.add(kind);
+    const isUndecided = models.some((other) => impliedBy(model).has(other) && !search.refuted.has(other));
+    if (refutedBy(kind).has(model) && isUndecided && !models.some((other) => proven.has(other)))
+      undecided.add(kind);
   }
   return { possible: false, findings: search.findings, undecided };
 }
 
 /**
- * The passes that prove the model or a weaker one. If there are none, the weakest passes that prove a
- * stronger model.
+ * Returns the passes that prove the model or a weaker model. If there are none, returns the weakest passes that prove
+ * a stronger model.
  */
 function passesFor(model: ConsistencyModel): typeof PASSES {
-  const within = PASSES.filter(({ proves }) => impliedBy(model).has(proves));
-  if (within.length > 0) return within;
-  const above = PASSES.filter(({ proves }) => impliedBy(proves).has(model));
-  return above.filter(
+  const weakerPasses = PASSES.filter(({ proves }) => impliedBy(model).has(proves));
+  if (weakerPasses.length > 0) return weakerPasses;
+  const strongerPasses = PASSES.filter(({ proves }) => impliedBy(proves).has(model));
+  return strongerPasses.filter(
     ({ proves, mode }) =>
-      !above.some(
+      !strongerPasses.some(
         (other) => other.mode === mode && other.proves !== proves && impliedBy(proves).has(other.proves),
       ),
   );
 }
 
-/** Passes that prove more than the model. */
-function stronger(model: ConsistencyModel): typeof PASSES {
+/** Returns the passes that prove a strictly stronger model. */
+function strongerPassesFor(model: ConsistencyModel): typeof PASSES {
   return PASSES.filter(({ proves }) => proves !== model && impliedBy(proves).has(model));
 }
 
@@ -163,8 +165,8 @@ class Search {
     this.deadlines = acknowledged(input.txns);
   }
 
-  /** Whether an order is found at the first attempt. */
-  isEasy({ proves, level, mode }: (typeof PASSES)[number]): boolean {
+  /** Whether the greedy search finds an order without a deadlock. */
+  succeedsGreedily({ proves, level, mode }: (typeof PASSES)[number]): boolean {
     if (this.refuted.has(proves)) return false;
     return this.witness(level, mode).run(new Steps(this.input.budget.steps), () => false) === true;
   }
@@ -174,13 +176,13 @@ class Search {
     return new WitnessSearch(txns, readsFrom, sessions, this.reads, this.older, this.deadlines, level, mode);
   }
 
-  /** Looks for an order; true when there is one. */
+  /** Searches for an order, first greedily and then exhaustively. Returns true if it finds an order. */
   pass(level: Level, mode: Mode): boolean | 'undecided' {
     this.analyzed = 0;
     const steps = new Steps(this.input.budget.steps);
     const found = this.witness(level, mode).run(steps, (deadlock) => this.analyzeDeadlock(deadlock.txns));
     if (found === true || this.maxDeadlocks === 0) return found;
-    // The witness search is quick, but gives up soon.
+    // The greedy search is incomplete, so its failure proves nothing.
     const decided = this.decide(level, mode);
     return decided === 'undecided' && mode === 'serial' && level.realtime ? this.searchRealTime() : decided;
   }
@@ -188,14 +190,14 @@ class Search {
   /** Searches all orders. If none is valid, minimizes and analyzes the unsatisfiable core. */
   decide(level: Level, mode: Mode): boolean | 'undecided' {
     const committed = this.committed();
-    if (committed.length > MAX_DECIDED) return 'undecided';
+    if (committed.length > MAX_EXHAUSTIVE) return 'undecided';
     const order = (nodes: Int32Array, steps: number) =>
       totalOrder(this.problem(nodes), this.versionPairs(nodes), level, mode, new Steps(steps));
     const found = order(committed, this.input.budget.steps);
     if (typeof found !== 'object') return found;
     const core = fewest(
       found.map((t) => committed[t]!),
-      (few) => typeof order(Int32Array.from(few), STEPS_FOR_DEADLOCK) === 'object',
+      (subset) => typeof order(Int32Array.from(subset), STEPS_FOR_DEADLOCK) === 'object',
     );
     this.analyzed = 0;
     this.analyzeDeadlock(core);
@@ -212,14 +214,14 @@ class Search {
     return orderProblem(txns, readsFrom, sessions, nodes, isKnown);
   }
 
-  /** The known version orders among some transactions, by their places in `nodes`. */
+  /** Returns the known version orders among `nodes`, as pairs of indexes into `nodes`. */
   private versionPairs(nodes: Int32Array): VersionPairs {
     const { first, writers } = this.older;
-    const places = new Map(Array.from(nodes, (t, place) => [t, place]));
+    const indexes = new Map(Array.from(nodes, (t, index) => [t, index]));
     const pairs: (readonly [number, number])[] = [];
-    for (const [t, newer] of places) {
+    for (const [t, newer] of indexes) {
       for (let i = first[t]!; i < first[t + 1]!; i++) {
-        const older = places.get(writers[i]!);
+        const older = indexes.get(writers[i]!);
         if (older !== undefined) pairs.push([older, newer]);
       }
     }
@@ -256,14 +258,14 @@ class Search {
 /** Builds the reverse index of the known version orders. */
 function olderWriters(graph: Graph): OlderWriters {
   const first = new Int32Array(graph.txnCount + 1);
-  const each = (visit: (older: number, newer: number) => void) => {
+  const forEachPair = (visit: (older: number, newer: number) => void) => {
     for (let v = 0; v < graph.txnCount; v++) eachNewer(graph, v, (w) => visit(v, w));
   };
-  each((_, newer) => first[newer + 1]!++);
+  forEachPair((_, newer) => first[newer + 1]!++);
   for (let t = 0; t < graph.txnCount; t++) first[t + 1]! += first[t]!;
   const end = first.slice(0, graph.txnCount);
   const writers = new Int32Array(first[graph.txnCount]!);
-  each((older, newer) => {
+  forEachPair((older, newer) => {
     writers[end[newer]!++] = older;
   });
   return { first, writers };

@@ -29,7 +29,7 @@ export interface Reader {
  */
 export interface OrderProblem {
   readonly txns: Transactions;
-  /** The number of each transaction in the history; sorted. */
+  /** The number of each transaction in the whole history, sorted. */
   readonly nodes: Int32Array;
   readonly keys: readonly OpenKey[];
   readonly readsFrom: readonly CycleEdge[];
@@ -49,9 +49,9 @@ export function orderProblem(
   nodes: Int32Array,
   isKnown: KnownOrder,
 ): OrderProblem {
-  const local = new Map<number, number>();
+  const localIndex = new Map<number, number>();
   nodes.forEach((t, i) => {
-    local.set(t, i);
+    localIndex.set(t, i);
   });
   const keys = new Map<number, { writers: number[]; readers: Reader[][]; initialReaders: Reader[] }>();
   const keyOf = (key: number) => {
@@ -77,9 +77,9 @@ export function orderProblem(
     const { writers, readers, initialReaders } = keyOf(txns.opKey[o]!);
     const source = sourceTxn(txns, readsFrom, o);
     if (source === INITIAL) initialReaders.push({ txn: i, op: o });
-    const from = local.get(source);
+    const from = localIndex.get(source);
     if (from === undefined) return;
-    readers[placeOf(writers, from)]!.push({ txn: i, op: o });
+    readers[indexIn(writers, from)]!.push({ txn: i, op: o });
     if (from !== i) edges.push({ from, to: i, kind: WR, witness: o });
   });
   const openKeys = [...keys].map(([key, rest]) => ({ key, ...rest }));
@@ -101,6 +101,6 @@ export function orderProblem(
 }
 
 /** Index of `item` in a sorted list. */
-function placeOf(list: readonly number[], item: number): number {
+function indexIn(list: readonly number[], item: number): number {
   return lowerBound(list, item, 0, list.length - 1);
 }

@@ -6,45 +6,45 @@ export class RecentFirst {
   private readonly newer: number[] = [];
   private readonly stamp: number[] = [];
   private newest = NONE;
-  private now = 0;
-  /** Search cursor. No newer variable is unassigned. */
-  private search = NONE;
+  private lastStamp = 0;
+  /** Search cursor. Every variable newer than the cursor is assigned. */
+  private cursor = NONE;
 
   /** Adds a variable. Variables must be numbered consecutively from 0. */
-  add(item: number): void {
+  add(variable: number): void {
     this.older.push(NONE);
     this.newer.push(NONE);
     this.stamp.push(0);
-    this.putFirst(item);
-    this.search = item;
+    this.putFirst(variable);
+    this.cursor = variable;
   }
 
   /** Moves a variable to the front. */
-  touch(item: number): void {
-    if (item === this.newest) return;
-    const [older, newer] = [this.older[item]!, this.newer[item]!];
-    if (this.search === item) this.search = older === NONE ? newer : older;
+  touch(variable: number): void {
+    if (variable === this.newest) return;
+    const [older, newer] = [this.older[variable]!, this.newer[variable]!];
+    if (this.cursor === variable) this.cursor = older === NONE ? newer : older;
     if (older !== NONE) this.newer[older] = newer;
     this.older[newer] = older;
-    this.putFirst(item);
+    this.putFirst(variable);
   }
 
   /** Records that a variable is unassigned again. */
-  release(item: number): void {
-    if (this.search === NONE || this.stamp[item]! > this.stamp[this.search]!) this.search = item;
+  release(variable: number): void {
+    if (this.cursor === NONE || this.stamp[variable]! > this.stamp[this.cursor]!) this.cursor = variable;
   }
 
   /** Returns the newest unassigned variable, or -1. */
-  next(isFree: (item: number) => boolean): number {
-    while (this.search !== NONE && !isFree(this.search)) this.search = this.older[this.search]!;
-    return this.search;
+  next(isUnassigned: (variable: number) => boolean): number {
+    while (this.cursor !== NONE && !isUnassigned(this.cursor)) this.cursor = this.older[this.cursor]!;
+    return this.cursor;
   }
 
-  private putFirst(item: number): void {
-    this.older[item] = this.newest;
-    this.newer[item] = NONE;
-    if (this.newest !== NONE) this.newer[this.newest] = item;
-    this.newest = item;
-    this.stamp[item] = ++this.now;
+  private putFirst(variable: number): void {
+    this.older[variable] = this.newest;
+    this.newer[variable] = NONE;
+    if (this.newest !== NONE) this.newer[this.newest] = variable;
+    this.newest = variable;
+    this.stamp[variable] = ++this.lastStamp;
   }
 }

@@ -12,8 +12,11 @@ export type Refutation =
   | { readonly choice: Decision; readonly ifSo: Refutation; readonly ifNot: Refutation };
 
 /**
- * Tries to prove that every version order contains a cycle of this class. Returns the proof, `possible` if
- * some order has no such cycle, or `undecided` if the steps ran out.
+ * Tries to prove that every version order contains a cycle of this class. Returns the proof, `possible` if some order
+ * has no such cycle, or `undecided` if the step budget ran out.
+ *
+ * Example (lost update): T1 and T2 both read the initial x and then write x. If T1's version is older, T2 missed it
+ * and then overwrote it, which is a cycle. The opposite order is symmetric, so both cases are refuted.
  */
 export function refuteOrders(
   problem: OrderProblem,
@@ -26,11 +29,11 @@ export function refuteOrders(
 function solve(state: OrderState, kind: OrderClass, steps: Steps): Refutation | 'possible' | 'undecided' {
   if (steps.exhausted) return 'undecided';
   propagate(state, kind, steps);
-  spendCheck(state, steps);
+  chargeForCheck(state, steps);
   if (kind.isBroken(state)) return { state };
-  const open = firstOpen(state);
-  if (open === undefined || guessWorks(state, kind, steps)) return 'possible';
-  const choice: Decision = { ...open, ground: 'assumed' };
+  const pair = firstUndecidedPair(state);
+  if (pair === undefined || guessWorks(state, kind, steps)) return 'possible';
+  const choice: Decision = { ...pair, ground: 'assumed' };
   const ifSo = branch(choice.before, choice.after);
   if (ifSo === 'possible' || ifSo === 'undecided') return ifSo;
   const ifNot = branch(choice.after, choice.before);
@@ -49,7 +52,7 @@ function propagate(state: OrderState, kind: OrderClass, steps: Steps): void {
   for (let changed = true; changed; ) {
     changed = false;
     const precedes = kind.precedes(state);
-    spendCheck(state, steps);
+    chargeForCheck(state, steps);
     state.eachOpen((key, a, b) => {
       steps.spend(1);
       if (state.isDecided(key, a, b)) return;
@@ -61,7 +64,7 @@ function propagate(state: OrderState, kind: OrderClass, steps: Steps): void {
   }
 }
 
-/** Whether ordering the version of `b` before that of `a` would immediately close a forbidden cycle. */
+/** Whether ordering the version of `b` before the version of `a` would immediately close a forbidden cycle. */
 function mustPrecede(
   { problem }: OrderState,
   kind: OrderClass,
@@ -78,7 +81,7 @@ function mustPrecede(
   );
 }
 
-function firstOpen(state: OrderState): { key: number; before: number; after: number } | undefined {
+function firstUndecidedPair(state: OrderState): { key: number; before: number; after: number } | undefined {
   let first: { key: number; before: number; after: number } | undefined;
   state.eachOpen((key, before, after) => {
     first ??= { key, before, after };
@@ -86,10 +89,7 @@ function firstOpen(state: OrderState): { key: number; before: number; after: num
   return first;
 }
 
-/**
- * Orders all open pairs by one linear extension of `precedes`, and returns whether that avoids forbidden
- * cycles.
- */
+/** Orders all undecided pairs by one linear extension of `precedes`, and returns whether that avoids forbidden cycles. */
 function guessWorks(state: OrderState, kind: OrderClass, steps: Steps): boolean {
   const guess = state.clone();
   const rank = ranks(kind.precedes(state));
@@ -98,7 +98,7 @@ function guessWorks(state: OrderState, kind: OrderClass, steps: Steps): boolean 
     const forward = rank[writers[a]!]! < rank[writers[b]!]!;
     guess.decide(key, forward ? a : b, forward ? b : a, 'assumed');
   });
-  spendCheck(state, steps);
+  chargeForCheck(state, steps);
   return !kind.isBroken(guess);
 }
 
@@ -109,7 +109,7 @@ function ranks(relation: Relation): Int32Array {
   return rank;
 }
 
-function spendCheck({ problem }: OrderState, steps: Steps): void {
+function chargeForCheck({ problem }: OrderState, steps: Steps): void {
   const size = problem.nodes.length;
   steps.spend(1 + size * ((size + 31) >>> 5));
 }

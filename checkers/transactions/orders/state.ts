@@ -1,13 +1,13 @@
 import { Relation } from '../graph/relation.ts';
 import type { OpenKey, OrderProblem } from './problem.ts';
 
-/** The orders that count in addition to the dependencies. */
+/** Which orders between transactions apply in addition to the dependencies. */
 export interface Level {
   readonly session: boolean;
   readonly realtime: boolean;
 }
 
-/** Why one version of a key is taken to be older than another. */
+/** The reason why one version of a key is considered older than another. */
 export type Ground = 'known' | 'assumed' | 'forced' | 'transitive';
 
 export interface Decision {
@@ -43,7 +43,7 @@ export class OrderState {
     this.missed = from?.missed.clone() ?? new Relation(size);
     this.trail = from?.trail.slice() ?? [];
     this.older =
-      from?.older.map((square) => square.slice()) ??
+      from?.older.map((matrix) => matrix.slice()) ??
       problem.keys.map(({ writers }) => new Uint8Array(writers.length ** 2));
   }
 
@@ -62,10 +62,10 @@ export class OrderState {
     for (const { writers, initialReaders } of problem.keys) {
       for (const { txn } of initialReaders) for (const w of writers) if (w !== txn) missed.add(txn, w);
     }
-    problem.keys.forEach((open, key) => {
-      for (let a = 0; a < open.writers.length; a++) {
-        for (let b = 0; b < open.writers.length; b++) {
-          if (a !== b && problem.isKnown(open, a, b)) state.decide(key, a, b, 'known');
+    problem.keys.forEach((openKey, key) => {
+      for (let a = 0; a < openKey.writers.length; a++) {
+        for (let b = 0; b < openKey.writers.length; b++) {
+          if (a !== b && problem.isKnown(openKey, a, b)) state.decide(key, a, b, 'known');
         }
       }
     });
@@ -84,7 +84,7 @@ export class OrderState {
     return this.isOlder(key, a, b) || this.isOlder(key, b, a);
   }
 
-  /** Orders the version of `before` ahead of that of `after`, and closes the order transitively. */
+  /** Orders the version of `before` ahead of the version of `after`, and closes the order transitively. */
   decide(key: number, before: number, after: number, ground: Ground): void {
     if (this.isOlder(key, before, after)) return;
     this.put(key, before, after, ground);
@@ -98,7 +98,7 @@ export class OrderState {
     }
   }
 
-  /** Calls `visit` for each pair of writers of a key whose order is open. */
+  /** Calls `visit` for each pair of writers of a key whose order is undecided. */
   eachOpen(visit: (key: number, a: number, b: number) => void): void {
     for (let key = 0; key < this.problem.keys.length; key++) {
       const count = this.writers(key);

@@ -19,7 +19,7 @@ const MAX_STATES = 1 << 16;
 /** Base-2 logarithm of the number of state comparisons that count as one step. */
 const LOG2_COMPARISONS_PER_STEP = 3;
 
-/** Replaces any version that has no remaining readers. */
+/** Stands for any version that has no remaining readers. */
 const UNREAD = -3;
 
 /**
@@ -34,10 +34,13 @@ interface State {
 }
 
 /**
- * Decides whether the transactions can be serialized, each between its invocation and its completion, by
- * just-in-time linearization (Lowe 2017). It tracks all possible states from one completion to the next. The
- * future readers of each version are known, so few states survive. Returns true, the transactions that were
- * open when no state was left, or `undecided` if it exceeded the limit on states or steps.
+ * Decides whether the transactions can be serialized, each between its invocation and its completion, by just-in-time
+ * linearization (Lowe 2017). It tracks all possible states from one completion to the next. The future readers of each
+ * version are known, so few states survive. Returns true, the transactions that were open when no state was left, or
+ * `undecided` if it exceeded the limit on states or steps.
+ *
+ * Example: T1 writes x = 1 and T2 writes x = 2 concurrently, and a later T3 reads x = 1. When T1 completes, the only
+ * state that can continue is "T2, then T1". In the other order, T2 would overwrite a version that T3 has yet to read.
  */
 export function windowSearch(
   txns: Transactions,
@@ -87,7 +90,7 @@ class WindowSearch {
     for (const t of acknowledged(this.txns)) {
       this.openUntil(this.txns.complete[t]!);
       if (this.settled[t] === 1) continue;
-      const next = this.afterTaking(t, states);
+      const next = this.statesAfter(t, states);
       if (next === 'undecided') return next;
       if (next.length === 0) return { stuck: this.open };
       states = this.settle(t, next);
@@ -105,30 +108,30 @@ class WindowSearch {
   }
 
   /** Extends the states in all possible ways, stopping as soon as `t` has taken effect. */
-  private afterTaking(t: number, states: readonly State[]): State[] | 'undecided' {
+  private statesAfter(t: number, states: readonly State[]): State[] | 'undecided' {
     const found: State[] = [];
-    /** For each combination of versions, the sets of transactions seen so far. Subsets of these are skipped. */
+    /** For each combination of versions, the sets of applied transactions seen so far. A subset of a seen set is skipped. */
     const seen = new Map<string, Bits[]>();
     let count = 0;
     const todo = [...states];
     for (let state = todo.pop(); state !== undefined; state = todo.pop()) {
       if (count > MAX_STATES || this.steps.exhausted) return 'undecided';
       const { taken } = state;
-      const others = listOf(seen, versionsOf(state));
-      this.steps.spend(others.length >> LOG2_COMPARISONS_PER_STEP);
-      if (others.some((other) => covers(other, taken))) continue;
-      others.push(taken);
+      const seenSets = getOrCreate(seen, versionsOf(state));
+      this.steps.spend(seenSets.length >> LOG2_COMPARISONS_PER_STEP);
+      if (seenSets.some((other) => covers(other, taken))) continue;
+      seenSets.push(taken);
       count++;
       if (this.has(taken, t)) {
         found.push(state);
         continue;
       }
-      const nexts = this.open.flatMap((u) =>
-        this.has(taken, u) || !this.fits(u, state!) ? [] : [this.take(u, state!)],
+      const successors = this.open.flatMap((u) =>
+        this.has(taken, u) || !this.canApply(u, state!) ? [] : [this.apply(u, state!)],
       );
       // If a transaction changes no version, apply it without branching.
-      const harmless = nexts.find(({ current }) => this.isSame(current, state!.current));
-      todo.push(...(harmless === undefined ? nexts : [harmless]));
+      const noOp = successors.find(({ current }) => this.isSame(current, state!.current));
+      todo.push(...(noOp === undefined ? successors : [noOp]));
     }
     return found;
   }
@@ -147,7 +150,7 @@ class WindowSearch {
    * Whether `t` can take effect now: it reads the current versions, and overwrites none that has remaining
    * readers.
    */
-  private fits(t: number, state: State): boolean {
+  private canApply(t: number, state: State): boolean {
     const { firstOp, opKind, opKey } = this.txns;
     const { source } = this.readsFrom;
     this.steps.spend(1);
@@ -169,7 +172,7 @@ class WindowSearch {
     return true;
   }
 
-  private take(t: number, state: State): State {
+  private apply(t: number, state: State): State {
     const { firstOp, opKind, opKey } = this.txns;
     const taken = withBit(state.taken, this.slot[t]!);
     const current = new Map(state.current);
@@ -188,10 +191,12 @@ class WindowSearch {
    * versions.
    */
   private settle(t: number, states: readonly State[]): State[] {
-    const past = this.open.filter((u) => u === t || states.every(({ taken }) => this.has(taken, u)));
-    const settled = past.map((u) => this.slot[u]!);
+    const appliedEverywhere = this.open.filter(
+      (u) => u === t || states.every(({ taken }) => this.has(taken, u)),
+    );
+    const settled = appliedEverywhere.map((u) => this.slot[u]!);
     this.freeSlots.push(...settled);
-    for (const u of past) {
+    for (const u of appliedEverywhere) {
       this.settled[u] = 1;
       this.slot[u] = -1;
       this.open.splice(this.open.indexOf(u), 1);
@@ -199,27 +204,27 @@ class WindowSearch {
         if (this.txns.opKind[o] === READ) this.readers.serve(o);
     }
     const [first] = states;
-    const agreed = new Set<number>();
+    const sharedKeys = new Set<number>();
     for (const [key, version] of first!.current) {
       if (!states.every(({ current }) => current.get(key) === version)) continue;
       this.base[key] = version;
-      agreed.add(key);
+      sharedKeys.add(key);
     }
     const byVersions = new Map<string, State[]>();
     for (const state of states) {
-      const left = {
+      const reduced = {
         taken: withoutBits(state.taken, settled),
-        current: new Map([...state.current].filter(([key]) => !agreed.has(key))),
+        current: new Map([...state.current].filter(([key]) => !sharedKeys.has(key))),
       };
-      listOf(byVersions, versionsOf(left)).push(left);
+      getOrCreate(byVersions, versionsOf(reduced)).push(reduced);
     }
     return [...byVersions.values()].flatMap(undominated);
   }
 }
 
 /**
- * Drops dominated states. Among states with equal versions, one dominates another if it has applied a
- * superset of its transactions.
+ * Drops dominated states. Among states with equal versions, a state dominates another if it has applied a superset of
+ * the other's transactions.
  */
 function undominated(states: readonly State[]): State[] {
   const out: State[] = [];
@@ -232,7 +237,7 @@ function versionsOf({ current }: State): string {
   return [...current].sort((a, b) => a[0] - b[0]).join();
 }
 
-function listOf<T>(lists: Map<string, T[]>, name: string): T[] {
+function getOrCreate<T>(lists: Map<string, T[]>, name: string): T[] {
   let found = lists.get(name);
   if (found === undefined) lists.set(name, (found = []));
   return found;

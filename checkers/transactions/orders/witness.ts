@@ -6,7 +6,7 @@ import { INITIAL, NONE, type ReadsFrom } from '../input/reads-from.ts';
 import { VersionReaders, type VersionReads } from '../input/version-readers.ts';
 import type { Level } from './state.ts';
 
-/** Whether a transaction takes effect at one instant, or reads at one and writes at a later one. */
+/** Whether a transaction takes effect at one instant (`serial`), or reads at one instant and writes later (`snapshot`). */
 export type Mode = 'serial' | 'snapshot';
 
 /** Transactions that block each other. They may or may not form a real contradiction. */
@@ -14,7 +14,7 @@ export interface Deadlock {
   readonly txns: readonly number[];
 }
 
-/** Known writers of older versions of a key, for each transaction: `first[t] <= i < first[t + 1]`. */
+/** The known writers of versions that transaction `t` overwrites are `writers[i]` for `first[t] <= i < first[t + 1]`. */
 export interface OlderWriters {
   readonly first: Int32Array;
   readonly writers: Int32Array;
@@ -22,44 +22,44 @@ export interface OlderWriters {
 
 /** The reason why a step is not possible yet. */
 type Obstacle =
-  /**
-   * Step `need` must come first. If it reads a version that this step overwrites, `kept` is that version's
-   * writer.
-   */
-  { readonly need: number; readonly kept: number } | Remedy;
+  /** Step `need` must come first. If it reads a version that this step overwrites, `kept` is that version's writer. */
+  { readonly need: number; readonly kept: number } | Ordering;
 
-/** Transaction `first` must come before `second`, as `causes` show. */
-interface Remedy {
+/** An ordering constraint: transaction `first` must precede `second`, because of the transactions in `causes`. */
+interface Ordering {
   readonly first: number;
   readonly second: number;
   readonly causes: readonly number[];
 }
 
-/** No writer: no version has to be kept, or it is the initial one. */
+/** Means that no version has to be kept, or that the version is the initial version. */
 const NO_WRITER = -1;
 
 /** Maximum number of predecessors that `mustFollow` visits. */
-const LOOK_BACK = 200;
+const MAX_VISITED = 200;
 
 /**
- * Greedy search for a valid order of all committed transactions. In `serial` mode, each is one step. In
- * `snapshot` mode, each has a read step and a later write step, with no other write to its written keys in
- * between (snapshot isolation; Biswas and Enea 2019, section 4.3).
+ * Greedy search for a valid order of all committed transactions. In `serial` mode, each transaction is one step. In
+ * `snapshot` mode, it has a read step and a later write step, with no other write to its written keys in between
+ * (snapshot isolation; Biswas and Enea 2019, section 4.3).
  *
- * Steps are scheduled on demand, in completion order. A step needs its known predecessors, the writers that
- * it reads from, and all remaining readers of the versions that it overwrites. If that is impossible, the
- * step must precede the write of the version that it would overwrite. The search learns this constraint,
- * backtracks to that write, and continues. An order that it finds is valid, but a failure proves nothing.
+ * Steps are scheduled on demand, in completion order. A step needs its known predecessors, the writers that it reads
+ * from, and all remaining readers of the versions that it overwrites. If that is impossible, the step must precede the
+ * write of the version that it would overwrite. The search learns this constraint, backtracks to that write, and
+ * continues. An order that it finds is valid, but a failure proves nothing.
+ *
+ * Example: the writes x = 1 and x = 2 complete in this order, and a later transaction reads x = 1. That read cannot
+ * run before x = 2 completes, so the search undoes x = 1 and schedules x = 2 first.
  */
 export class WitnessSearch {
   private readonly txns: Transactions;
   private readonly readsFrom: ReadsFrom;
   private readonly sessions: Chains;
   private readonly level: Level;
-  private readonly split: boolean;
+  private readonly isSnapshot: boolean;
   private readonly readers: VersionReaders;
   /** Step `t` is transaction `t`. In snapshot mode, it is the write step, and `t + size` the read step. */
-  private readonly taken: Uint8Array;
+  private readonly scheduled: Uint8Array;
   private readonly onPath: Uint8Array;
   private readonly order: number[] = [];
   /** For each key, the current version and, in snapshot mode, the writer that is between its two steps. */
@@ -73,7 +73,7 @@ export class WitnessSearch {
   /** For each transaction, its learned predecessors and the transactions that caused each constraint. */
   private readonly learned = new Map<number, Map<number, readonly number[]>>();
   /** 1 for each read that the search ignores after a deadlock. */
-  private readonly forgiven: Uint8Array;
+  private readonly ignored: Uint8Array;
   /** The completion being processed. No transaction invoked later can be scheduled yet. */
   private now = Number.POSITIVE_INFINITY;
 
@@ -93,20 +93,19 @@ export class WitnessSearch {
     this.olderWriters = olderWriters;
     this.deadlines = deadlines;
     this.level = level;
-    this.split = mode === 'snapshot';
+    this.isSnapshot = mode === 'snapshot';
     this.readers = new VersionReaders(reads);
-    this.taken = new Uint8Array(txns.size * (this.split ? 2 : 1));
-    this.onPath = new Uint8Array(this.taken.length);
+    this.scheduled = new Uint8Array(txns.size * (this.isSnapshot ? 2 : 1));
+    this.onPath = new Uint8Array(this.scheduled.length);
     this.current = new Int32Array(txns.keyNames.length).fill(INITIAL);
     this.holder = new Int32Array(txns.keyNames.length).fill(-1);
     this.replaced = new Int32Array(txns.opKind.length);
-    this.forgiven = new Uint8Array(txns.opKind.length);
+    this.ignored = new Uint8Array(txns.opKind.length);
   }
 
   /**
-   * Returns true if an order was found, or `undecided` if the steps ran out. Reports each deadlock to
-   * `onDeadlock`. If that returns true, the search continues and ignores the reads of the deadlocked
-   * transactions.
+   * Returns true if an order was found, or `undecided` if the step budget ran out. Reports each deadlock to
+   * `onDeadlock`. If that returns true, the search continues and ignores the reads of the deadlocked transactions.
    */
   run(steps: Steps, onDeadlock: (deadlock: Deadlock) => boolean): boolean | 'undecided' {
     const { txns } = this;
@@ -120,24 +119,24 @@ export class WitnessSearch {
     for (let i = 0; i < deadlines.length; ) {
       if (steps.exhausted) return 'undecided';
       const t = deadlines[i]!;
-      if (this.taken[t] === 1) {
+      if (this.scheduled[t] === 1) {
         i++;
         continue;
       }
       if (this.level.realtime) this.now = txns.complete[t]!;
-      const outcome = this.take(t, steps);
+      const outcome = this.schedule(t, steps);
       if ('txns' in outcome) {
         found = false;
         if (lastStuck === t || !onDeadlock(outcome)) return false;
         lastStuck = t;
-        this.forgive(outcome.txns);
+        this.ignoreReads(outcome.txns);
       } else for (const u of outcome) if (txns.status[u] === OK) i = Math.min(i, place[u]!);
     }
     return found;
   }
 
   /** Schedules a step after its prerequisites. Returns the transactions that were undone, or a deadlock. */
-  private take(goal: number, steps: Steps): number[] | Deadlock {
+  private schedule(goal: number, steps: Steps): number[] | Deadlock {
     const path = [goal];
     /** For each step, the writer of the version that it reads and the previous step overwrites. */
     const kept = [NO_WRITER];
@@ -145,34 +144,38 @@ export class WitnessSearch {
     while (path.length > 0) {
       const step = path[path.length - 1]!;
       steps.spend(1);
-      const obstacle = this.taken[step] === 1 ? undefined : this.obstacle(step);
+      const obstacle = this.scheduled[step] === 1 ? undefined : this.obstacle(step);
       if (obstacle === undefined) {
-        if (this.taken[step] === 0) this.perform(step);
+        if (this.scheduled[step] === 0) this.perform(step);
         this.onPath[step] = 0;
         path.pop();
         kept.pop();
         continue;
       }
-      if ('need' in obstacle && this.onPath[obstacle.need] === 0 && this.begins(obstacle.need) <= this.now) {
+      if (
+        'need' in obstacle &&
+        this.onPath[obstacle.need] === 0 &&
+        this.invokedAt(obstacle.need) <= this.now
+      ) {
         path.push(obstacle.need);
         kept.push(obstacle.kept);
         this.onPath[obstacle.need] = 1;
         continue;
       }
-      for (const each of path) this.onPath[each] = 0;
-      for (const remedy of this.remedies(path, kept, obstacle)) {
-        const undone = this.resolve(remedy, steps);
+      for (const pathStep of path) this.onPath[pathStep] = 0;
+      for (const ordering of this.remedies(path, kept, obstacle)) {
+        const undone = this.resolve(ordering, steps);
         if (undone !== undefined) return undone;
       }
-      const more =
+      const involved =
         'need' in obstacle ? [obstacle.need] : [obstacle.first, obstacle.second, ...obstacle.causes];
-      return this.deadlock([...path, ...more]);
+      return this.deadlock([...path, ...involved]);
     }
     return [];
   }
 
-  /** Constraints that could unblock the path, on which some step overwrites a version too early. */
-  private remedies(path: readonly number[], kept: readonly number[], obstacle: Obstacle): Remedy[] {
+  /** Returns constraints that could unblock the path, on which some step overwrites a version too early. */
+  private remedies(path: readonly number[], kept: readonly number[], obstacle: Obstacle): Ordering[] {
     if ('first' in obstacle) return [obstacle];
     const { size } = this.txns;
     const begin = Math.max(0, path.indexOf(obstacle.need));
@@ -184,31 +187,31 @@ export class WitnessSearch {
     return out;
   }
 
-  private begins(step: number): number {
+  private invokedAt(step: number): number {
     return this.txns.invoke[step % this.txns.size]!;
   }
 
   private obstacle(step: number): Obstacle | undefined {
     const t = step % this.txns.size;
-    if (this.split && step === t) {
+    if (this.isSnapshot && step === t) {
       const reads = t + this.txns.size;
-      return this.taken[reads] === 0 ? { need: reads, kept: NO_WRITER } : this.writeObstacle(t);
+      return this.scheduled[reads] === 0 ? { need: reads, kept: NO_WRITER } : this.writeObstacle(t);
     }
     return (
       this.orderObstacle(t) ??
       this.learnedObstacle(t) ??
       this.readObstacle(t) ??
-      (this.split ? this.holderObstacle(t) : this.writeObstacle(t))
+      (this.isSnapshot ? this.holderObstacle(t) : this.writeObstacle(t))
     );
   }
 
   /** Waits for the session's previous transaction. The deadlines enforce real-time order. */
   private orderObstacle(t: number): Obstacle | undefined {
     const before = this.level.session ? this.previous(t) : -1;
-    return before < 0 || this.taken[before] === 1 ? undefined : { need: before, kept: NO_WRITER };
+    return before < 0 || this.scheduled[before] === 1 ? undefined : { need: before, kept: NO_WRITER };
   }
 
-  /** The transaction before this one in its session; -1 for none. */
+  /** The previous transaction in the session of `t`, or -1. */
   private previous(t: number): number {
     const { chain, place, first, members } = this.sessions;
     return place[t]! < 2 ? -1 : members[first[chain[t]!]! + place[t]! - 2]!;
@@ -217,10 +220,10 @@ export class WitnessSearch {
   private learnedObstacle(t: number): Obstacle | undefined {
     const { first, writers } = this.olderWriters;
     for (let i = first[t]!; i < first[t + 1]!; i++) {
-      if (this.taken[writers[i]!] === 0) return { need: writers[i]!, kept: NO_WRITER };
+      if (this.scheduled[writers[i]!] === 0) return { need: writers[i]!, kept: NO_WRITER };
     }
     for (const before of this.learned.get(t)?.keys() ?? []) {
-      if (this.taken[before] === 0) return { need: before, kept: NO_WRITER };
+      if (this.scheduled[before] === 0) return { need: before, kept: NO_WRITER };
     }
     return undefined;
   }
@@ -229,14 +232,14 @@ export class WitnessSearch {
     const { firstOp, opTxn, opKey, opKind } = this.txns;
     const { source } = this.readsFrom;
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
-      if (opKind[o] !== READ || source[o]! < 0 || this.forgiven[o] === 1) continue;
+      if (opKind[o] !== READ || source[o]! < 0 || this.ignored[o] === 1) continue;
       const writer = opTxn[source[o]!]!;
-      if (this.taken[writer] === 0) return { need: writer, kept: NO_WRITER };
+      if (this.scheduled[writer] === 0) return { need: writer, kept: NO_WRITER };
     }
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
-      if (opKind[o] !== READ || source[o] === NONE || this.forgiven[o] === 1) continue;
+      if (opKind[o] !== READ || source[o] === NONE || this.ignored[o] === 1) continue;
       const now = this.current[opKey[o]!]!;
-      // The current version has replaced the one to be read, so it must be written before that one.
+      // If the current version replaced the version to be read, it must be written before that version instead.
       if (now === source[o]) continue;
       return {
         first: opTxn[now]!,
@@ -270,7 +273,7 @@ export class WitnessSearch {
       const reader = this.readers.waiting(version, opKey[o]!, t);
       if (reader < 0) continue;
       const kept = version === INITIAL ? NO_WRITER : opTxn[version]!;
-      return { need: this.split ? reader + size : reader, kept };
+      return { need: this.isSnapshot ? reader + size : reader, kept };
     }
     return undefined;
   }
@@ -278,12 +281,12 @@ export class WitnessSearch {
   private perform(step: number): void {
     const { size, firstOp, opKind, opKey } = this.txns;
     const t = step % size;
-    this.taken[step] = 1;
+    this.scheduled[step] = 1;
     this.order.push(step);
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
       const key = opKey[o]!;
       if (opKind[o] === READ) {
-        if (step >= size || !this.split) this.readers.serve(o);
+        if (step >= size || !this.isSnapshot) this.readers.serve(o);
       } else if (step >= size) this.holder[key] = t;
       else {
         this.replaced[o] = this.current[key]!;
@@ -296,31 +299,28 @@ export class WitnessSearch {
   private undo(step: number): void {
     const { size, firstOp, opKind, opKey } = this.txns;
     const t = step % size;
-    this.taken[step] = 0;
+    this.scheduled[step] = 0;
     for (let o = firstOp[t + 1]! - 1; o >= firstOp[t]!; o--) {
       const key = opKey[o]!;
       if (opKind[o] === READ) {
-        if ((step >= size || !this.split) && this.forgiven[o] === 0) this.readers.unserve(o);
+        if ((step >= size || !this.isSnapshot) && this.ignored[o] === 0) this.readers.unserve(o);
       } else if (step >= size) this.holder[key] = -1;
       else {
         this.current[key] = this.replaced[o]!;
-        if (this.split) this.holder[key] = t;
+        if (this.isSnapshot) this.holder[key] = t;
       }
     }
   }
 
-  /**
-   * Learns that `first` precedes `second`, and undoes steps back to `second`. Returns undefined if that
-   * cannot help.
-   */
-  private resolve({ first, second, causes }: Remedy, steps: Steps): number[] | undefined {
+  /** Learns that `first` precedes `second`, and undoes steps back to `second`. Returns undefined if that cannot help. */
+  private resolve({ first, second, causes }: Ordering, steps: Steps): number[] | undefined {
     if (second === NO_WRITER || this.mustFollow(first, second)) return undefined;
     const before = this.learned.get(second) ?? new Map<number, readonly number[]>();
     if (before.has(first)) return undefined;
     this.learned.set(second, before.set(first, causes));
-    const earliest = this.split ? second + this.txns.size : second;
+    const earliest = this.isSnapshot ? second + this.txns.size : second;
     const undone: number[] = [];
-    while (this.taken[earliest] === 1) {
+    while (this.scheduled[earliest] === 1) {
       const step = this.order.pop()!;
       this.undo(step);
       undone.push(step % this.txns.size);
@@ -333,17 +333,17 @@ export class WitnessSearch {
   private mustFollow(t: number, other: number): boolean {
     const { txns } = this;
     const seen = new Set<number>();
-    const open = [t];
-    for (let v = open.pop(); v !== undefined; v = open.pop()) {
+    const stack = [t];
+    for (let v = stack.pop(); v !== undefined; v = stack.pop()) {
       if (v === other) return true;
       if (seen.has(v)) continue;
-      if (seen.size === LOOK_BACK) return false;
+      if (seen.size === MAX_VISITED) return false;
       seen.add(v);
       if (this.level.realtime) {
         if (txns.status[other] === OK && txns.complete[other]! < txns.invoke[v]!) return true;
         if (txns.status[v] === OK && txns.complete[v]! < txns.invoke[other]!) continue;
       }
-      this.eachBefore(v, (before) => open.push(before));
+      this.eachBefore(v, (before) => stack.push(before));
     }
     return false;
   }
@@ -353,7 +353,7 @@ export class WitnessSearch {
     const { firstOp, opTxn } = this.txns;
     const { source } = this.readsFrom;
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
-      if (source[o]! >= 0 && this.forgiven[o] === 0 && opTxn[source[o]!] !== t) visit(opTxn[source[o]!]!);
+      if (source[o]! >= 0 && this.ignored[o] === 0 && opTxn[source[o]!] !== t) visit(opTxn[source[o]!]!);
     }
     const previous = this.level.session ? this.previous(t) : -1;
     if (previous >= 0) visit(previous);
@@ -366,11 +366,11 @@ export class WitnessSearch {
   private deadlock(steps: readonly number[]): Deadlock {
     const { txns, readsFrom } = this;
     const members = new Set<number>();
-    const open = steps.filter((step) => step >= 0).map((step) => step % txns.size);
-    for (let t = open.pop(); t !== undefined; t = open.pop()) {
+    const stack = steps.filter((step) => step >= 0).map((step) => step % txns.size);
+    for (let t = stack.pop(); t !== undefined; t = stack.pop()) {
       if (members.has(t)) continue;
       members.add(t);
-      for (const [before, causes] of this.learned.get(t) ?? []) open.push(before, ...causes);
+      for (const [before, causes] of this.learned.get(t) ?? []) stack.push(before, ...causes);
     }
     for (const t of [...members]) {
       for (let o = txns.firstOp[t]!; o < txns.firstOp[t + 1]!; o++) {
@@ -381,17 +381,17 @@ export class WitnessSearch {
   }
 
   /** Ignores the reads of these transactions from now on, and drops the constraints learned from them. */
-  private forgive(members: readonly number[]): void {
+  private ignoreReads(members: readonly number[]): void {
     for (const t of members) {
       for (let o = this.txns.firstOp[t]!; o < this.txns.firstOp[t + 1]!; o++) {
-        if (this.readsFrom.source[o] === NONE || this.forgiven[o] === 1) continue;
-        this.forgiven[o] = 1;
+        if (this.readsFrom.source[o] === NONE || this.ignored[o] === 1) continue;
+        this.ignored[o] = 1;
         this.readers.serve(o);
       }
     }
-    const forgiven = new Set(members);
+    const ignored = new Set(members);
     for (const before of this.learned.values()) {
-      for (const [first, causes] of before) if (causes.some((t) => forgiven.has(t))) before.delete(first);
+      for (const [first, causes] of before) if (causes.some((t) => ignored.has(t))) before.delete(first);
     }
   }
 }

@@ -18,19 +18,19 @@ export interface OrderSearch {
 }
 
 /**
- * Finds the models that no version order satisfies, among those that `model` implies and that are not refuted
- * yet. It tries the strongest first, because if that holds, all do. Otherwise it works up from the weakest,
- * and skips models that a weaker one has refuted. `open` restricts the anomaly kinds (default: all).
+ * Finds the models that no version order satisfies, among the models that `model` implies and that are not refuted
+ * yet. It tries the strongest model first, because if that holds, all do. Otherwise it works up from the weakest, and
+ * skips models that are refuted along with a weaker model. `onlyKinds` restricts the anomaly kinds (default: all).
  */
 export function searchVersionOrders(
   problem: OrderProblem,
   model: ConsistencyModel,
   refuted: ReadonlySet<ConsistencyModel>,
   steps: Steps,
-  open?: ReadonlySet<AnomalyKind>,
+  onlyKinds?: ReadonlySet<AnomalyKind>,
 ): OrderSearch {
   const all = ORDER_CLASSES.filter(({ kind }) => refutedBy(kind).has(model));
-  const classes = open === undefined ? all : all.filter(({ kind }) => open.has(kind));
+  const classes = onlyKinds === undefined ? all : all.filter(({ kind }) => onlyKinds.has(kind));
   const strongest = classes.at(-1) === all.at(-1) ? all.at(-1) : undefined;
   const undecided = new Set<AnomalyKind>();
   const outcome = new Map<OrderClass, ReturnType<typeof refuteOrders>>();
@@ -46,13 +46,13 @@ export function searchVersionOrders(
     if (refutation === 'undecided') undecided.add(kind.kind);
     else if (refutation !== 'possible') {
       findings.push({ kind, refutation });
-      for (const each of refutedBy(kind.kind)) allRefuted.add(each);
+      for (const refutedModel of refutedBy(kind.kind)) allRefuted.add(refutedModel);
     }
   }
   return { findings, undecided, possible: false };
 }
 
 function isSubset<T>(small: ReadonlySet<T>, large: ReadonlySet<T>): boolean {
-  for (const each of small) if (!large.has(each)) return false;
+  for (const item of small) if (!large.has(item)) return false;
   return true;
 }

@@ -6,7 +6,7 @@ import type { Transactions } from '../input/micro-operations.ts';
 import { INITIAL, type ReadsFrom } from '../input/reads-from.ts';
 import { RecentWriters } from '../input/recent-writers.ts';
 
-/** The order of commits that the axiom of causal consistency demands. */
+/** The constraints on the commit order that causal consistency implies. */
 export interface CausalCommits {
   /** `from[e]` must commit before `to[e]`: a reader saw `from[e]`, but read one of its keys from `to[e]`. */
   readonly edges: Edges;
@@ -15,14 +15,16 @@ export interface CausalCommits {
 }
 
 /**
- * Computes the commit-order edges of causal consistency (Biswas and Enea 2019, figure 2c; AWDIT, PLDI 2025,
- * section 5), omitting edges that happened-before or other edges imply. `order` is a topological order of
- * happened-before.
+ * Computes the commit-order edges of causal consistency (Biswas and Enea 2019, figure 2c; AWDIT, PLDI 2025, section
+ * 5), omitting edges that happened-before or other edges imply. `order` is a topological order of happened-before.
  *
- * Reads are processed key by key for cache locality, and within a key session by session, so that visibility
- * only grows. A read from `t1` orders these before `t1`: each session's last write that became visible since
- * the previous read of the key, and the write that the previous read returned. To bound memory, clocks are
- * computed for one block of sessions at a time.
+ * Example: T1 writes x and y, and T2 writes x. T3 reads y from T1 and x from T2. T1 is visible to T3, so T1 must
+ * commit before T2.
+ *
+ * Reads are processed key by key for cache locality, and within a key session by session, so that visibility only
+ * grows. A read from `t1` orders two kinds of writes before `t1`: each session's last write that became visible since
+ * the previous read of the key, and the write that the previous read returned. To bound memory, clocks are computed
+ * for one block of sessions at a time.
  */
 export function causalCommits(
   txns: Transactions,
@@ -34,12 +36,12 @@ export function causalCommits(
   const edges = new Edges();
   const stale = new Set<number>();
   const accesses = keyAccesses(txns, readsFrom, chains);
-  // The clocks take four bytes per transaction and session, and one key's `cover` at most as much.
+  // The clocks take four bytes per transaction and session, and `mustPrecede` takes at most as much for one key.
   const width = Math.max(8, Math.min(chains.count, Math.floor(bytes / (8 * Math.max(1, txns.size)))));
   for (let from = 0; from < chains.count; from += width) {
     const clocks = new Clocks(txns, readsFrom, chains, order, from, Math.min(from + width, chains.count));
-    const all = clocks.width === chains.count;
-    const recent = all ? new RecentWriters(txns, chains, accesses, clocks, order) : undefined;
+    const hasAllChains = clocks.width === chains.count;
+    const recent = hasAllChains ? new RecentWriters(txns, chains, accesses, clocks, order) : undefined;
     const versions = new KeyVersions(txns, readsFrom, chains, accesses, clocks, recent);
     for (let key = 0; key < txns.keyNames.length; key++) versions.key(key, edges, stale);
   }
@@ -58,8 +60,8 @@ class KeyVersions {
   private readonly clocks: Clocks;
   private readonly recent: RecentWriters | undefined;
   /** For each chain, the last read that found its latest visible writer. */
-  private readonly asked: Int32Array;
-  /** One slot per chain of the block that wrote the key, with its clock column and its range of writers. */
+  private readonly lastQuery: Int32Array;
+  /** Each chain of the block that wrote the key gets a slot, which holds its clock column and its range of writers. */
   private slots = 0;
   private readonly column: Int32Array;
   private readonly begin: Int32Array;
@@ -70,15 +72,15 @@ class KeyVersions {
    * chain.
    */
   private readonly cursor: Int32Array;
-  private readonly hidden: Int32Array;
-  /** Whether `cursor` and `hidden` were reset for the current session. */
+  private readonly nextPosition: Int32Array;
+  /** Whether `cursor` and `nextPosition` were reset for the current session. */
   private isRewound = false;
   /**
-   * For each version and slot, the chain position up to which writers must commit before the version.
-   * `covered` lists the non-zero entries.
+   * For each version and slot, the chain position up to which writers must commit before the version. `nonZero` lists
+   * the non-zero entries.
    */
-  private cover = new Int32Array(1024);
-  private readonly covered: number[] = [];
+  private mustPrecede = new Int32Array(1024);
+  private readonly nonZero: number[] = [];
 
   constructor(
     txns: Transactions,
@@ -94,29 +96,29 @@ class KeyVersions {
     this.accesses = accesses;
     this.clocks = clocks;
     this.recent = recent;
-    this.asked = new Int32Array(clocks.width).fill(-1);
+    this.lastQuery = new Int32Array(clocks.width).fill(-1);
     this.column = new Int32Array(clocks.width);
     this.begin = new Int32Array(clocks.width);
     this.end = new Int32Array(clocks.width);
     this.slotOf = new Int32Array(clocks.width);
     this.cursor = new Int32Array(clocks.width);
-    this.hidden = new Int32Array(clocks.width);
+    this.nextPosition = new Int32Array(clocks.width);
   }
 
   /** Adds the edges that the reads of a key imply, and collects stale reads of its initial version. */
   key(key: number, edges: Edges, stale: Set<number>): void {
     const { firstRead, reads } = this.accesses;
     const { opTxn } = this.txns;
-    this.cut(key);
+    this.assignSlots(key);
     if (this.slots === 0) return;
     let session = -1;
-    let saw = -1;
+    let previousVersion = -1;
     for (let i = firstRead[key]!; i < firstRead[key + 1]!; i++) {
       const o = reads[i]!;
       const reader = opTxn[o]!;
       if (this.chains.chain[reader] !== session) {
         session = this.chains.chain[reader]!;
-        saw = -1;
+        previousVersion = -1;
         this.isRewound = false;
       }
       const source = this.readsFrom.source[o]!;
@@ -125,17 +127,17 @@ class KeyVersions {
         continue;
       }
       const version = this.accesses.writerOf[source]!;
-      if (!this.lookBack(o, key, reader, version)) {
+      if (!this.scanRecentWriters(o, key, reader, version)) {
         this.advance(key, reader, version);
-        if (saw >= 0) this.follow(key, saw, version);
+        if (previousVersion >= 0) this.orderAfterPrevious(key, previousVersion, version);
       }
-      saw = version;
+      previousVersion = version;
     }
-    this.collect(key, edges);
+    this.emitEdges(key, edges);
   }
 
-  /** Finds the chains that wrote the key. */
-  private cut(key: number): void {
+  /** Assigns a slot to each chain that wrote the key. */
+  private assignSlots(key: number): void {
     const { firstWriter, writers } = this.accesses;
     const { from, width } = this.clocks;
     const { chain } = this.chains;
@@ -154,15 +156,15 @@ class KeyVersions {
       this.end[this.slots - 1] = i + 1;
     }
     const size = (last - firstWriter[key]!) * this.slots;
-    if (this.cover.length < size) this.cover = new Int32Array(2 * size);
+    if (this.mustPrecede.length < size) this.mustPrecede = new Int32Array(2 * size);
   }
 
   /**
    * Orders before `version` each chain's last writer that is visible to the reader but not to the version's
    * writer. Returns false, without effect, if iterating over the chains would be cheaper.
    */
-  private lookBack(o: number, key: number, reader: number, version: number): boolean {
-    const { recent, asked } = this;
+  private scanRecentWriters(o: number, key: number, reader: number, version: number): boolean {
+    const { recent, lastQuery } = this;
     if (recent === undefined) return false;
     const end = recent.end[o]!;
     const begin = recent.begin[version]!;
@@ -173,8 +175,8 @@ class KeyVersions {
     for (let i = end - 1; i >= begin; i--) {
       const chain = recent.chains[i]!;
       const place = recent.places[i]!;
-      if (asked[chain] === o || place > times[row + chain]!) continue;
-      asked[chain] = o;
+      if (lastQuery[chain] === o || place > times[row + chain]!) continue;
+      lastQuery[chain] = o;
       if (place > times[writerRow + chain]! && recent.writers[i] !== version)
         this.raise(key, version, this.slotOf[chain]!, place);
     }
@@ -183,9 +185,9 @@ class KeyVersions {
 
   private raise(key: number, version: number, slot: number, place: number): void {
     const at = (version - this.accesses.firstWriter[key]!) * this.slots + slot;
-    if (this.cover[at]! >= place) return;
-    if (this.cover[at] === 0) this.covered.push(at);
-    this.cover[at] = place;
+    if (this.mustPrecede[at]! >= place) return;
+    if (this.mustPrecede[at] === 0) this.nonZero.push(at);
+    this.mustPrecede[at] = place;
   }
 
   /** Resets the cursors, so that no writer is visible. */
@@ -193,7 +195,7 @@ class KeyVersions {
     this.isRewound = true;
     for (let j = 0; j < this.slots; j++) {
       this.cursor[j] = this.begin[j]!;
-      this.hidden[j] = this.accesses.places[this.begin[j]!]!;
+      this.nextPosition[j] = this.accesses.places[this.begin[j]!]!;
     }
   }
 
@@ -208,7 +210,7 @@ class KeyVersions {
 
   /** Orders the writers that have become visible to `reader` before the version that it read. */
   private advance(key: number, reader: number, version: number): void {
-    const { slots, column, hidden, cursor, end } = this;
+    const { slots, column, nextPosition, cursor, end } = this;
     const { writers, places } = this.accesses;
     if (!this.isRewound) this.rewind();
     const { times, width } = this.clocks;
@@ -217,11 +219,11 @@ class KeyVersions {
     const writerRow = writer * width;
     for (let j = 0; j < slots; j++) {
       const seen = times[row + column[j]!]!;
-      if (hidden[j]! > seen) continue;
+      if (nextPosition[j]! > seen) continue;
       let last = 0;
       let c = cursor[j]!;
-      for (; hidden[j]! <= seen; hidden[j] = c < end[j]! ? places[c]! : NEVER) {
-        last = hidden[j]!;
+      for (; nextPosition[j]! <= seen; nextPosition[j] = c < end[j]! ? places[c]! : NEVER) {
+        last = nextPosition[j]!;
         c++;
       }
       cursor[j] = c;
@@ -230,26 +232,26 @@ class KeyVersions {
     }
   }
 
-  /** Orders the version that the session read previously before the one that it reads now. */
-  private follow(key: number, saw: number, version: number): void {
+  /** Orders the version that the session read previously before the version that it reads now. */
+  private orderAfterPrevious(key: number, previousVersion: number, version: number): void {
     const { writers, places } = this.accesses;
     const { times, from, width } = this.clocks;
-    const column = this.chains.chain[writers[saw]!]! - from;
-    if (saw === version || column < 0 || column >= width) return;
-    if (places[saw]! > times[writers[version]! * width + column]!)
-      this.raise(key, version, this.slotOf[column]!, places[saw]!);
+    const column = this.chains.chain[writers[previousVersion]!]! - from;
+    if (previousVersion === version || column < 0 || column >= width) return;
+    if (places[previousVersion]! > times[writers[version]! * width + column]!)
+      this.raise(key, version, this.slotOf[column]!, places[previousVersion]!);
   }
 
-  /** Converts `cover` to edges, and clears it. */
-  private collect(key: number, edges: Edges): void {
+  /** Converts `mustPrecede` to edges, and clears it. */
+  private emitEdges(key: number, edges: Edges): void {
     const { firstWriter, writers } = this.accesses;
     const { first, members } = this.chains;
-    for (const at of this.covered) {
+    for (const at of this.nonZero) {
       const chain = this.clocks.from + this.column[at % this.slots]!;
-      const before = members[first[chain]! + this.cover[at]! - 1]!;
+      const before = members[first[chain]! + this.mustPrecede[at]! - 1]!;
       edges.add(before, writers[firstWriter[key]! + Math.floor(at / this.slots)]!);
-      this.cover[at] = 0;
+      this.mustPrecede[at] = 0;
     }
-    this.covered.length = 0;
+    this.nonZero.length = 0;
   }
 }

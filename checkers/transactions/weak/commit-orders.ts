@@ -10,7 +10,7 @@ import type { WeakViolation } from './violation.ts';
 import type { Views, WeakModel } from './visibility.ts';
 
 /** The part of a history on which weak models are checked directly against their definitions. */
-export interface Among {
+export interface WeakScope {
   readonly txns: Transactions;
   readonly readsFrom: ReadsFrom;
   readonly sessions: Chains;
@@ -28,18 +28,18 @@ export interface Among {
 export const MAX_REPORTED = 10;
 
 /** Finds the violations of a model that requires a single commit order to explain all reads. */
-export function commitViolations(model: WeakModel, among: Among): WeakViolation[] {
-  const { txns, readsFrom, part, views, reads, steps } = among;
-  const violations = staleReads(model, among);
+export function commitViolations(model: WeakModel, scope: WeakScope): WeakViolation[] {
+  const { txns, readsFrom, part, views, reads, steps } = scope;
+  const violations = staleReads(model, scope);
   const local = localNumbers(part);
   const graph = extendedWith(part.graph, WW | WR, (edge) => {
     for (const read of reads) {
       if (steps.exhausted) break;
       const source = sourceTxn(txns, readsFrom, read);
       model.seen(views, read, (t) => {
-        const place = local.get(t);
-        if (t !== source && place !== undefined && isOther(among, t, read)) {
-          edge(place, local.get(source)!, COMMIT, read);
+        const localNumber = local.get(t);
+        if (t !== source && localNumber !== undefined && isOtherWriter(scope, t, read)) {
+          edge(localNumber, local.get(source)!, COMMIT, read);
         }
       });
     }
@@ -48,33 +48,38 @@ export function commitViolations(model: WeakModel, among: Among): WeakViolation[
   const sccs = components(graph, orders).sort((a, b) => a.length - b.length);
   for (const nodes of sccs.slice(0, Math.max(0, MAX_REPORTED - violations.length))) {
     const sub = induced(graph, nodes);
-    const whole = (v: number) => part.nodes[sub.nodes[v]!]!;
+    const toWholeGraph = (v: number) => part.nodes[sub.nodes[v]!]!;
     const cycle = anyCycle(sub.graph, { ...orders, blocks: 0 }, steps) ?? [];
-    const inWhole = cycle.map((edge) => ({ ...edge, from: whole(edge.from), to: whole(edge.to) }));
+    const inWhole = cycle.map((edge) => ({
+      ...edge,
+      from: toWholeGraph(edge.from),
+      to: toWholeGraph(edge.to),
+    }));
     violations.push({ model, cycle: inWhole });
   }
   return violations;
 }
 
-/** Reads of initial versions by transactions that had seen a write of the key. */
-export function staleReads(model: WeakModel, among: Among): WeakViolation[] {
+/** Finds the reads of initial versions whose transactions had seen a write of the key. */
+export function staleReads(model: WeakModel, scope: WeakScope): WeakViolation[] {
   const violations: WeakViolation[] = [];
-  for (const read of among.stale) {
-    if (violations.length >= MAX_REPORTED || among.steps.exhausted) break;
+  for (const read of scope.stale) {
+    if (violations.length >= MAX_REPORTED || scope.steps.exhausted) break;
     let missed = -1;
-    model.seen(among.views, read, (t) => {
-      if (missed < 0 && isOther(among, t, read)) missed = t;
+    model.seen(scope.views, read, (t) => {
+      if (missed < 0 && isOtherWriter(scope, t, read)) missed = t;
     });
     if (missed >= 0) violations.push({ model, visible: missed, read });
   }
   return violations;
 }
 
-/** Whether `t` is another committed transaction that wrote the key of a read. */
-export function isOther({ txns, readsFrom, written }: Among, t: number, read: number): boolean {
+/** Whether `t` is a committed transaction, other than the reader, that wrote the key of `read`. */
+export function isOtherWriter({ txns, readsFrom, written }: WeakScope, t: number, read: number): boolean {
   return t !== txns.opTxn[read] && readsFrom.committed[t] === 1 && written.find(t, txns.opKey[read]!) >= 0;
 }
 
+/** Maps each node's number in the whole graph to its number in the part. */
 export function localNumbers(part: Part): Map<number, number> {
   const local = new Map<number, number>();
   part.nodes.forEach((v, i) => {

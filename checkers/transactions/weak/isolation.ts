@@ -4,7 +4,7 @@ import { induced } from '../graph/graph.ts';
 import { WrittenKeys } from '../input/written-keys.ts';
 import { commitViolations } from './commit-orders.ts';
 import type { WeakInput } from './input.ts';
-import { causalSuspects, isEmpty, nearSuspects, readsFromAny, type Suspects } from './suspects.ts';
+import { causalSuspects, directSuspects, isEmpty, readsFromAny, type Suspects } from './suspects.ts';
 import type { WeakViolation } from './violation.ts';
 import { COMMIT_MODELS, Views, type WeakModel } from './visibility.ts';
 
@@ -14,8 +14,8 @@ export interface WeakSearch {
 }
 
 /**
- * Anomalies of the models with non-transitive visibility: a transaction sees only those that it read from and
- * its session predecessors.
+ * Anomalies of the models with non-transitive visibility, in which a transaction sees only the transactions that it
+ * read from and its session predecessors.
  */
 const DIRECT_KINDS: ReadonlySet<AnomalyKind> = new Set([
   'observed-transaction-vanishes',
@@ -25,9 +25,9 @@ const DIRECT_KINDS: ReadonlySet<AnomalyKind> = new Set([
 ]);
 
 /**
- * Finds violations of the weak models that `model` implies. It first checks the strongest in near-linear
- * time: if that holds, all do. Otherwise, any violation of a weaker model lies among the transactions in its
- * violations (the suspects), so only these are checked against the definitions.
+ * Finds violations of the weak models that `model` implies. It first checks the strongest of them in near-linear time:
+ * if that model holds, all do. Otherwise, the transactions in its violations (the suspects) contain every violation of
+ * a weaker model, so only the suspects are checked against the definitions.
  */
 export function weakIsolation(input: WeakInput): WeakSearch {
   const { txns, readsFrom, model, refuted } = input;
@@ -44,14 +44,14 @@ export function weakIsolation(input: WeakInput): WeakSearch {
   const written = new WrittenKeys(txns);
   if (causal !== undefined) check(transitive, causal);
   if (direct.length > 0) {
-    const suspects = nearSuspects(input, direct, sessions, written);
+    const suspects = directSuspects(input, direct, sessions, written);
     if (!isEmpty(suspects)) check(direct, suspects);
   }
   return { violations: withoutImplied(violations), undecided };
 
-  /** Checks models by their definitions among the suspects. */
+  /** Checks the suspects against the definitions of these models. */
   function check(models: readonly WeakModel[], { nodes, stale }: Suspects): void {
-    const among = {
+    const scope = {
       txns,
       readsFrom,
       sessions,
@@ -63,7 +63,7 @@ export function weakIsolation(input: WeakInput): WeakSearch {
       steps: input.steps,
     };
     for (const weak of models) {
-      const found = commitViolations(weak, among);
+      const found = commitViolations(weak, scope);
       violations.push(...found);
       if (found.length === 0 && input.steps.exhausted) undecided.add(weak.kind);
     }

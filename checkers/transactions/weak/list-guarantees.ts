@@ -30,7 +30,7 @@ export function listGuarantee(
   return violations;
 }
 
-/** The micro-operations of each session in their order. */
+/** The micro-operations of each session, in order. */
 class SessionOperations {
   readonly start: Int32Array;
   readonly ops: Int32Array;
@@ -52,8 +52,8 @@ class SessionOperations {
   }
 }
 
-/** An append that reads of its key must contain. It must precede `before` if a read contains both. */
-interface Demand {
+/** An append that reads of its key must contain. If a read also contains the append `before`, `write` must come first. */
+interface Requirement {
   readonly write: number;
   readonly before: number;
   readonly because: readonly number[];
@@ -64,10 +64,10 @@ interface ListState {
   /** The last read; -1 before the first. */
   read: number;
   /** Position of each append in the last read. */
-  readonly place: Map<number, number>;
-  readonly demands: Demand[];
-  /** Number of demands that have been checked against the last read. */
-  met: number;
+  readonly positions: Map<number, number>;
+  readonly requirements: Requirement[];
+  /** Number of requirements that have been checked against the last read. */
+  checked: number;
 }
 
 /** Checks the micro-operations of one session in order. */
@@ -82,7 +82,7 @@ class SessionCheck {
    * For each writing session, the end of the prefix of its operations that was already scanned for
    * dependencies.
    */
-  private readonly known = new Map<number, number>();
+  private readonly scanned = new Map<number, number>();
 
   constructor(
     guarantee: SessionGuarantee,
@@ -105,7 +105,7 @@ class SessionCheck {
       if (this.txns.opKind[o] === READ) {
         const found = this.read(o);
         if (found !== undefined) return found;
-      } else if (this.guarantee === 'read-your-writes') this.demand(o, -1, []);
+      } else if (this.guarantee === 'read-your-writes') this.require(o, -1, []);
     }
     return undefined;
   }
@@ -114,83 +114,89 @@ class SessionCheck {
     const { lists, opKey, values, session, opTxn } = this.txns;
     const list = lists[o]!;
     const state = this.stateOf(opKey[o]!);
-    const { read: last, place, demands } = state;
-    const grows = last < 0 || isPrefix(lists[last]!, list);
-    if (!grows) {
-      place.clear();
-      state.met = 0;
+    const { read: last, positions, requirements } = state;
+    const extendsLast = last < 0 || isPrefix(lists[last]!, list);
+    if (!extendsLast) {
+      positions.clear();
+      state.checked = 0;
     }
-    const fresh: number[] = [];
-    const from = grows && last >= 0 ? lists[last]!.length : 0;
+    const newWrites: number[] = [];
+    const from = extendsLast && last >= 0 ? lists[last]!.length : 0;
     this.steps.spend(list.length - from + 1);
     for (let i = from; i < list.length; i++) {
       const write = this.writes.find(opKey[o]!, values.id(list[i]));
       if (write < 0) continue;
-      if (!place.has(write)) place.set(write, i);
-      fresh.push(write);
+      if (!positions.has(write)) positions.set(write, i);
+      newWrites.push(write);
     }
     state.read = o;
-    if (!grows && this.guarantee === 'monotonic-reads') return this.lostFrom(last, o, place);
-    for (const write of fresh) {
+    if (!extendsLast && this.guarantee === 'monotonic-reads')
+      return this.monotonicReadsViolation(last, o, positions);
+    for (const write of newWrites) {
       const future = session[opTxn[write]!] === session[opTxn[o]!] && write > o;
       if (future) return { read: o, future: write };
       if (this.guarantee === 'monotonic-writes' || this.guarantee === 'writes-follow-reads')
-        this.learn(write, o);
+        this.requireDependencies(write, o);
     }
-    for (; state.met < demands.length; state.met++) {
-      const { write, before, because } = demands[state.met]!;
+    for (; state.checked < requirements.length; state.checked++) {
+      const { write, before, because } = requirements[state.checked]!;
       this.steps.spend(1);
-      const at = place.get(write);
-      if (at === undefined || at > (place.get(before) ?? at))
-        return { read: o, missed: write, because: because.filter((each) => each !== o) };
+      const at = positions.get(write);
+      if (at === undefined || at > (positions.get(before) ?? at))
+        return { read: o, missed: write, because: because.filter((op) => op !== o) };
     }
     return undefined;
   }
 
   /** Builds the violation for a read that lacks an element of the previous read, or has it at another position. */
-  private lostFrom(last: number, o: number, place: ReadonlyMap<number, number>): SessionViolation {
+  private monotonicReadsViolation(
+    last: number,
+    o: number,
+    positions: ReadonlyMap<number, number>,
+  ): SessionViolation {
     const { lists, opKey, values } = this.txns;
-    const shown = lists[last]!.map((element) => this.writes.find(opKey[o]!, values.id(element)));
-    const missed = shown.find((write, i) => write >= 0 && place.get(write) !== i) ?? shown[0]!;
+    const previousWrites = lists[last]!.map((element) => this.writes.find(opKey[o]!, values.id(element)));
+    const missed =
+      previousWrites.find((write, i) => write >= 0 && positions.get(write) !== i) ?? previousWrites[0]!;
     return { read: o, missed, because: [last] };
   }
 
-  /** Adds the demands that follow from `read` observing `write`, based on the writer's earlier operations. */
-  private learn(write: number, read: number): void {
+  /** Adds the requirements that follow from `read` observing `write`, based on the writer's earlier operations. */
+  private requireDependencies(write: number, read: number): void {
     const { txns, sessions } = this;
     const end = sessions.placeOf[write]!;
     if (end < 0) return;
     const s = txns.session[txns.opTxn[write]!]!;
-    const from = this.known.get(s) ?? sessions.start[s]!;
+    const from = this.scanned.get(s) ?? sessions.start[s]!;
     for (let i = from; i <= end && !this.steps.exhausted; i++) {
       const o = sessions.ops[i]!;
       this.steps.spend(1);
       if (this.guarantee === 'writes-follow-reads') {
-        if (txns.opKind[o] === READ && i < end) this.follow(o, -1, [o, write, read]);
+        if (txns.opKind[o] === READ && i < end) this.requireElements(o, -1, [o, write, read]);
         if (txns.opKind[o] === WRITE) {
           const lastRead = this.previous(o, s, READ);
-          if (lastRead >= 0) this.follow(lastRead, o, [lastRead, o, read]);
+          if (lastRead >= 0) this.requireElements(lastRead, o, [lastRead, o, read]);
         }
       } else if (txns.opKind[o] === WRITE) {
-        if (i < end) this.demand(o, -1, [write, read]);
+        if (i < end) this.require(o, -1, [write, read]);
         const earlier = this.previous(o, s, WRITE);
-        if (earlier >= 0) this.demand(earlier, o, [o, read]);
+        if (earlier >= 0) this.require(earlier, o, [o, read]);
       }
     }
-    this.known.set(s, Math.max(from, end));
+    this.scanned.set(s, Math.max(from, end));
   }
 
-  /** Demands that every element of `read` is visible, and precedes the append `before` unless that is -1. */
-  private follow(read: number, before: number, because: readonly number[]): void {
+  /** Requires every element of `read` to be visible, and to precede the append `before` unless that is -1. */
+  private requireElements(read: number, before: number, because: readonly number[]): void {
     const { lists, opKey, values } = this.txns;
     this.steps.spend(lists[read]!.length);
     for (const element of lists[read]!) {
       const write = this.writes.find(opKey[read]!, values.id(element));
-      if (write >= 0 && write !== before) this.demand(write, before, because);
+      if (write >= 0 && write !== before) this.require(write, before, because);
     }
   }
 
-  /** The last micro-operation of the kind on the same key before `o` in session `s`, or -1. */
+  /** Returns the last micro-operation before `o` in session `s` with this kind and the same key, or -1. */
   private previous(o: number, s: number, kind: number): number {
     const { opKey, opKind } = this.txns;
     const { ops, placeOf, start } = this.sessions;
@@ -201,14 +207,14 @@ class SessionCheck {
     return -1;
   }
 
-  private demand(write: number, before: number, because: readonly number[]): void {
-    this.stateOf(this.txns.opKey[write]!).demands.push({ write, before, because });
+  private require(write: number, before: number, because: readonly number[]): void {
+    this.stateOf(this.txns.opKey[write]!).requirements.push({ write, before, because });
   }
 
   private stateOf(key: number): ListState {
     let state = this.states.get(key);
     if (state === undefined)
-      this.states.set(key, (state = { read: -1, place: new Map(), demands: [], met: 0 }));
+      this.states.set(key, (state = { read: -1, positions: new Map(), requirements: [], checked: 0 }));
     return state;
   }
 }

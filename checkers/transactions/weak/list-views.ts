@@ -42,9 +42,9 @@ export function listViews(
     const [scc] = components(graph, VIEW).sort((a, b) => a.length - b.length);
     if (scc === undefined) continue;
     const part = induced(graph, scc);
-    const whole = (v: number) => part.nodes[v]!;
+    const toWholeGraph = (v: number) => part.nodes[v]!;
     const cycle = anyCycle(part.graph, VIEW, steps) ?? [];
-    cycles.push(cycle.map((edge) => ({ ...edge, from: whole(edge.from), to: whole(edge.to) })));
+    cycles.push(cycle.map((edge) => ({ ...edge, from: toWholeGraph(edge.from), to: toWholeGraph(edge.to) })));
   }
   return { cycles };
 }
@@ -80,12 +80,12 @@ class ListView {
   add(read: number): void {
     const { lists, opKey } = this.txns;
     const key = opKey[read]!;
-    const before = this.last.get(key);
+    const previousRead = this.last.get(key);
     this.last.set(key, read);
-    const grows = before !== undefined && isPrefix(lists[before]!, lists[read]!);
-    const from = grows ? lists[before]!.length : 0;
-    if (before !== undefined && grows) this.addNext(before, read);
-    else if (before !== undefined) this.addUnseen(before);
+    const extendsPrevious = previousRead !== undefined && isPrefix(lists[previousRead]!, lists[read]!);
+    const from = extendsPrevious ? lists[previousRead]!.length : 0;
+    if (previousRead !== undefined && extendsPrevious) this.addNext(previousRead, read);
+    else if (previousRead !== undefined) this.addUnseen(previousRead);
     this.addOrder(read, from);
   }
 
@@ -141,7 +141,7 @@ class ListView {
     return this.writes.find(this.txns.opKey[read]!, this.txns.values.id(this.txns.lists[read]![i]));
   }
 
-  /** The transaction that appended element `i` of what `read` returned, or -1. */
+  /** The transaction that appended element `i` of the list that `read` returned, or -1. */
   private writerOf(read: number, i: number): number {
     const write = i < 0 ? -1 : this.writeOf(read, i);
     return write < 0 ? -1 : this.txns.opTxn[write]!;

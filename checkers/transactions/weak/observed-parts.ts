@@ -6,11 +6,13 @@ import type { WrittenKeys } from '../input/written-keys.ts';
 export type Emit = (visible: number, read: number) => void;
 
 /**
- * Finds the writes that each transaction missed from transactions that it read from directly (Biswas and Enea
- * 2019, figure 2). With `ordered` false, this is the axiom of read atomic. With `ordered` true, it is
- * monotonic atomic view: only reads after the first one that saw the writer count.
+ * Finds fractured reads: a transaction read from a writer, but missed another of its writes (Biswas and Enea 2019,
+ * figure 2). Example: T1 writes x and y, and T2 reads x from T1 but an older y.
  *
- * Two versions per key and transaction are enough, because the first was seen before the second. Scanning
+ * With `ordered` false, this is the axiom of read atomic. With `ordered` true, it is monotonic atomic view, where only
+ * the reads after the first read from that writer count.
+ *
+ * Tracking two versions per key and transaction is enough, because the first was seen before the second. Scanning
  * backwards and iterating over the smaller of two key sets gives O(n^1.5) (AWDIT, PLDI 2025, section 4).
  */
 export function observedParts(
@@ -32,10 +34,10 @@ export function observedParts(
     for (let o = start; o < end; o++) {
       if (opKind[o] !== READ || source[o] === NONE) continue;
       reads++;
-      const seen = sourceTxn(txns, readsFrom, o);
-      if (seen < 0 || seenBy[seen] === t) continue;
-      seenBy[seen] = t;
-      firstRead[seen] = o;
+      const writer = sourceTxn(txns, readsFrom, o);
+      if (writer < 0 || seenBy[writer] === t) continue;
+      seenBy[writer] = t;
+      firstRead[writer] = o;
     }
     if (reads < 2) continue;
     later.clear();
@@ -50,18 +52,18 @@ export function observedParts(
 
   /** Checks the transaction's other reads against the keys written by the source of read `o`. */
   function compare(o: number): void {
-    const seen = sourceTxn(txns, readsFrom, o);
-    if (seen === INITIAL || firstRead[seen] !== o || committed[seen] === 0) return;
-    if (written.count[seen]! <= later.keys.length) {
-      for (let w = firstOp[seen]!; w < firstOp[seen + 1]!; w++) {
-        if (opKind[w] === WRITE && written.find(seen, opKey[w]!) === w) missed(seen, opKey[w]!);
+    const writer = sourceTxn(txns, readsFrom, o);
+    if (writer === INITIAL || firstRead[writer] !== o || committed[writer] === 0) return;
+    if (written.count[writer]! <= later.keys.length) {
+      for (let w = firstOp[writer]!; w < firstOp[writer + 1]!; w++) {
+        if (opKind[w] === WRITE && written.find(writer, opKey[w]!) === w) emitMissed(writer, opKey[w]!);
       }
-    } else for (const key of later.keys) if (written.find(seen, key) >= 0) missed(seen, key);
+    } else for (const key of later.keys) if (written.find(writer, key) >= 0) emitMissed(writer, key);
   }
 
-  function missed(seen: number, key: number): void {
+  function emitMissed(writer: number, key: number): void {
     for (const read of [later.first(key), later.second(key)]) {
-      if (read >= 0 && sourceTxn(txns, readsFrom, read) !== seen) emit(seen, read);
+      if (read >= 0 && sourceTxn(txns, readsFrom, read) !== writer) emit(writer, read);
     }
   }
 }
@@ -69,35 +71,35 @@ export function observedParts(
 /** For each key, the two earliest reads so far that saw different versions. */
 class LaterReads {
   readonly keys: number[] = [];
-  private readonly one: Int32Array;
-  /** For each key, the transaction that the read in `one` saw. */
-  private readonly saw: Int32Array;
-  private readonly two: Int32Array;
+  private readonly earliest: Int32Array;
+  /** For each key, the transaction that its earliest read saw. */
+  private readonly sourceTxnOf: Int32Array;
+  private readonly secondEarliest: Int32Array;
 
   constructor(keyCount: number) {
-    this.one = new Int32Array(keyCount).fill(-1);
-    this.saw = new Int32Array(keyCount);
-    this.two = new Int32Array(keyCount).fill(-1);
+    this.earliest = new Int32Array(keyCount).fill(-1);
+    this.sourceTxnOf = new Int32Array(keyCount);
+    this.secondEarliest = new Int32Array(keyCount).fill(-1);
   }
 
   clear(): void {
-    for (const key of this.keys) this.one[key] = this.two[key] = -1;
+    for (const key of this.keys) this.earliest[key] = this.secondEarliest[key] = -1;
     this.keys.length = 0;
   }
 
-  /** Adds a read that comes before all the others. */
-  add(key: number, read: number, saw: number): void {
-    if (this.one[key]! < 0) this.keys.push(key);
-    else if (this.saw[key] !== saw) this.two[key] = this.one[key]!;
-    this.one[key] = read;
-    this.saw[key] = saw;
+  /** Adds a read that precedes all reads added so far. */
+  add(key: number, read: number, sourceTxnOf: number): void {
+    if (this.earliest[key]! < 0) this.keys.push(key);
+    else if (this.sourceTxnOf[key] !== sourceTxnOf) this.secondEarliest[key] = this.earliest[key]!;
+    this.earliest[key] = read;
+    this.sourceTxnOf[key] = sourceTxnOf;
   }
 
   first(key: number): number {
-    return this.one[key]!;
+    return this.earliest[key]!;
   }
 
   second(key: number): number {
-    return this.two[key]!;
+    return this.secondEarliest[key]!;
   }
 }

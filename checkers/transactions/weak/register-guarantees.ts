@@ -11,8 +11,8 @@ import type { WriteIndex } from '../input/write-index.ts';
 import type { SessionViolation } from './session-violation.ts';
 
 /**
- * Finds where transactions on registers violate a session guarantee. A guarantee is about reads and writes, not
- * about transactions, so the micro-operations are checked as single operations, one after another in their sessions.
+ * Finds violations of a session guarantee by transactions on registers. The guarantees concern reads and writes rather
+ * than transactions, so each micro-operation is checked as a separate operation of its session.
  */
 export function registerGuarantee(
   guarantee: SessionGuarantee,
@@ -25,6 +25,7 @@ export function registerGuarantee(
   return guaranteeViolations(guarantee, sessions).map((violation) => translate(violation, sessions, micros));
 }
 
+/** Renumbers a violation from the operations of `Sessions` to micro-operations. */
 function translate(
   violation: GuaranteeViolation,
   { writer }: Sessions,
@@ -38,8 +39,8 @@ function translate(
   const { read, missed, reason, earlier } = violation.contradiction;
   const because = [reason.above, ...reason.because];
   if (earlier !== undefined) because.push(earlier.read, earlier.reason.above, ...earlier.reason.because);
-  const shown = new Set(because.filter((op) => op !== missed && op !== read));
-  return { read: micro(read), missed: micro(missed), because: [...shown].map(micro) };
+  const evidence = new Set(because.filter((op) => op !== missed && op !== read));
+  return { read: micro(read), missed: micro(missed), because: [...evidence].map(micro) };
 }
 
 /**
@@ -57,8 +58,8 @@ function plainOperations(
   const sourceOf = (o: number): number => {
     if (opKind[o] !== READ) return o;
     if (source[o] !== NONE) return source[o]!;
-    const own = writes.find(opKey[o]!, opValue[o]!);
-    return own >= 0 && opTxn[own] === opTxn[o] ? own : NONE;
+    const write = writes.find(opKey[o]!, opValue[o]!);
+    return write >= 0 && opTxn[write] === opTxn[o] ? write : NONE;
   };
   const micros: number[] = [];
   const session: number[] = [];

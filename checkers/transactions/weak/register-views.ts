@@ -14,17 +14,17 @@ import type { ViewSearch } from './view-search.ts';
 const MAX_TRANSACTIONS = 1000;
 
 /**
- * Checks PRAM for registers (Lipton and Sandberg 1988): each session needs an order of all transactions that
- * respects every session's order, and in which its own reads return the latest write. With unique values, it
- * is enough to saturate the order with the constraints from the reads (Wei et al. 2016).
+ * Checks PRAM for registers (Lipton and Sandberg 1988): each session needs an order of all transactions that respects
+ * every session's order, and in which its own reads return the latest write. With unique values, it is enough to
+ * saturate the order with the constraints from the reads (Wei et al. 2016).
  *
- * A writer that precedes the reader must precede the write that was read (a `COMMIT` edge). A writer that
- * follows that write must follow the reader (an `RW` edge). `known` holds the assumed version orders.
+ * A writer that precedes the reader must precede the write that was read (a `COMMIT` edge). A writer that follows that
+ * write must follow the reader (an `RW` edge). `versionGraph` holds the assumed version orders.
  */
 export function registerViews(
   txns: Transactions,
   readsFrom: ReadsFrom,
-  known: Graph,
+  versionGraph: Graph,
   steps: Steps,
 ): ViewSearch {
   const nodes = Int32Array.from({ length: txns.size }, (_, t) => t).filter(
@@ -38,12 +38,12 @@ export function registerViews(
   nodes.forEach((t, i) => {
     local.set(t, i);
   });
-  const common = commonOrder(nodes, local, sessions, known);
+  const common = commonOrder(nodes, local, sessions, versionGraph);
   const cycles: (readonly CycleEdge[])[] = [];
   for (let session = 0; session < sessions.count; session++) {
-    const own = sessions.members.subarray(sessions.first[session]!, sessions.first[session + 1]!);
+    const sessionTxns = sessions.members.subarray(sessions.first[session]!, sessions.first[session + 1]!);
     const view = new View(txns, readsFrom, written, nodes, local, common);
-    for (const t of own) view.addReader(t);
+    for (const t of sessionTxns) view.addReader(t);
     if (!view.close(steps)) return { reason: OUT_OF_STEPS };
     const cycle = view.cycle(steps);
     if (cycle !== undefined) cycles.push(cycle);
@@ -51,12 +51,12 @@ export function registerViews(
   return { cycles };
 }
 
-/** Session order, and the order of versions as far as it is known, as edges. */
+/** Returns the edges that every view shares: session order, and the known version orders. */
 function commonOrder(
   nodes: Int32Array,
   local: ReadonlyMap<number, number>,
   { chain, place }: Chains,
-  known: Graph,
+  versionGraph: Graph,
 ): readonly CycleEdge[] {
   const edges: CycleEdge[] = [];
   const last = new Map<number, number>();
@@ -65,7 +65,7 @@ function commonOrder(
     const before = last.get(chain[t]!);
     if (before !== undefined) edges.push({ from: before, to: i, kind: SESSION, witness: -1 });
     last.set(chain[t]!, i);
-    eachNewer(known, t, (newer, witness) => {
+    eachNewer(versionGraph, t, (newer, witness) => {
       const to = local.get(newer);
       if (to !== undefined) edges.push({ from: i, to, kind: WW, witness });
     });
@@ -119,7 +119,7 @@ class View {
       changed = false;
       for (const o of this.reads) {
         if (steps.exhausted) return false;
-        changed = this.demand(o, steps) || changed;
+        changed = this.constrainWriters(o, steps) || changed;
       }
     }
     return true;
@@ -134,11 +134,11 @@ class View {
     const [scc] = components(graph, walk).sort((a, b) => a.length - b.length);
     if (scc === undefined) return undefined;
     const sub = induced(graph, scc);
-    const whole = (v: number) => this.nodes[sub.nodes[v]!]!;
+    const toWholeGraph = (v: number) => this.nodes[sub.nodes[v]!]!;
     return anyCycle(sub.graph, walk, steps)?.map((edge) => ({
       ...edge,
-      from: whole(edge.from),
-      to: whole(edge.to),
+      from: toWholeGraph(edge.from),
+      to: toWholeGraph(edge.to),
     }));
   }
 
@@ -146,7 +146,7 @@ class View {
    * Orders the key's other writers before the write that `o` read, or after `o`. Returns whether it added an
    * edge.
    */
-  private demand(o: number, steps: Steps): boolean {
+  private constrainWriters(o: number, steps: Steps): boolean {
     const { txns, readsFrom, written, nodes, local, before } = this;
     const key = txns.opKey[o]!;
     const reader = local.get(txns.opTxn[o]!)!;

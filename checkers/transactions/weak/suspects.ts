@@ -12,7 +12,7 @@ import type { WeakModel } from './visibility.ts';
 
 /** The part of a history that contains all violations of a weak model. */
 export interface Suspects {
-  /** Sorted transactions and junctions that lie on a cycle of the commit order. */
+  /** The transactions and junctions that lie on a cycle of the commit order, sorted. */
   readonly nodes: Int32Array;
   /** Reads of initial versions that may be stale. */
   readonly stale: readonly number[];
@@ -22,30 +22,30 @@ export function isEmpty({ nodes, stale }: Suspects): boolean {
   return nodes.length === 0 && stale.length === 0;
 }
 
-/** Finds the suspects by a check of causal consistency, the strongest of these models. */
+/** Finds the suspects by checking causal consistency, the strongest of the weak models. */
 export function causalSuspects(input: WeakInput, sessions: Chains): Suspects {
   const { txns, readsFrom, graph } = input;
   const order = topologicalOrder(graph, { kinds: WR, session: true });
   // Vector clocks need an acyclic happened-before. Without it, every transaction is a suspect.
-  if (order === undefined) return everything(input);
+  if (order === undefined) return allSuspects(input);
   const { edges, stale } = causalCommits(txns, readsFrom, sessions, order, input.bytes);
-  const whole = extendedWith(graph, WW | WR, (edge) => {
+  const commitGraph = extendedWith(graph, WW | WR, (edge) => {
     for (let i = 0; i < edges.count; i++) edge(edges.from[i]!, edges.to[i]!, COMMIT, -1);
   });
-  return { nodes: nodesOnCycles(whole, true), stale };
+  return { nodes: nodesOnCycles(commitGraph, true), stale };
 }
 
-function everything({ txns, readsFrom, graph }: WeakInput): Suspects {
+function allSuspects({ txns, readsFrom, graph }: WeakInput): Suspects {
   const stale = [];
   for (let o = 0; o < txns.opKind.length; o++) if (readsFrom.source[o] === INITIAL) stale.push(o);
   return { nodes: Int32Array.from({ length: graph.size }, (_, v) => v), stale };
 }
 
 /**
- * Finds the suspects for models in which a transaction sees only those that it read from and its session
+ * Finds the suspects for models in which a transaction sees only the transactions that it read from and its session
  * predecessors.
  */
-export function nearSuspects(
+export function directSuspects(
   { txns, readsFrom, graph }: WeakInput,
   models: readonly WeakModel[],
   sessions: Chains,
@@ -53,7 +53,7 @@ export function nearSuspects(
 ): Suspects {
   const kinds = models.map(({ kind }) => kind);
   const stale: number[] = [];
-  const whole = extendedWith(graph, WW | WR, (edge) => {
+  const commitGraph = extendedWith(graph, WW | WR, (edge) => {
     const emit = (visible: number, read: number) => {
       const source = sourceTxn(txns, readsFrom, read);
       if (source === INITIAL) stale.push(read);
@@ -63,10 +63,10 @@ export function nearSuspects(
       observedParts(txns, readsFrom, written, false, emit);
     if (kinds.some((kind) => kind.startsWith('observed')))
       observedParts(txns, readsFrom, written, true, emit);
-    if (kinds.includes('fractured-read-process')) ownSession(txns, readsFrom, sessions, emit);
+    if (kinds.includes('fractured-read-process')) missedOwnWrites(txns, readsFrom, sessions, emit);
   });
   const session = models.some((model) => model.order !== 'commits');
-  return { nodes: nodesOnCycles(whole, session), stale };
+  return { nodes: nodesOnCycles(commitGraph, session), stale };
 }
 
 /** Returns the nodes that lie on a cycle, sorted. */
@@ -76,39 +76,39 @@ function nodesOnCycles(graph: Graph, session: boolean): Int32Array {
 }
 
 /** Emits each read that missed its own session's last write of the key. Earlier writes add no constraints. */
-function ownSession(
+function missedOwnWrites(
   { opKind, opKey, firstOp, keyNames, ...txns }: Transactions,
   readsFrom: ReadsFrom,
   { count, first, members }: Chains,
   emit: (visible: number, read: number) => void,
 ): void {
   const writer = new Int32Array(keyNames.length);
-  const writerIn = new Int32Array(keyNames.length).fill(-1);
+  const writerSession = new Int32Array(keyNames.length).fill(-1);
   for (let s = 0; s < count; s++) {
     for (let i = first[s]!; i < first[s + 1]!; i++) {
       const t = members[i]!;
       for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
         const key = opKey[o]!;
-        if (opKind[o] !== READ || readsFrom.source[o] === NONE || writerIn[key] !== s) continue;
+        if (opKind[o] !== READ || readsFrom.source[o] === NONE || writerSession[key] !== s) continue;
         const source = readsFrom.source[o]!;
         if (source === INITIAL || txns.opTxn[source] !== writer[key]) emit(writer[key]!, o);
       }
       for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
         if (opKind[o] === READ) continue;
         writer[opKey[o]!] = t;
-        writerIn[opKey[o]!] = s;
+        writerSession[opKey[o]!] = s;
       }
     }
   }
 }
 
-/** Reads whose source is one of these sorted transactions. */
+/** Returns the reads whose source is one of the transactions in `nodes`. */
 export function readsFromAny(txns: Transactions, readsFrom: ReadsFrom, nodes: Int32Array): number[] {
-  const among = new Uint8Array(txns.size);
-  for (const v of nodes) if (v < txns.size) among[v] = 1;
+  const isMember = new Uint8Array(txns.size);
+  for (const v of nodes) if (v < txns.size) isMember[v] = 1;
   const reads = [];
   for (let o = 0; o < txns.opKind.length; o++) {
-    if (readsFrom.source[o]! >= 0 && among[sourceTxn(txns, readsFrom, o)] === 1) reads.push(o);
+    if (readsFrom.source[o]! >= 0 && isMember[sourceTxn(txns, readsFrom, o)] === 1) reads.push(o);
   }
   return reads;
 }
