@@ -13,8 +13,8 @@ export class Interner {
   id(value: unknown): number {
     if (typeof value === 'number' && value >= 0 && value < SMALL_LIMIT && Number.isInteger(value)) {
       if (value >= this.small.length) this.grow(value);
-      const known = this.small[value]!;
-      if (known !== 0) return known - 1;
+      const idPlusOne = this.small[value]!;
+      if (idPlusOne !== 0) return idPlusOne - 1;
       this.values.push(value);
       this.small[value] = this.values.length;
       return this.values.length - 1;

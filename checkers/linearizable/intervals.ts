@@ -26,7 +26,7 @@ export interface ObjectRange {
   readonly to: number;
 }
 
-/** Pairs invocations with completions and groups them by key; events of the nemesis are left out. */
+/** Pairs invocations with completions and groups them by key. Ignores the nemesis's events. */
 export function intervalsOf(history: History): Intervals {
   const { process, type, pair, key, keyNames } = history.columns;
   const n = history.length;

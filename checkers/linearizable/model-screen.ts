@@ -13,7 +13,10 @@ import { type ModelProblem, modelProblems } from './search/model-problem.ts';
 import { queueProblem } from './search/queue-problem.ts';
 import type { SearchTask } from './search/schedule.ts';
 
-/** Monitors by model. A monitor decides an object without a search if its elements are distinct. */
+/**
+ * The monitor for each model. A monitor is a specialized algorithm that checks an object without a search, provided
+ * that its elements are distinct.
+ */
 const MONITORS = new Map<AnyModel, (intervals: Intervals, object: ObjectRange) => Monitored>([
   [queueModel, monitorQueue],
   [stackModel, monitorStack],
@@ -27,13 +30,13 @@ const MAX_REPORTED = 100;
 /** Checks each object with the model's monitor. Objects that no monitor decides become search tasks. */
 export function screenModel(intervals: Intervals, model: AnyModel): Screened {
   const monitor = MONITORS.get(model);
-  const searched = model === setModel && intervals.history.fCode('remove') < 0 ? growOnlySetModel : model;
+  const searchModel = model === setModel && intervals.history.fCode('remove') < 0 ? growOnlySetModel : model;
   const anomalies: Anomaly[] = [];
   const tasks: SearchTask<ModelProblem>[] = [];
   let unreported = 0;
   for (const object of intervals.objects) {
     const result = monitor?.(intervals, object) ?? 'unsure';
-    if (result === 'unsure') tasks.push(searchFor(intervals, searched, object));
+    if (result === 'unsure') tasks.push(searchFor(intervals, searchModel, object));
     else if (result === 'valid') continue;
     else if (anomalies.length < MAX_REPORTED) anomalies.push(result);
     else unreported++;

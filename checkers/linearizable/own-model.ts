@@ -19,22 +19,22 @@ const MAX_RESULTS = 50;
 export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
   if (typeof model.init !== 'function' || typeof model.step !== 'function')
     throw new TypeError('a model needs two functions, init() and step(state, { f, argument, result })');
-  // Not a copy, since monitors are looked up by the model object itself.
+  // Return the model itself rather than a copy, because monitors are looked up by object identity.
   if (model.equal !== undefined && model.name !== undefined) return model as AnyModel;
   if (model.equal !== undefined) return { name: 'object', ...model, equal: model.equal };
   const results = resultsOf(history);
   /** Results of `hash` by state. */
-  const texts = new WeakMap<object, string>();
+  const hashCache = new WeakMap<object, string>();
   const hash = (state: unknown): string => {
-    const text = textOf(state);
-    if (typeof state === 'object' && state !== null) texts.set(state, text);
+    const text = serialize(state);
+    if (typeof state === 'object' && state !== null) hashCache.set(state, text);
     return text;
   };
-  const cached = (state: unknown) => texts.get(state as object) ?? textOf(state);
+  const cachedHash = (state: unknown) => hashCache.get(state as object) ?? serialize(state);
   const step = (state: S, operation: ModelOperation): S | undefined => {
     const after = model.step(state, operation);
-    refuseMistakenRejection(state, after, operation);
-    if (cached(state) !== textOf(state))
+    assertValidStepResult(state, after, operation);
+    if (cachedHash(state) !== serialize(state))
       throw new TypeError(
         `step changed the state that it was given at ${operation.f}; it must return a new one`,
       );
@@ -45,7 +45,7 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
     describe: (state) => formatValue(displayable(state)),
     ...model,
     hash,
-    equal: (a, b) => cached(a) === cached(b),
+    equal: (a, b) => cachedHash(a) === cachedHash(b),
     step(state: S, operation) {
       if (operation.outcome !== 'info') return step(state, operation);
       let unchanged: S | undefined;
@@ -53,7 +53,7 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
         const after = step(state, { ...operation, result, outcome: 'ok' });
         if (after === undefined) continue;
         // Prefer a result that changes the state: the search already covers the case of no effect.
-        if (textOf(after) !== cached(state)) return after;
+        if (serialize(after) !== cachedHash(state)) return after;
         unchanged = after;
       }
       return unchanged;
@@ -65,7 +65,7 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
  * Throws if `step` returned a Promise, or seems to reject with `null` or `false` instead of `undefined`.
  * Treating such a value as a state would make every history legal.
  */
-function refuseMistakenRejection(before: unknown, after: unknown, { f, argument }: ModelOperation): void {
+function assertValidStepResult(before: unknown, after: unknown, { f, argument }: ModelOperation): void {
   if (kindOf(after) === '[object Promise]')
     throw new TypeError('step must not be async: it returned a Promise');
   if ((after !== null && after !== false) || before === null || typeof before === 'boolean') return;
@@ -82,12 +82,12 @@ function resultsOf(history: History): ReadonlyMap<string, readonly unknown[]> {
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] !== OK || history.process[i] === NEMESIS) continue;
     const f = history.fName(i);
-    const cached = byFunction.get(f) ?? new Map();
-    byFunction.set(f, cached);
+    const results = byFunction.get(f) ?? new Map();
+    byFunction.set(f, results);
     const result = history.value(i);
-    if (cached.size < MAX_RESULTS) cached.set(identity(result), result);
+    if (results.size < MAX_RESULTS) results.set(identity(result), result);
   }
-  return new Map([...byFunction].map(([f, cached]) => [f, [...cached.values()]]));
+  return new Map([...byFunction].map(([f, results]) => [f, [...results.values()]]));
 }
 
 /** Converts a Map to an object and a Set to an array, for display. */
@@ -103,7 +103,7 @@ function kindOf(value: unknown): string {
 }
 
 /** Serializes a value canonically: equal data gives equal text, regardless of field order. */
-function textOf(value: unknown): string {
+function serialize(value: unknown): string {
   return JSON.stringify(value, (_, part) => canonicalPart(part)) ?? 'undefined';
 }
 
@@ -112,7 +112,7 @@ function canonicalPart(part: unknown): unknown {
   if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
   const kind = kindOf(part);
   if (kind === '[object Map]' || kind === '[object Set]') {
-    const members = [...(part as Iterable<unknown>)].map((member) => textOf(member)).sort();
+    const members = [...(part as Iterable<unknown>)].map((member) => serialize(member)).sort();
     return { [kind]: members };
   }
   return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));

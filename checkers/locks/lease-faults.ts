@@ -4,12 +4,12 @@ import { type Disturbance, disturbancesOf } from '../history/disturbances.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 
 /** The time that a deposed leader may need to step down, once it can communicate again. */
-const STEP_DOWN: Nanos = 3e9;
+const STEP_DOWN_TIME: Nanos = 3e9;
 
-/** The faults that change clocks, Jepsen's included. */
+/** Matches the names of faults that change clocks, including Jepsen's. */
 const CLOCK_FAULTS = /^(bump|strobe)|clock/;
 
-/** A time in which a lease may be extended, because a new leader restarts every time to live. */
+/** An interval during which a lease may be extended, because a new leader restarts the TTL of every lease. */
 export interface Extension {
   readonly begin: Nanos;
   readonly end: Nanos;
@@ -31,7 +31,7 @@ export class LeaseFaults {
       .sort((a, b) => a.begin - b.begin);
   }
 
-  /** The most that a server's clock can have gained on true time between two times. Infinite if a fault does not state its size. */
+  /** The most that a server's clock can have gained on true time from `from` to `to`. Infinite if a fault's size is unknown. */
   clockGain(from: Nanos, to: Nanos): Nanos {
     let gain = 0;
     for (const fault of this.faults) {
@@ -41,7 +41,10 @@ export class LeaseFaults {
     return gain;
   }
 
-  /** Whether there may have been two leaders between two times. That takes a fault which isolates a node and leaves it running. */
+  /**
+   * Whether there may have been two leaders at some point from `from` to `to`. That requires a fault that isolates a
+   * node but leaves it running.
+   */
   mayHaveDeposed(from: Nanos, to: Nanos): boolean {
     return this.faults.some(
       ({ kind, kills, begin, until }) =>
@@ -49,11 +52,14 @@ export class LeaseFaults {
         kind !== 'clock/step' &&
         kind !== 'clock/strobe' &&
         begin <= to &&
-        until + STEP_DOWN >= from,
+        until + STEP_DOWN_TIME >= from,
     );
   }
 
-  /** The size of a clock fault at a time. Its injection and its repair each move the clock by at most this much. */
+  /**
+   * The clock offset that a clock fault has caused by `time`. Its injection and its repair each move the clock by at
+   * most this much.
+   */
   private clockError({ from, begin, end }: Disturbance, time: Nanos): Nanos {
     const { by, ppm } = (this.history.value(from) ?? {}) as { readonly by?: unknown; readonly ppm?: unknown };
     if (typeof by === 'number') return Math.abs(by);
@@ -70,13 +76,14 @@ export class LeaseFaults {
       return [begin, end].map((time) => ({ begin: time, end: time + error }));
     }
     if (!kills) return [{ begin, end: until }];
-    // A grant shows that the other nodes have a leader again. The restart may cause another election.
+    // A successful grant shows that the remaining nodes have elected a leader. The node's restart may cause another
+    // election.
     const injected = this.history.pair[from]! < 0 ? this.history.length : this.history.pair[from]!;
     const recovered = grants.find((grant) => grant.begin > injected)?.endTime ?? until;
-    const isAimed =
+    const isDeferred =
       (this.history.value(from) as { readonly afterCalls?: number } | null)?.afterCalls !== undefined;
     return [
-      { begin, end: isAimed ? until : Math.min(until, recovered) },
+      { begin, end: isDeferred ? until : Math.min(until, recovered) },
       { begin: until, end: until },
     ];
   }

@@ -1,18 +1,18 @@
 import type { Operation } from '../history/operations.ts';
 
-/** Fields that the language and libraries probe on any object. */
+/** Properties that JavaScript and libraries probe on any object, so reading them is not a mistake in the user's code. */
 const PROBED = /^(then|toJSON|inspect|length|size|nodeType|tagName|asymmetricMatch|href|[^a-z].*)$/;
 
 /** Operations that record how the user's code reads them. */
 export interface WatchedOperations {
   readonly operations: readonly Operation[];
-  /** Operations of which the code has read a field other than `f`. */
+  /** Operations from which the code read a field other than `f`. */
   readonly examined: ReadonlySet<Operation>;
   /** Fields that the code has read but that operations do not have. */
   readonly unknownFields: ReadonlySet<string>;
 }
 
-/** Wraps operations in proxies, to find out whether a function that passed has looked at them. */
+/** Wraps operations in proxies, to detect a user's check that passed without examining them. */
 export function watched(operations: readonly Operation[]): WatchedOperations {
   const examined = new Set<Operation>();
   const unknownFields = new Set<string>();

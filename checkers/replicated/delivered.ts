@@ -11,7 +11,7 @@ import {
 
 /** The set of updates that a replica reports as delivered. */
 export interface Delivered {
-  /** Canonical text, equal for equal sets. */
+  /** A canonical serialization, equal for equal sets. */
   readonly key: string;
   readonly size: number;
   /** Whether the set contains the update whose name has this identity. */
@@ -20,7 +20,7 @@ export interface Delivered {
   readonly latest: readonly unknown[];
 }
 
-/** Reads a list of names, or a version vector; undefined if it is neither. */
+/** Parses a list of update names or a version vector. Returns undefined for anything else. */
 export function deliveredOf(updates: unknown): Delivered | undefined {
   if (Array.isArray(updates)) return ofNames(updates);
   return isVersionVector(updates) ? ofVector(updates) : undefined;

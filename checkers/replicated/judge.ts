@@ -29,14 +29,14 @@ export function replicatedType(name: string, about: string, judge: (object: Case
       const objects = [...byKey(operationsOf(history))].map(
         ([key, ops]) => [key, replicatedObject(history, ops)] as const,
       );
-      const everything = objects.flatMap(([, { updates }]) => updates);
-      const counts = { updates: everything.length, unknown: 0, reads: 0 };
-      const nothingIsUnsure = objects.every(([, { unsure }]) => unsure.length === 0);
+      const allUpdates = objects.flatMap(([, { updates }]) => updates);
+      const counts = { updates: allUpdates.length, unknown: 0, reads: 0 };
+      const hasNoIndeterminate = objects.every(([, { unsure }]) => unsure.length === 0);
       for (const [key, object] of objects) {
         counts.unknown += object.unsure.length;
         counts.reads += object.observations.length;
-        const unsure = new Unsure(everything, object.unsure);
-        const maybe = nothingIsUnsure ? () => [] : (observation: Observation) => unsure.in(observation);
+        const unsure = new Unsure(allUpdates, object.unsure);
+        const maybe = hasNoIndeterminate ? () => [] : (observation: Observation) => unsure.in(observation);
         judge({ history, findings, key, ...object, maybe });
       }
       const vacuous = [];

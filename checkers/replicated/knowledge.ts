@@ -60,8 +60,8 @@ export class Knowledge {
   }
 
   /**
-   * Yields the updates in `counts`, other than `except`, that are not covered by their origin's next update.
-   * An update is covered if that next update is also in `counts`, is not `except`, and has it in its context.
+   * Yields the updates in `counts`, other than `except`, that are not covered by their origin's next update. An update
+   * is covered if that next update is also in `counts`, is not `except`, and has the update in its causal context.
    */
   *latest(counts: Counts, except: number): IterableIterator<number> {
     for (const line of this.lines) {

@@ -92,27 +92,29 @@ export function knewOf(later: Update, earlier: Update): boolean {
 /** Determines which indeterminate updates an observation may include. */
 export class Unsure {
   private readonly unsure: readonly Operation[];
-  private readonly known: ReadonlyMap<string, readonly Update[]>;
+  private readonly acknowledgedByOrigin: ReadonlyMap<string, readonly Update[]>;
 
   /** `all` must hold the updates of all objects, because they share one version vector. */
   constructor(all: readonly Update[], unsure: readonly Operation[]) {
     this.unsure = unsure;
-    this.known = groupBy(all, ({ origin }) => origin);
+    this.acknowledgedByOrigin = groupBy(all, ({ origin }) => origin);
   }
 
   /**
-   * Returns the indeterminate updates that may account for the unnamed updates in the observation's version
-   * vector.
+   * Returns the indeterminate updates that the observation may include. Its version vector reveals them by counting
+   * more updates from an origin than were acknowledged.
    */
   in({ op, seen }: Observation): readonly Operation[] {
     if (this.unsure.length === 0) return [];
-    const nameless = new Set<string>();
+    const originsWithGaps = new Set<string>();
     for (const [origin, count] of Object.entries(seen)) {
-      const named = (this.known.get(origin) ?? []).filter(({ number }) => number <= count).length;
-      if (named < count) nameless.add(origin);
+      const acknowledged = (this.acknowledgedByOrigin.get(origin) ?? []).filter(
+        ({ number }) => number <= count,
+      ).length;
+      if (acknowledged < count) originsWithGaps.add(origin);
     }
     return this.unsure.filter(
-      (update) => update.begin < op.event && (update.node === undefined || nameless.has(update.node)),
+      (update) => update.begin < op.event && (update.node === undefined || originsWithGaps.has(update.node)),
     );
   }
 }

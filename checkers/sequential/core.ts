@@ -28,7 +28,7 @@ export function illegalCore(history: History, illegal: (part: History) => boolea
   return core;
 }
 
-/** Drops the operations that cannot affect the verdict, such as failed and unobserved indeterminate ones. */
+/** Drops the operations that cannot affect the verdict, such as failed operations and unobserved indeterminate writes. */
 function compact(history: History): History {
   const sessions = readSessions(history);
   if ('reason' in sessions) return history;
@@ -40,13 +40,13 @@ function compact(history: History): History {
 /** Removes the operations invoked at events `from` to `to - 1` and, transitively, the reads of their values. */
 function without(history: History, from: number, to: number): History {
   const { pair, type } = history.columns;
-  const begins = (i: number): number => (type[i] === INVOKE ? i : pair[i]!);
-  const gone = (i: number): boolean => begins(i) >= from && begins(i) < to;
-  for (let left = history.select((i) => !gone(i)); ; ) {
-    const sessions = readSessions(left);
-    if ('reason' in sessions || sessions.thinAir.length === 0) return left;
-    const whole = left;
+  const invocationOf = (i: number): number => (type[i] === INVOKE ? i : pair[i]!);
+  const isRemoved = (i: number): boolean => invocationOf(i) >= from && invocationOf(i) < to;
+  for (let remaining = history.select((i) => !isRemoved(i)); ; ) {
+    const sessions = readSessions(remaining);
+    if ('reason' in sessions || sessions.thinAir.length === 0) return remaining;
+    const whole = remaining;
     const orphans = new Set(sessions.thinAir.flatMap(({ event }) => [event, whole.pair[event]!]));
-    left = whole.select((i) => !orphans.has(i));
+    remaining = whole.select((i) => !orphans.has(i));
   }
 }

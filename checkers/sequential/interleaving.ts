@@ -15,18 +15,19 @@ export type Interleaving =
 const STATE_BYTES = 80;
 
 /**
- * Depth-first search for an order of all operations that respects session order and explains every read. The
- * state is only each session's position, because a value with remaining readers cannot be overwritten, and
- * values without readers are interchangeable. It takes three kinds of operation without branching: a read of
- * the current value, a write without readers, and a write that must precede all remaining writes to its key.
+ * Depth-first search for an order of all operations that respects session order and explains every read.
+ *
+ * The search state is only each session's position, because a value with remaining readers cannot be overwritten, and
+ * values without readers are interchangeable. Three kinds of operation are placed without branching: a read of the
+ * current value, a write without readers, and a write that must precede all remaining writes to its key.
  */
 export function findInterleaving(
   sessions: Sessions,
   writes: WritesByKey,
-  must: MustPrecede,
+  constraints: MustPrecede,
   budget: Budget,
 ): Interleaving {
-  return new Search(sessions, writes, must).run(budget);
+  return new Search(sessions, writes, constraints).run(budget);
 }
 
 class Search {
@@ -39,27 +40,27 @@ class Search {
   /** For each write, the number of its reads that are not placed yet. */
   private readonly readersLeft: Int32Array;
   /** The current write of each key. */
-  private readonly held: Int32Array;
+  private readonly currentWrite: Int32Array;
   private readonly next: Int32Array;
-  /** The operations placed so far, and the write that each one's key held before it. */
+  /** The operations placed so far and, for each of them, the previous write of its key. */
   private readonly trail: number[] = [];
-  private readonly heldBefore: number[] = [];
+  private readonly previousWrite: number[] = [];
   private steps = 0;
   private longest = -1;
   private stuckAt: number[] = [];
 
-  constructor(sessions: Sessions, writes: WritesByKey, must: MustPrecede) {
+  constructor(sessions: Sessions, writes: WritesByKey, constraints: MustPrecede) {
     const { size, count, start, writer, keys } = sessions;
     this.sessions = sessions;
     this.writes = writes;
-    this.clocks = must.clocks;
-    this.successors = must.edges.graph(size);
+    this.clocks = constraints.clocks;
+    this.successors = constraints.edges.graph(size);
     this.blockers = new Int32Array(size);
     for (const to of this.successors.to) this.blockers[to]!++;
     this.readersLeft = new Int32Array(size);
     for (let op = 0; op < size; op++)
       if (writer[op] !== INITIAL && writer[op] !== op) this.readersLeft[writer[op]!]!++;
-    this.held = new Int32Array(keys).fill(INITIAL);
+    this.currentWrite = new Int32Array(keys).fill(INITIAL);
     this.next = start.slice(0, count);
   }
 
@@ -69,7 +70,7 @@ class Search {
     const maxStates = budget.bytes / (STATE_BYTES + 4 * count);
     const stack: { readonly depth: number; readonly choices: number[] }[] = [];
     for (;;) {
-      this.takeForced();
+      this.placeForced();
       if (this.trail.length === size) return 'found';
       if (this.steps > budget.steps || seen.size > maxStates) return { reason: this.outOfBudget() };
       this.noteProgress();
@@ -83,7 +84,7 @@ class Search {
         this.undo(top.depth);
         const choice = top.choices.pop();
         if (choice !== undefined) {
-          this.take(choice);
+          this.placeOperation(choice);
           break;
         }
         stack.pop();
@@ -115,14 +116,14 @@ class Search {
     return out;
   }
 
-  private takeForced(): void {
+  private placeForced(): void {
     const { count, start } = this.sessions;
-    for (let grown = true; grown; ) {
-      grown = false;
+    for (let progressed = true; progressed; ) {
+      progressed = false;
       for (let s = 0; s < count; s++) {
         while (this.next[s]! < start[s + 1]! && this.isForced(this.next[s]!)) {
-          this.take(this.next[s]!);
-          grown = true;
+          this.placeOperation(this.next[s]!);
+          progressed = true;
         }
       }
     }
@@ -143,13 +144,13 @@ class Search {
     const { key, writer } = this.sessions;
     this.steps++;
     if (this.blockers[op] !== 0) return false;
-    const held = this.held[key[op]!]!;
+    const currentWrite = this.currentWrite[key[op]!]!;
     // The edges keep the reads of the initial value before every write.
-    if (writer[op] === op) return held === INITIAL || this.readersLeft[held] === 0;
-    if (held !== writer[op]) return false;
+    if (writer[op] === op) return currentWrite === INITIAL || this.readersLeft[currentWrite] === 0;
+    if (currentWrite !== writer[op]) return false;
     return (
       !isCasRead(this.sessions, op) ||
-      (this.blockers[op + 1] === 0 && (held === INITIAL || this.readersLeft[held] === 1))
+      (this.blockers[op + 1] === 0 && (currentWrite === INITIAL || this.readersLeft[currentWrite] === 1))
     );
   }
 
@@ -180,19 +181,19 @@ class Search {
     return index === slotStart[slot + 1] ? -1 : writes[index]!;
   }
 
-  /** Takes `op`, and the write with it when it is the read of a cas. */
-  private take(op: number): void {
-    this.takeOne(op);
-    if (this.sessions.writer[op] !== op && isCasRead(this.sessions, op)) this.takeOne(op + 1);
+  /** Places `op` next in the order. If it is the read half of a cas, also places the write half. */
+  private placeOperation(op: number): void {
+    this.placeOne(op);
+    if (this.sessions.writer[op] !== op && isCasRead(this.sessions, op)) this.placeOne(op + 1);
   }
 
-  private takeOne(op: number): void {
+  private placeOne(op: number): void {
     const { session, key, writer } = this.sessions;
     const x = key[op]!;
     this.trail.push(op);
-    this.heldBefore.push(this.held[x]!);
+    this.previousWrite.push(this.currentWrite[x]!);
     this.next[session[op]!] = op + 1;
-    if (writer[op] === op) this.held[x] = op;
+    if (writer[op] === op) this.currentWrite[x] = op;
     else if (writer[op] !== INITIAL) this.readersLeft[writer[op]!]!--;
     for (let e = this.successors.first[op]!; e < this.successors.first[op + 1]!; e++)
       this.blockers[this.successors.to[e]!]!--;
@@ -202,7 +203,7 @@ class Search {
     const { session, key, writer } = this.sessions;
     while (this.trail.length > depth) {
       const op = this.trail.pop()!;
-      this.held[key[op]!] = this.heldBefore.pop()!;
+      this.currentWrite[key[op]!] = this.previousWrite.pop()!;
       this.next[session[op]!] = op;
       if (writer[op] !== op && writer[op] !== INITIAL) this.readersLeft[writer[op]!]!++;
       for (let e = this.successors.first[op]!; e < this.successors.first[op + 1]!; e++)

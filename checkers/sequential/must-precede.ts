@@ -9,8 +9,12 @@ export interface Must {
   readonly from: number;
   readonly to: number;
   /**
-   * `session`: session order; `read`: `to` read the value of `from`; `initial`: `from` saw no value; `overwritten`: `from`
-   * comes before `read`, which returned the value of `to`; `read-first`: `from` read a value that `to` replaced.
+   * The reason for the constraint:
+   * - `session`: session order.
+   * - `read`: `to` read the value of `from`.
+   * - `initial`: `from` read the initial value.
+   * - `overwritten`: `from` precedes `read`, which returned the value of `to`.
+   * - `read-first`: `from` read a value that `to` replaced.
    */
   readonly why: 'session' | 'read' | 'initial' | 'overwritten' | 'read-first';
   /** For `overwritten`, the read that implies the constraint. */
@@ -44,13 +48,16 @@ function lastHalf(sessions: Sessions, op: number): number {
 }
 
 /**
- * Derives the constraints that every sequentially consistent order must respect, by applying these rules to
- * each key until a fixed point:
+ * Derives the constraints that every sequentially consistent order must respect, by applying these rules to each key
+ * until a fixed point:
  * - A write that precedes a read of another write precedes that other write.
  * - A read precedes the writes that follow its source.
  * - A read of the initial value precedes every write.
  *
  * The two halves of a cas are always adjacent.
+ *
+ * Example: A runs write(x, 1), read(y) = null, and B runs write(y, 1), read(x) = null. By the third rule, each read
+ * precedes the other session's write. With session order, that is a cycle.
  */
 export function mustPrecede(sessions: Sessions, writes: WritesByKey, budget: Budget): Saturation {
   const entries = sessions.size * sessions.count;
@@ -83,12 +90,12 @@ class Saturator {
     this.writes = writes;
     this.clocks = clocks;
     const { size, key, writer } = sessions;
-    const { keyStart, slotStart, writes: places } = writes;
+    const { keyStart, slotStart, writes: keyWrites } = writes;
     for (let op = 0; op < size; op++) {
       if (writer[op] !== INITIAL) continue;
       const last = lastHalf(sessions, op);
       for (let slot = keyStart[key[op]!]!; slot < keyStart[key[op]! + 1]!; slot++) {
-        const first = places[slotStart[slot]!]!;
+        const first = keyWrites[slotStart[slot]!]!;
         if (first !== last) this.add(last, first, 'initial', op);
       }
     }
@@ -113,7 +120,7 @@ class Saturator {
     const ready: number[] = [];
     for (let op = 0; op < size; op++) if (pending[op] === 0) ready.push(op);
     let done = 0;
-    const pass = (from: number, to: number): void => {
+    const propagate = (from: number, to: number): void => {
       for (let s = 0; s < count; s++) {
         const entry = clocks[from * count + s]!;
         if (entry > clocks[to * count + s]!) clocks[to * count + s] = entry;
@@ -124,9 +131,9 @@ class Saturator {
       const s = session[op]!;
       done++;
       clocks[op * count + s] = op - start[s]! + 1;
-      if (op + 1 < start[s + 1]!) pass(op, op + 1);
-      for (let e = graph.first[op]!; e < graph.first[op + 1]!; e++) pass(op, graph.to[e]!);
-      for (let e = reads.first[op]!; e < reads.first[op + 1]!; e++) pass(op, reads.to[e]!);
+      if (op + 1 < start[s + 1]!) propagate(op, op + 1);
+      for (let e = graph.first[op]!; e < graph.first[op + 1]!; e++) propagate(op, graph.to[e]!);
+      for (let e = reads.first[op]!; e < reads.first[op + 1]!; e++) propagate(op, reads.to[e]!);
     }
     return done === size;
   }
@@ -143,15 +150,15 @@ class Saturator {
     return this.edges.count > before;
   }
 
-  /** `read` returned the value of `write`; `last` is the read, or the write of the cas that it is part of. */
+  /** Adds the edges implied by `read` returning `write`. `last` is the read itself or, for a cas, its write half. */
   private compare(read: number, last: number, write: number): void {
     const { count, start, key } = this.sessions;
     const { keyStart, slotSession } = this.writes;
     const x = key[read]!;
     for (let slot = keyStart[x]!; slot < keyStart[x + 1]!; slot++) {
       const s = slotSession[slot]!;
-      const known = this.clocks[last * count + s]!;
-      const before = this.lastWrite(slot, start[s]! + known, last);
+      const visibleCount = this.clocks[last * count + s]!;
+      const before = this.lastWrite(slot, start[s]! + visibleCount, last);
       if (before !== -1 && before !== write && !this.covers(write, before))
         this.add(before, write, 'overwritten', read);
       const after = this.firstAfter(slot, write);

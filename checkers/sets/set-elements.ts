@@ -51,16 +51,16 @@ export function followElements(history: History, ops: readonly Operation[]): Ele
   let unsettled: Element[] | undefined;
   for (let r = reads.length - 1; r >= 0; r--) {
     const read = reads[r]!;
-    const held = countElements(history, read, elementOf);
-    for (const [element, times] of held) noteObservation(element, read, times);
+    const counts = countElements(history, read, elementOf);
+    for (const [element, times] of counts) noteObservation(element, read, times);
     // Elements first found in an earlier read were never added, so reads that miss them do not matter.
     unsettled ??= [...elements.values()];
-    const left: Element[] = [];
+    const stillPresent: Element[] = [];
     for (const element of unsettled) {
-      if (held.has(element)) left.push(element);
+      if (counts.has(element)) stillPresent.push(element);
       else element.lastMissed = read;
     }
-    unsettled = left;
+    unsettled = stillPresent;
   }
   return [...elements.values()];
 }
@@ -95,12 +95,12 @@ function countElements(
   // A set that does not exist yet may be read as null.
   const value = read.result ?? [];
   if (!Array.isArray(value)) throw malformed(history, read.event, 'an array of elements');
-  const held = new Map<Element, number>();
+  const counts = new Map<Element, number>();
   for (const item of value) {
     const element = elementOf(item);
-    held.set(element, (held.get(element) ?? 0) + 1);
+    counts.set(element, (counts.get(element) ?? 0) + 1);
   }
-  return held;
+  return counts;
 }
 
 function noteObservation(element: Element, read: Operation, times: number): void {
@@ -112,7 +112,7 @@ function noteObservation(element: Element, read: Operation, times: number): void
   if (first === undefined || first.begin > read.end) element.unexpected = read;
 }
 
-/** The operation at whose completion the element became known: the add, or a read that saw it. */
+/** Returns the operation that first proved the element to be present: its acknowledged add, or a read that saw it. */
 export function knownBy(element: Element): Operation | undefined {
   const { ack, firstSeen } = element;
   if (ack === undefined || firstSeen === undefined) return ack ?? firstSeen;
@@ -120,14 +120,14 @@ export function knownBy(element: Element): Operation | undefined {
 }
 
 /**
- * Classifies an element. With `lastCallDecides`, the later-invoked of two concurrent reads decides whether it
- * is present.
+ * Classifies an element. With `lastCallDecides`, if two concurrent reads disagree, the read that was invoked later
+ * decides whether the element is present.
  */
 export function fateOf(element: Element, lastCallDecides = false): Fate {
-  const known = knownBy(element);
+  const confirmation = knownBy(element);
   const { lastMissed, lastSeen, latestSeen } = element;
-  if (known === undefined) return 'never-read';
-  if (lastMissed === undefined || lastMissed.begin < known.end)
+  if (confirmation === undefined) return 'never-read';
+  if (lastMissed === undefined || lastMissed.begin < confirmation.end)
     return lastSeen === undefined ? 'never-read' : 'stable';
   const seenUntil = lastCallDecides ? latestSeen?.begin : lastSeen?.end;
   return seenUntil !== undefined && seenUntil > lastMissed.begin ? 'stable' : 'lost';
@@ -135,9 +135,9 @@ export function fateOf(element: Element, lastCallDecides = false): Fate {
 
 /** Time in ns from when the element became known to the invocation of the last read that missed it, or 0. */
 export function staleLatency(element: Element): number {
-  const known = knownBy(element);
+  const confirmation = knownBy(element);
   const missed = element.lastMissed;
-  if (known === undefined || missed === undefined || missed.begin < known.end) return 0;
-  // Two events at one instant of virtual time still have an order.
-  return Math.max(1, missed.startTime - known.endTime);
+  if (confirmation === undefined || missed === undefined || missed.begin < confirmation.end) return 0;
+  // Two events at the same virtual time are still ordered, so the latency is at least 1 ns.
+  return Math.max(1, missed.startTime - confirmation.endTime);
 }

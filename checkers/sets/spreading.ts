@@ -6,8 +6,8 @@ import { quantiles } from '../structures/quantiles.ts';
 import { fateOf, followElements, staleLatency } from './set-elements.ts';
 
 /**
- * Measures how long reads could miss a known element of a set (the stable latencies of Jepsen's `set-full`).
- * Always valid.
+ * Measures how long reads can miss an element of a set after it was added (the stable latencies of Jepsen's
+ * `set-full`). Always valid.
  */
 export function spreading(): Checker {
   return {
@@ -24,13 +24,13 @@ function measureSpreading(history: History): Verdict {
       .filter((element) => fateOf(element) === 'stable')
       .map(staleLatency),
   );
-  const found = quantiles(latencies);
+  const latency = quantiles(latencies);
   const notes =
-    found === null
+    latency === null
       ? ['no element was seen everywhere']
       : [
-          `an element could be missed for ${formatTime(Math.round(found.median / 1e6) * 1e6)} (median) to ` +
-            `${formatTime(Math.round(found.max / 1e6) * 1e6)} (longest) after it was acknowledged`,
+          `an element could be missed for ${formatTime(Math.round(latency.median / 1e6) * 1e6)} (median) to ` +
+            `${formatTime(Math.round(latency.max / 1e6) * 1e6)} (longest) after it was acknowledged`,
         ];
   return {
     checker: 'spreading',
@@ -39,6 +39,6 @@ function measureSpreading(history: History): Verdict {
     vacuous: [],
     notes,
     counts: { elements: latencies.length },
-    details: { latency: found },
+    details: { latency: latency },
   };
 }

@@ -4,9 +4,11 @@ import { isMemberStep, type ListStep, rowsOf, type Step, type TransactionEvent }
 import type { Writes } from './writes.ts';
 
 /**
- * Translates SQL transactions to those of `list-append`, event for event. A scan becomes a read of each row that it
- * returned. With `predicates` it also reads an empty list from every other key in its range. These rows are never deleted
- * and keep their keys, so that is exactly the scan's version set (Adya 1999, section 3.1.2).
+ * Translates SQL transactions to `list-append` transactions, event for event. A scan becomes a read of each row that
+ * it returned. With `predicates`, it also reads an empty list from every other key in its range. These rows are never
+ * deleted and keep their keys, so that is exactly the scan's version set (Adya 1999, section 3.1.2).
+ *
+ * Example: a scan of keys 1 to 2 that returned only row 1 = [7] becomes `["r", 1, [7]]` and `["r", 2, []]`.
  */
 export function asLists(
   history: History,
@@ -15,8 +17,8 @@ export function asLists(
   options: MemberListOptions,
 ): History {
   const translateMemberStep = lists.translation(options);
-  const translate = (step: Step, transaction: TransactionEvent, place: number): ListStep[] => {
-    if (isMemberStep(step)) return translateMemberStep(step, transaction, place);
+  const translate = (step: Step, transaction: TransactionEvent, stepIndex: number): ListStep[] => {
+    if (isMemberStep(step)) return translateMemberStep(step, transaction, stepIndex);
     if (step[0] === 'append') return [['append', step[1], step[2]]];
     if (!transaction.isAcknowledged) return [];
     const rows = new Map(rowsOf(step));
@@ -29,8 +31,8 @@ export function asLists(
   };
   const values = history.columns.values.slice();
   for (const transaction of events)
-    values[transaction.event] = transaction.steps.flatMap((step, place) =>
-      translate(step, transaction, place),
+    values[transaction.event] = transaction.steps.flatMap((step, stepIndex) =>
+      translate(step, transaction, stepIndex),
     );
   return new History({ ...history.columns, values });
 }

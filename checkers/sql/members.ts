@@ -31,16 +31,17 @@ export interface Selection {
   readonly keys: ReadonlySet<number>;
 }
 
-const ONCE = 'micro-operations that insert each member once, and delete it or change its group at most once';
+const EXPECTED_WRITES =
+  'micro-operations that insert each member once, and delete it or change its group at most once';
 
 /**
- * An index of the table of members. Each row is inserted once and changed at most once, so its version order is known, as in
- * Elle's test of closed predicates.
+ * An index of the `members` table. Each row is inserted once and changed at most once, so its version order is known,
+ * as in Elle's test of closed predicates.
  */
 export class Members {
   private readonly rows = new Map<number, Member>();
 
-  /** Throws a `MalformedOp` if a row is written more often. */
+  /** Throws `MalformedOp` if a row is inserted twice or changed twice. */
   constructor(history: History, events: readonly TransactionEvent[]) {
     const changes = new Map<number, MemberWrite>();
     for (const { event, isAcknowledged, steps } of outcomes(history, events)) {
@@ -51,11 +52,11 @@ export class Members {
         if (step[0] === 'insert')
           for (const [i, group] of step[2].entries()) {
             const key = step[1] + i;
-            if (this.rows.has(key)) throw malformed(history, event, ONCE);
+            if (this.rows.has(key)) throw malformed(history, event, EXPECTED_WRITES);
             this.rows.set(key, { key, batch: step[1], writes: [{ ...common, f: 'insert', group }] });
           }
         else if (step[0] === 'update' || step[0] === 'delete') {
-          if (changes.has(step[1])) throw malformed(history, event, ONCE);
+          if (changes.has(step[1])) throw malformed(history, event, EXPECTED_WRITES);
           const hadNoEffect = common.hadNoEffect || (isAcknowledged && !foundRow(step));
           changes.set(step[1], { ...common, f: step[0], group: step[2], hadNoEffect });
         }
@@ -64,7 +65,7 @@ export class Members {
     for (const [key, change] of changes) {
       const row = this.rows.get(key);
       if (row === undefined) continue;
-      if (change.group === row.writes[0]!.group) throw malformed(history, change.event, ONCE);
+      if (change.group === row.writes[0]!.group) throw malformed(history, change.event, EXPECTED_WRITES);
       this.rows.set(key, { ...row, writes: [...row.writes, change] });
     }
   }
@@ -73,7 +74,7 @@ export class Members {
     return this.rows.get(key);
   }
 
-  /** The rows in the range of a predicate that any write puts into its group. */
+  /** Returns the rows that may match a predicate: they are in its key range, and some write puts them into its group. */
   candidatesOf([low, high, group]: Predicate): Member[] {
     const keys =
       high - low >= this.rows.size
@@ -94,15 +95,17 @@ export function foundRow(step: MemberChange): boolean {
 export function possibleVersions({ key, writes }: Member, { event, predicate, keys }: Selection): number[] {
   const matching = writes.findIndex(({ group }) => group === predicate[2]) + 1;
   if (keys.has(key)) return [matching];
-  const others = writes.flatMap(({ hadNoEffect, began }, i) =>
+  const nonMatching = writes.flatMap(({ hadNoEffect, began }, i) =>
     i + 1 === matching || hadNoEffect || began > event ? [] : [i + 1],
   );
-  return [0, ...others];
+  return [0, ...nonMatching];
 }
 
-/** One event for each transaction: its completion if it was acknowledged, and otherwise its invocation, if it has one. */
+/** Picks one event per transaction: its completion if it was acknowledged, and otherwise its invocation, if recorded. */
 function outcomes(history: History, events: readonly TransactionEvent[]): TransactionEvent[] {
-  const acknowledged = new Set(events.filter((one) => one.isAcknowledged).map(({ event }) => event));
+  const acknowledged = new Set(
+    events.filter((transaction) => transaction.isAcknowledged).map(({ event }) => event),
+  );
   return events.filter(({ event, isAcknowledged }) => {
     const other = history.pair[event]!;
     return isAcknowledged || other < 0 || (history.type[event] === INVOKE && !acknowledged.has(other));

@@ -11,9 +11,9 @@ interface SelectionChecks {
   readonly findings: Findings;
 }
 
-const DONE = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
+const PAST_TENSE = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
 
-/** Reports the violations that a single select of an acknowledged transaction shows. */
+/** Checks each select of an acknowledged transaction for violations that are visible in its result alone. */
 export function checkSelections(checks: SelectionChecks, { event, steps }: TransactionEvent): void {
   const { history, members, findings } = checks;
   for (const step of steps) {
@@ -23,9 +23,9 @@ export function checkSelections(checks: SelectionChecks, { event, steps }: Trans
     const possible = new Set(candidates.map(({ key }) => key));
     const keys = new Set<number>();
     for (const key of returned ?? []) {
-      const explain = (what: string) => () =>
+      const explain = (suffix: string) => () =>
         phrase`${describeOp(history, event)} selected group ${predicate[2]} among members ${predicate[0]} to
-          ${predicate[1]} and got member ${key}${what}.`;
+          ${predicate[1]} and got member ${key}${suffix}.`;
       if (!possible.has(key))
         findings.add('unexpected', [event], explain(', which never matched that predicate'));
       else if (keys.has(key)) findings.add('duplicated', [event], explain(' twice'));
@@ -48,7 +48,7 @@ function checkDurability({ history, findings }: SelectionChecks, selection: Sele
     'lost-commit',
     [missed.event, event],
     () =>
-      phrase`${describeOp(history, missed.event)} ${DONE[missed.f]} member ${member.key} and committed, but
+      phrase`${describeOp(history, missed.event)} ${PAST_TENSE[missed.f]} member ${member.key} and committed, but
         ${describeOp(history, event)} later selected the latest state of group ${predicate[2]} and ${result} that member.`,
   );
 }

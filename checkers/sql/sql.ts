@@ -30,7 +30,7 @@ export interface SqlTransactionsOptions {
 /** Models that constrain only the rows that a transaction has read. */
 const ALLOW_PHANTOMS: readonly ConsistencyModel[] = ['repeatable-read', 'cursor-stability'];
 
-/** The name of an anomaly that depends on a predicate read, by its name for reads of single rows. */
+/** Maps the name of an anomaly on single rows to its name when it depends on a predicate read. */
 const WITH_PREDICATES: Readonly<Record<string, AnomalyName>> = {
   'G2-item': 'G2',
   'G-update': 'G2',
@@ -84,16 +84,16 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
 
   const isAtomic = impliedBy(model).has('read-atomic');
   const lists = new MemberLists(history, members, events, isAtomic);
-  // Under weaker models, a select may always have missed the insert.
+  // Under weaker models, a select may always have missed the insert, so nothing is ambiguous.
   const ambiguities = isAtomic ? lists.ambiguities : [];
-  const { reason, ...isolation } = checkIsolation(history, model, options, ambiguities, (how) =>
-    asLists(history, events, { writes, lists }, how),
+  const { reason, ...isolation } = checkIsolation(history, model, options, ambiguities, (listOptions) =>
+    asLists(history, events, { writes, lists }, listOptions),
   );
   const counts: Record<string, number> = { ...isolation.counts };
   for (const [kind, count] of Object.entries(findings.counts())) counts[kind] = (counts[kind] ?? 0) + count;
-  const done = acknowledged.flatMap(({ steps }) => steps);
-  const scans = done.filter(([f]) => f === 'scan');
-  const selects = done.filter((step) => step[0] === 'select');
+  const acknowledgedSteps = acknowledged.flatMap(({ steps }) => steps);
+  const scans = acknowledgedSteps.filter(([f]) => f === 'scan');
+  const selects = acknowledgedSteps.filter((step) => step[0] === 'select');
   const triedScans = events.some(({ steps }) => steps.some(([f]) => f === 'scan'));
   const scansAreVacuous = triedScans && scans.every((scan) => rowsOf(scan).length === 0);
   const triedSelects = events.some(({ steps }) => steps.some(([f]) => f === 'select'));
@@ -112,59 +112,74 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
     ],
   };
   if (!findings.any) return reason === undefined ? verdict : { ...verdict, reason };
-  // A history that satisfies the model may have anomalies that the model permits. They are not the cause.
+  // If the history satisfies the model, the isolation check's anomalies are permitted by it, so omit them.
   const anomalies = isolation.valid === false ? verdict.anomalies : findings.anomalies();
-  // The details would list models as satisfied that these findings refute.
+  // Drop the isolation check's details, which would list models as satisfied that these findings refute.
   return { ...verdict, valid: false, anomalies, details: { model } };
 }
 
-/** Anomalies of single rows take precedence, so that a predicate is blamed only where the violation needs it. */
+/**
+ * Checks isolation with `listAppend`. Anomalies on single rows take precedence, so that a predicate read is blamed
+ * only if the violation depends on it.
+ */
 function checkIsolation(
   history: History,
   model: ConsistencyModel,
   options: CheckOptions,
   ambiguities: readonly Ambiguity[],
-  translate: (how: MemberListOptions) => History,
+  translate: (listOptions: MemberListOptions) => History,
 ): Verdict {
   const check = (lists: History): Verdict => listAppend({ model }).check(lists, options);
   if (ALLOW_PHANTOMS.includes(model)) return check(translate({ predicates: false }));
-  const full = check(translate({ predicates: true }));
-  if (full.valid === true && ambiguities.length > 0) {
+  const withPredicates = check(translate({ predicates: true }));
+  if (withPredicates.valid === true && ambiguities.length > 0) {
     const found = resolveAmbiguities(history, ambiguities, (assumptions) =>
       check(translate({ predicates: true, assumptions })),
     );
-    if (found === 'undecided') return { ...full, vacuous: [...full.vacuous, UNDECIDED] };
+    if (found === 'undecided') return { ...withPredicates, vacuous: [...withPredicates.vacuous, UNDECIDED] };
     // Any other anomalies of the verdict would rest on assumptions.
     if ('verdict' in found)
-      return found.verdict.valid === true ? full : { ...full, vacuous: [...full.vacuous, UNDECIDED] };
+      return found.verdict.valid === true
+        ? withPredicates
+        : { ...withPredicates, vacuous: [...withPredicates.vacuous, UNDECIDED] };
     return {
       checker: 'sql',
       valid: false,
       anomalies: [found.anomaly],
       counts: { phantom: 1 },
-      vacuous: full.vacuous,
+      vacuous: withPredicates.vacuous,
       details: { model },
     };
   }
-  if (full.valid !== false) return full;
+  if (withPredicates.valid !== false) return withPredicates;
   const rows = translate({ predicates: false });
-  const items = check(rows);
-  if (items.valid === false) {
-    const phantoms = cyclesWithPredicates(full.anomalies, rows, model).map(asPhantom);
-    const counts = { ...items.counts };
+  const withoutPredicates = check(rows);
+  if (withoutPredicates.valid === false) {
+    const phantoms = cyclesWithPredicates(withPredicates.anomalies, rows, model).map(asPhantom);
+    const counts = { ...withoutPredicates.counts };
     for (const { kind } of phantoms) counts[kind] = (counts[kind] ?? 0) + 1;
-    return { ...items, counts, anomalies: [...items.anomalies, ...phantoms] };
+    return { ...withoutPredicates, counts, anomalies: [...withoutPredicates.anomalies, ...phantoms] };
   }
   const counts: Record<string, number> = {};
-  for (const [name, count] of Object.entries(full.counts)) {
+  for (const [name, count] of Object.entries(withPredicates.counts)) {
     const renamed = name in REFUTES ? predicateKind(name) : name;
     counts[renamed] = (counts[renamed] ?? 0) + count;
   }
-  const anomalies = full.anomalies.map(asPhantom);
-  return { checker: 'sql', valid: false, anomalies, counts, vacuous: full.vacuous, details: { model } };
+  const anomalies = withPredicates.anomalies.map(asPhantom);
+  return {
+    checker: 'sql',
+    valid: false,
+    anomalies,
+    counts,
+    vacuous: withPredicates.vacuous,
+    details: { model },
+  };
 }
 
-/** The forbidden cycles that have an anti-dependency which no read in `rows`, the history without predicates, explains. */
+/**
+ * Returns the forbidden cycles that depend on a predicate read: they have an anti-dependency that no read in `rows`
+ * (the history without predicates) explains.
+ */
 function cyclesWithPredicates(
   anomalies: readonly Anomaly[],
   rows: History,
@@ -194,18 +209,21 @@ function predicateKind(kind: string): AnomalyName {
 function asPhantom(anomaly: Anomaly): Anomaly {
   const keys = keysOf(anomaly);
   const isOfMembers = keys.length > 0 && keys.every(isMemberList);
-  return { ...(isOfMembers ? anomaly : explained(anomaly, ABSENT_ROWS)), kind: predicateKind(anomaly.kind) };
+  return {
+    ...(isOfMembers ? anomaly : appendSentence(anomaly, ABSENT_ROWS)),
+    kind: predicateKind(anomaly.kind),
+  };
 }
 
 function withMemberLists(anomaly: Anomaly): Anomaly {
-  return keysOf(anomaly).some(isMemberList) ? explained(anomaly, MEMBER_LISTS) : anomaly;
+  return keysOf(anomaly).some(isMemberList) ? appendSentence(anomaly, MEMBER_LISTS) : anomaly;
 }
 
 function keysOf({ key, keys }: Anomaly): readonly unknown[] {
   return keys ?? (key === undefined ? [] : [key]);
 }
 
-function explained(anomaly: Anomaly, sentence: string): Anomaly {
+function appendSentence(anomaly: Anomaly, sentence: string): Anomaly {
   return {
     ...anomaly,
     message: anomaly.message + sentence,

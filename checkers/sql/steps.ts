@@ -16,7 +16,7 @@ export type MemberChange =
   | readonly [f: 'update', key: number, group: number, found?: boolean | null]
   | readonly [f: 'delete', key: number, group: null, found?: boolean | null];
 
-/** A micro-operation on the table of members, whose keys are independent of those of the lists. An insert adds consecutive keys. */
+/** A micro-operation on the `members` table, whose keys are independent of the lists' keys. An insert adds consecutive keys. */
 export type MemberStep =
   | MemberChange
   | readonly [f: 'insert', firstKey: number, groups: readonly number[]]
@@ -49,7 +49,7 @@ export interface TransactionEvent {
 const EXPECTED =
   'micro-operations ["r", key, list], ["scan", [low, high], rows], ["append", key, number], ["append-rollback", key, number], ["insert", key, groups], ["update", key, group], ["delete", key, null] and ["select", [low, high, group], keys], with integer keys';
 
-/** The invocations and completions of all transactions. Throws a `MalformedOp` for a value of another shape. */
+/** Returns the invocations and completions of all transactions. Throws `MalformedOp` for an invalid value. */
 export function transactionEvents(history: History): TransactionEvent[] {
   const events: TransactionEvent[] = [];
   for (let event = 0; event < history.length; event++) {

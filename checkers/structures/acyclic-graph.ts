@@ -1,7 +1,9 @@
 /**
- * A directed acyclic graph that maintains a topological order as edges are added (Pearce and Kelly 2006, "A
- * dynamic topological sort algorithm for directed acyclic graphs"). Edges are removed in reverse order of
- * addition.
+ * A directed acyclic graph that maintains a topological order as edges are added (Pearce and Kelly 2006, "A dynamic
+ * topological sort algorithm for directed acyclic graphs"). Edges are removed in reverse order of addition.
+ *
+ * Example: in the order a, b, c, a new edge c → a points backwards. If a reaches c, the edge would close a cycle.
+ * Otherwise c and its ancestors move ahead of a and its descendants; only nodes between the two ends are visited.
  */
 export class AcyclicGraph {
   /** Each node's index in the topological order. */
@@ -14,13 +16,13 @@ export class AcyclicGraph {
   readonly label: number[] = [];
   /** Number of edges and nodes visited so far, for step budgets. */
   work = 0;
-  private readonly out: Int32Array;
+  private readonly firstOut: Int32Array;
   private readonly in: Int32Array;
   private readonly nextOut: number[] = [];
   private readonly nextIn: number[] = [];
   /** For each node, the last traversal that visited it, and the edge that led to it. */
   private readonly visited: Int32Array;
-  private readonly by: Int32Array;
+  private readonly viaEdge: Int32Array;
   private visit = 0;
 
   /** `order` is the initial order of the nodes. */
@@ -29,10 +31,10 @@ export class AcyclicGraph {
     this.place = new Int32Array(size);
     this.nodeAt = Int32Array.from(order);
     for (let i = 0; i < size; i++) this.place[order[i]!] = i;
-    this.out = new Int32Array(size).fill(-1);
+    this.firstOut = new Int32Array(size).fill(-1);
     this.in = new Int32Array(size).fill(-1);
     this.visited = new Int32Array(size);
-    this.by = new Int32Array(size);
+    this.viaEdge = new Int32Array(size);
   }
 
   /**
@@ -50,9 +52,9 @@ export class AcyclicGraph {
     this.from.push(from);
     this.to.push(to);
     this.label.push(label);
-    this.nextOut.push(this.out[from]!);
+    this.nextOut.push(this.firstOut[from]!);
     this.nextIn.push(this.in[to]!);
-    this.out[from] = edge;
+    this.firstOut[from] = edge;
     this.in[to] = edge;
     return undefined;
   }
@@ -60,7 +62,7 @@ export class AcyclicGraph {
   /** Removes all but the first `count` edges. */
   cut(count: number): void {
     while (this.from.length > count) {
-      this.out[this.from.pop()!] = this.nextOut.pop()!;
+      this.firstOut[this.from.pop()!] = this.nextOut.pop()!;
       this.in[this.to.pop()!] = this.nextIn.pop()!;
       this.label.pop();
     }
@@ -68,18 +70,18 @@ export class AcyclicGraph {
 
   /** Breadth-first search from `start` over the nodes not ordered after `end`. Stops early if it reaches `end`. */
   private reachable(start: number, end: number): number[] {
-    const { place, out, nextOut, to, visited, by } = this;
+    const { place, firstOut, nextOut, to, visited, viaEdge } = this;
     const last = place[end]!;
     const mark = ++this.visit;
     const found = [start];
     visited[start] = mark;
     for (let i = 0; i < found.length; i++) {
-      for (let e = out[found[i]!]!; e >= 0; e = nextOut[e]!) {
+      for (let e = firstOut[found[i]!]!; e >= 0; e = nextOut[e]!) {
         this.work++;
         const v = to[e]!;
         if (visited[v] === mark || place[v]! > last) continue;
         visited[v] = mark;
-        by[v] = e;
+        viaEdge[v] = e;
         if (v === end) return found;
         found.push(v);
       }
@@ -108,7 +110,7 @@ export class AcyclicGraph {
 
   private pathTo(end: number, start: number): number[] {
     const edges: number[] = [];
-    for (let v = end; v !== start; v = this.from[edges.at(-1)!]!) edges.push(this.by[v]!);
+    for (let v = end; v !== start; v = this.from[edges.at(-1)!]!) edges.push(this.viaEdge[v]!);
     return edges;
   }
 

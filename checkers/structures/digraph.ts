@@ -51,36 +51,36 @@ function doubled(array: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
 export function cyclicComponents({ size, first, to }: Digraph): number[][] {
   const found: number[][] = [];
   /** One-based discovery number: 0 if undiscovered, and infinite once the node's component is complete. */
-  const number = new Float64Array(size);
+  const discovery = new Float64Array(size);
   const low = new Float64Array(size);
   const cursor = first.slice(0, size);
   const path: number[] = [];
-  const open: number[] = [];
+  const stack: number[] = [];
   let discovered = 0;
   const enter = (v: number): void => {
-    number[v] = low[v] = ++discovered;
+    discovery[v] = low[v] = ++discovered;
     path.push(v);
-    open.push(v);
+    stack.push(v);
   };
   const complete = (v: number): void => {
-    const members = open.splice(open.lastIndexOf(v));
-    for (const w of members) number[w] = Number.POSITIVE_INFINITY;
-    const loops = members.length > 1 || to.subarray(first[v]!, first[v + 1]!).includes(v);
-    if (loops) found.push(members);
+    const members = stack.splice(stack.lastIndexOf(v));
+    for (const w of members) discovery[w] = Number.POSITIVE_INFINITY;
+    const hasCycle = members.length > 1 || to.subarray(first[v]!, first[v + 1]!).includes(v);
+    if (hasCycle) found.push(members);
   };
   for (let root = 0; root < size; root++) {
-    if (number[root] !== 0) continue;
+    if (discovery[root] !== 0) continue;
     enter(root);
     while (path.length > 0) {
       const v = path[path.length - 1]!;
       if (cursor[v]! < first[v + 1]!) {
         const w = to[cursor[v]!++]!;
-        if (number[w] === 0) enter(w);
-        else if (number[w]! < low[v]!) low[v] = number[w]!;
+        if (discovery[w] === 0) enter(w);
+        else if (discovery[w]! < low[v]!) low[v] = discovery[w]!;
         continue;
       }
       path.pop();
-      if (low[v] === number[v]) complete(v);
+      if (low[v] === discovery[v]) complete(v);
       else {
         const parent = path[path.length - 1]!;
         if (low[v]! < low[parent]!) low[parent] = low[v]!;
@@ -94,13 +94,13 @@ export function cyclicComponents({ size, first, to }: Digraph): number[][] {
 const CYCLE_SOURCES = 16;
 
 /**
- * A short cycle in a strongly connected component, as the positions in `graph.to` of its edges, in order. The length
- * counts only edges for which `free` is false. Exactly shortest in components of at most 16 nodes.
+ * Returns a short cycle in a strongly connected component, as the indexes of its edges in `graph.to`. Edges for which
+ * `isFree` holds do not count towards its length. The cycle is shortest if the component has at most 16 nodes.
  */
 export function shortCycle(
   graph: Digraph,
   component: readonly number[],
-  free: (edge: number) => boolean,
+  isFree: (edge: number) => boolean,
 ): number[] {
   const inside = new Uint8Array(graph.size);
   for (const v of component) inside[v] = 1;
@@ -108,8 +108,8 @@ export function shortCycle(
   let best: number[] = [];
   let bestCost = Number.POSITIVE_INFINITY;
   for (let i = 0; i < component.length && i / stride < CYCLE_SOURCES; i += stride) {
-    const cycle = cycleThrough(graph, inside, component[i]!, free);
-    const cost = cycle.filter((edge) => !free(edge)).length;
+    const cycle = cycleThrough(graph, inside, component[i]!, isFree);
+    const cost = cycle.filter((edge) => !isFree(edge)).length;
     if (cycle.length > 0 && cost < bestCost) {
       best = cycle;
       bestCost = cost;
@@ -123,7 +123,7 @@ function cycleThrough(
   { size, first, to }: Digraph,
   inside: Uint8Array,
   source: number,
-  free: (edge: number) => boolean,
+  isFree: (edge: number) => boolean,
 ): number[] {
   /** For each node, the edge by which it was reached, and that edge's source. */
   const via = new Int32Array(size).fill(-1);
@@ -139,8 +139,8 @@ function cycleThrough(
         if (inside[w] === 0 || via[w]! >= 0) continue;
         via[w] = e;
         before[w] = v;
-        if (w === source) return backFrom(source, via, before);
-        (free(e) ? level : nextLevel).push(w);
+        if (w === source) return traceCycle(source, via, before);
+        (isFree(e) ? level : nextLevel).push(w);
       }
     }
     level = nextLevel;
@@ -148,7 +148,7 @@ function cycleThrough(
   return [];
 }
 
-function backFrom(source: number, via: Int32Array, before: Int32Array): number[] {
+function traceCycle(source: number, via: Int32Array, before: Int32Array): number[] {
   const edges: number[] = [];
   let v = source;
   do {

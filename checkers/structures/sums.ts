@@ -2,8 +2,8 @@
 const MAX_SUMS = 50_000;
 
 /**
- * Subset sum: whether a possibly empty subset of `numbers` adds up to `target`. May wrongly return true for
- * large inputs.
+ * Whether a possibly empty subset of `numbers` adds up to `target` (the subset-sum problem). May wrongly return true
+ * for large inputs.
  */
 export function isSumOfSome(numbers: readonly number[], target: number): boolean {
   let sums = new Set([0]);

@@ -14,8 +14,15 @@ import { replicatedText } from '../replicated/text.ts';
 import { type Rule, suited } from './rule.ts';
 import { hasFields, only, type Vocabulary } from './vocabulary.ts';
 
-/** A replicated data type, recognized by its first kind of update and by results that say which updates a replica has delivered. */
-function replicated(what: string, updates: readonly [string, ...string[]], create: () => Checker): Rule {
+/**
+ * Creates the rule for a replicated data type. It matches a history that has the operation `updates[0]`, and whose
+ * results list the updates that a replica has delivered.
+ */
+function replicated(
+  description: string,
+  updates: readonly [string, ...string[]],
+  create: () => Checker,
+): Rule {
   const showsUpdates = ({ answers }: Vocabulary) =>
     hasFields(answers.get('read'), 'updates', 'state') ||
     updates.some((f) => hasFields(answers.get(f), 'update', 'saw'));
@@ -24,15 +31,15 @@ function replicated(what: string, updates: readonly [string, ...string[]], creat
       only('read', ...updates)(vocabulary) &&
       vocabulary.functions.has(updates[0]) &&
       showsUpdates(vocabulary),
-    judges: suited(what, strongEventual, create),
+    judges: suited(description, strongEventual, create),
   };
 }
 
-/** Matches histories that have `log` and `f`, and otherwise only `others`. */
+/** Matches histories that contain the operations `log` and `f`, and no further operations except `optional`. */
 const logged =
-  (f: string, ...others: string[]) =>
+  (f: string, ...optional: string[]) =>
   (vocabulary: Vocabulary): boolean =>
-    only('log', f, ...others)(vocabulary) && vocabulary.functions.has('log') && vocabulary.functions.has(f);
+    only('log', f, ...optional)(vocabulary) && vocabulary.functions.has('log') && vocabulary.functions.has(f);
 
 /**
  * Rules for the algorithm workloads, whose results expose the nodes' internal state. If a history does not

@@ -11,15 +11,17 @@ export interface Reading {
 }
 
 /** Checks a history under two interpretations. If they disagree, the verdict is `unknown` and describes both. */
-export function eitherWay(one: Reading, other: Reading): Checker {
+export function eitherWay(primary: Reading, alternative: Reading): Checker {
   return {
-    name: one.checker.name,
-    about: `${one.checker.about}; or: ${other.checker.about}`,
+    name: primary.checker.name,
+    about: `${primary.checker.about}; or: ${alternative.checker.about}`,
     check(history, options) {
-      const [first, second] = [one, other].map(({ checker }) => runChecker(checker, history, options));
+      const [first, second] = [primary, alternative].map(({ checker }) =>
+        runChecker(checker, history, options),
+      );
       if (first!.valid === second!.valid) return first!;
-      const [as, or] = [describeOutcome(one, first!), describeOutcome(other, second!)];
-      return undecided(one.checker, `this can be read in two ways: ${as}; ${or}`);
+      const [as, or] = [describeOutcome(primary, first!), describeOutcome(alternative, second!)];
+      return undecided(primary.checker, `this can be read in two ways: ${as}; ${or}`);
     },
   };
 }

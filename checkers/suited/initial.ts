@@ -31,7 +31,7 @@ export const WITH_INITIAL = {
 
 const isEmpty = (value: unknown): boolean => value === '' || (Array.isArray(value) && value.length === 0);
 
-/** The initial values other than null that each model of linearizability supports. */
+/** For each linearizability model, a predicate for the non-null initial values that it supports. */
 const SUPPORTS: Readonly<Record<ModelName, (initial: unknown) => boolean>> = {
   register: () => true,
   'cas-register': () => true,
@@ -46,7 +46,10 @@ const SUPPORTS: Readonly<Record<ModelName, (initial: unknown) => boolean>> = {
   mutex: () => false,
 };
 
-/** The linearizability checker for a model with these initial values; undefined where the model would ignore them. */
+/**
+ * Creates the linearizability checker for a model with these initial values. Returns undefined if the model would
+ * ignore them.
+ */
 export function linearizableFrom(model: ModelName, values: InitialValues): Checker | undefined {
   const { initial = null, initialKeys } = values;
   if (initialKeys !== undefined && model !== 'multi-register') return undefined;

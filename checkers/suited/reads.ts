@@ -4,9 +4,12 @@ import { identity } from '../history/identity.ts';
 import { subkeysRead } from '../registers/subkeys.ts';
 
 /**
- * How reads relate to writes. A read returns the `value` of a register (which may be a list), `rows` that
- * were inserted one by one, rows that are all `set` to one value, the `subkeys` of a key, or, if there are no
- * writes, the `balances` of accounts.
+ * What the reads of a history return:
+ * - `value`: the value of a register, which may be a list.
+ * - `rows`: rows that were inserted one by one.
+ * - `set`: rows that every write sets to one value.
+ * - `subkeys`: the subkeys of a key.
+ * - `balances`: the balances of accounts, if there are no writes.
  */
 export type Shown = 'value' | 'rows' | 'set' | 'subkeys' | 'balances';
 
@@ -76,8 +79,8 @@ export function unrelatedKinds(
   // Empty lists are no evidence of a mismatch.
   if (written.size === 0 || isRelated || (elements.size === 0 && (read.size === 0 || read.has('lists'))))
     return undefined;
-  const shown = elements.size > 0 ? elements : read;
-  return { written: [...written].join(' and '), read: [...shown].join(' and ') };
+  const readTypes = elements.size > 0 ? elements : read;
+  return { written: [...written].join(' and '), read: [...readTypes].join(' and ') };
 }
 
 function kindOf(value: unknown): string {
@@ -89,22 +92,25 @@ function kindOf(value: unknown): string {
 /** Whether all reads are lists of numbers of the same length, as for a bank without recorded transfers. */
 function areBalances(lists: readonly (readonly unknown[])[]): boolean {
   return (
-    haveOneLength(lists) &&
+    haveEqualLength(lists) &&
     lists.every((balances) => balances.every((balance) => typeof balance === 'number'))
   );
 }
 
-/** Rows that are set together give reads of equal length with repeated values. Inserted rows are distinct. */
+/**
+ * Distinguishes `set` from `rows`. Rows that are set together give reads of equal length with repeated values, whereas
+ * inserted rows are distinct.
+ */
 function rowsOrSet(lists: readonly (readonly unknown[])[]): Shown {
-  const hasEqual = (rows: readonly unknown[]) => new Set(rows.map(identity)).size < rows.length;
-  return haveOneLength(lists) && lists.some(hasEqual) ? 'set' : 'rows';
+  const hasDuplicates = (rows: readonly unknown[]) => new Set(rows.map(identity)).size < rows.length;
+  return haveEqualLength(lists) && lists.some(hasDuplicates) ? 'set' : 'rows';
 }
 
-function haveOneLength(lists: readonly (readonly unknown[])[]): boolean {
+function haveEqualLength(lists: readonly (readonly unknown[])[]): boolean {
   return new Set(lists.map(({ length }) => length)).size === 1;
 }
 
-/** Whether each key is written in one transaction at most, which writes nothing else, as in Jepsen's `long-fork`. */
+/** Whether each key is written by at most one transaction, which writes nothing else, as in Jepsen's `long-fork`. */
 export function writesKeysOnce(history: History): boolean {
   const written = new Set<unknown>();
   for (let i = 0; i < history.length; i++) {
@@ -131,14 +137,14 @@ export function reentersLock(history: History): { readonly again: boolean; reado
     const isDone = type[i] === OK || (type[i] === INFO && history.fName(i) === 'release');
     if (process[i] === NEMESIS || !isDone) continue;
     const holder = `${process[i]} ${key[pair[i]! < 0 ? i : pair[i]!]}`;
-    const own = holds.get(holder) ?? { depth: 0, again: false };
-    holds.set(holder, own);
-    if (history.fName(i) === 'acquire') own.depth++;
-    else if (own.depth > 0) own.depth--;
-    if (own.depth > 1) again = own.again = true;
-    if (own.depth > 0) continue;
-    balanced ||= own.again;
-    own.again = false;
+    const hold = holds.get(holder) ?? { depth: 0, again: false };
+    holds.set(holder, hold);
+    if (history.fName(i) === 'acquire') hold.depth++;
+    else if (hold.depth > 0) hold.depth--;
+    if (hold.depth > 1) again = hold.again = true;
+    if (hold.depth > 0) continue;
+    balanced ||= hold.again;
+    hold.again = false;
   }
   return { again, balanced };
 }

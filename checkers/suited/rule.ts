@@ -20,12 +20,12 @@ export interface Rule {
   readonly judges: (history: History) => Suited;
 }
 
-/** Fixed checkers for a kind of history. */
+/** Creates a rule's `judges` from a description and a fixed list of checkers. */
 export function suited(what: string, ...create: (() => Checker)[]): Rule['judges'] {
-  return () => ({ what, checkers: create.map((each) => each()) });
+  return () => ({ what, checkers: create.map((createChecker) => createChecker()) });
 }
 
-/** A checker that takes initial values; `create` returns undefined for values that it does not support. */
+/** Creates a rule's `judges` for a checker that takes initial values. `create` returns undefined for unsupported values. */
 export function suitedFrom(
   what: string,
   create: (initial: InitialValues) => Checker | undefined,

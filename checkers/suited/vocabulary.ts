@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 
-/** The functions that clients called, and the shapes of their values. */
+/** A summary of a history from which its workload is inferred: the functions that clients called, and sample values. */
 export interface Vocabulary {
   readonly functions: ReadonlySet<string>;
   /** The kinds of micro-operations of transactions: `append`, `r`, `send` ... */
@@ -15,7 +15,7 @@ export interface Vocabulary {
 export function vocabularyOf(history: History): Vocabulary {
   const functions = new Set<string>();
   const micros = new Set<string>();
-  const called = new Map<string, unknown>();
+  const firstArguments = new Map<string, unknown>();
   const answers = new Map<string, unknown>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] === NEMESIS) continue;
@@ -23,13 +23,14 @@ export function vocabularyOf(history: History): Vocabulary {
     const f = history.fName(i);
     functions.add(f);
     const value = history.value(i);
-    const first = history.type[i] === OK ? answers : history.type[i] === INVOKE ? called : undefined;
+    const samples =
+      history.type[i] === OK ? answers : history.type[i] === INVOKE ? firstArguments : undefined;
     const isEmpty = value === null || (Array.isArray(value) && value.length === 0);
-    if (!isEmpty && first?.has(f) === false) first.set(f, value);
+    if (!isEmpty && samples?.has(f) === false) samples.set(f, value);
     for (const micro of Array.isArray(value) ? value : [])
       if (Array.isArray(micro) && typeof micro[0] === 'string') micros.add(micro[0]);
   }
-  return { functions, micros, arguments: called, answers };
+  return { functions, micros, arguments: firstArguments, answers };
 }
 
 /** Creates a predicate that holds if the history has functions, and all of them are in `names`. */

@@ -9,13 +9,16 @@ import type { Operation } from '../history/operations.ts';
 import type { Claim } from './key-states.ts';
 import { madeBy, requestedBy, revisionOf } from './writes.ts';
 
-/** The revision that a `get` or a `scan` names; null for the current one, and for other functions. */
+/** Returns the revision that a `get` or a `scan` requested. Returns null for the current revision, and for other functions. */
 export function requestedRevision({ f, argument }: Operation): number | null {
   if (f === 'scan') return (argument as ScanRequest).at ?? null;
   return f === 'get' && typeof argument === 'number' ? argument : null;
 }
 
-/** The statements about keys in the result of an acknowledged operation. `keys`: all keys that were ever changed. */
+/**
+ * Returns what the result of an acknowledged operation claims about the state of keys. `keys` lists every key that was
+ * ever changed.
+ */
 export function claimsOf(op: Operation, keys: readonly string[]): Claim[] {
   const revision = requestedRevision(op) ?? revisionOf(op);
   if (op.f === 'get') {
@@ -35,10 +38,10 @@ function claimsOfScan({ count, entries }: ScanResult, revision: number, keys: re
   ];
 }
 
-/** A guard and a deletion read the state before their operation. */
+/** A write makes claims too: its guard and its deletions reveal the state just before it. */
 function claimsOfWrite(op: Operation): Claim[] {
-  const made = madeBy(op);
-  const revision = revisionOf(op) - (made.length > 0 ? 1 : 0);
+  const changes = madeBy(op);
+  const revision = revisionOf(op) - (changes.length > 0 ? 1 : 0);
   const claims: Claim[] = [];
   const guard = op.f === 'batch' ? (op.argument as BatchRequest).guard : undefined;
   if (guard !== undefined) {
@@ -47,6 +50,6 @@ function claimsOfWrite(op: Operation): Claim[] {
     claims.push({ key, revision, modified });
   }
   for (const [key, value] of requestedBy(op))
-    if (value === null) claims.push({ key, revision, exists: made.some(([changed]) => changed === key) });
+    if (value === null) claims.push({ key, revision, exists: changes.some(([changed]) => changed === key) });
   return claims;
 }

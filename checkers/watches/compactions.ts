@@ -5,18 +5,18 @@ import type { WatchResult } from '../../histories/watch-operations.ts';
 import type { Operation } from '../history/operations.ts';
 import { REVISED, revisionOf } from './writes.ts';
 
-/** A compaction that may have taken effect. The oldest revision that it keeps is between `least` and `most`. */
+/** A compaction that may have taken effect. The oldest revision that it keeps is between `minRevision` and `maxRevision`. */
 interface Compaction {
   readonly begin: number;
-  readonly least: number;
-  readonly most: number;
+  readonly minRevision: number;
+  readonly maxRevision: number;
 }
 
 /** Hint for users whose store compacts automatically. */
 export const UNRECORDED =
   'If the store compacts on its own, the client must set `autoCompaction` in the result of `watch`.';
 
-/** The compactions of a history: those of clients, and those of the nemesis, whose revision is not recorded. */
+/** The compactions in a history, by clients and by the nemesis. The revision of a nemesis's compaction is not recorded. */
 export class Compactions {
   private readonly possible: Compaction[] = [];
   private readonly acknowledged: readonly Operation[];
@@ -25,43 +25,46 @@ export class Compactions {
     const requests = operations.filter(({ f, outcome }) => f === 'compact' && outcome !== 'fail');
     this.acknowledged = requests.filter(({ outcome }) => outcome === 'ok');
     for (const { begin, argument } of requests)
-      this.possible.push({ begin, least: argument as number, most: argument as number });
+      this.possible.push({ begin, minRevision: argument as number, maxRevision: argument as number });
     const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
     if (succeeded.some(({ f, result }) => f === 'watch' && (result as WatchResult).autoCompaction))
-      this.possible.push({ begin: -1, least: 0, most: Number.POSITIVE_INFINITY });
+      this.possible.push({ begin: -1, minRevision: 0, maxRevision: Number.POSITIVE_INFINITY });
     const revised = succeeded.filter(({ f }) => REVISED.includes(f));
     for (const [begin, done] of compactionsByNemesis(history)) {
-      // It cannot discard the revision of an operation that began after it.
+      // A compaction cannot discard the revision of an operation that began after it ended.
       const later = revised.find((op) => op.begin > done);
       this.possible.push({
         begin,
-        least: 0,
-        most: later === undefined ? Number.POSITIVE_INFINITY : revisionOf(later),
+        minRevision: 0,
+        maxRevision: later === undefined ? Number.POSITIVE_INFINITY : revisionOf(later),
       });
     }
   }
 
   /** Whether a compaction other than `op` may have discarded a revision before `op` completed. */
   mayHaveDiscarded(revision: number, op: Operation): boolean {
-    return this.possible.some(({ begin, most }) => begin < op.end && begin !== op.begin && most > revision);
+    return this.possible.some(
+      ({ begin, maxRevision }) => begin < op.end && begin !== op.begin && maxRevision > revision,
+    );
   }
 
   /** Whether a compaction may have made this revision the oldest before `op` completed. */
   mayHaveKeptFrom(revision: number, op: Operation): boolean {
     return this.possible.some(
-      ({ begin, least, most }) => begin < op.end && least <= revision && revision <= most,
+      ({ begin, minRevision, maxRevision }) =>
+        begin < op.end && minRevision <= revision && revision <= maxRevision,
     );
   }
 
-  /** A compaction that had certainly discarded a revision when `op` began. */
+  /** Returns a compaction that had definitely discarded the revision when `op` began, if any. */
   thatDiscarded(revision: number, op: Operation): Operation | undefined {
     return this.acknowledged.find(({ end, argument }) => end < op.begin && (argument as number) > revision);
   }
 }
 
 /**
- * Returns the first and last event of each compaction by the nemesis. The last is infinite unless it is known
- * to have ended.
+ * Returns the first and last event of each compaction by the nemesis. The last event is infinite unless the compaction
+ * is known to have ended.
  */
 function compactionsByNemesis(history: History): [begin: number, done: number][] {
   const all: [number, number][] = [];

@@ -6,7 +6,7 @@ import { groupBy, type Operation } from '../history/operations.ts';
 import type { Change } from './change-log.ts';
 import { REVISED, revisionOf } from './writes.ts';
 
-/** The polls of an open stream so far. */
+/** The state of an open watch stream after its polls so far. */
 export interface Polled {
   readonly opened: Operation;
   /** The time since which its client has read at full speed. Infinite while the client is slow. */
@@ -31,8 +31,8 @@ export class Stalls {
   }
 
   /**
-   * Returns the start of the fault-free interval, ending at `poll`, in which the change was due.
-   * `lastDelivery` is the time of the watch's last event.
+   * Returns the start of the fault-free interval, ending at `poll`, in which the stream should have delivered the
+   * change `due`. `lastDelivery` is the time of the watch's last event.
    */
   owedSince(stream: Polled, poll: Operation, due: Change, lastDelivery: Nanos): Nanos {
     const { opened, readingSince, probes } = stream;
@@ -40,10 +40,10 @@ export class Stalls {
     for (const fault of this.faults) {
       if (fault.begin > poll.endTime) break;
       const isLocal = fault.node === undefined || opened.node === undefined || fault.node === opened.node;
-      const metStream = fault.end >= opened.startTime;
-      // A client need not notice that the other end of its connection is gone.
-      if (isLocal && fault.kills && metStream) return Number.POSITIVE_INFINITY;
-      if (fault.node === undefined && metStream)
+      const overlapsStream = fault.end >= opened.startTime;
+      // After a kill, the client may never notice that its connection is dead, so no delivery is required.
+      if (isLocal && fault.kills && overlapsStream) return Number.POSITIVE_INFINITY;
+      if (fault.node === undefined && overlapsStream)
         since = Math.max(since, probes.find((time) => time >= fault.end) ?? Number.POSITIVE_INFINITY);
       // A fault of another node can only keep the change from reaching this node.
       if (fault.until > since)
@@ -55,7 +55,7 @@ export class Stalls {
     return since;
   }
 
-  /** A time at which a node had applied a change. */
+  /** Returns a time by which the node had definitely applied the change, or infinity if no operation shows that. */
   private arrival({ revision }: Change, node: string | undefined): Nanos {
     return (
       this.byNode.get(node)?.find((op) => revisionOf(op) >= revision)?.endTime ?? Number.POSITIVE_INFINITY
@@ -63,7 +63,7 @@ export class Stalls {
   }
 }
 
-/** The earliest time at which a poll can have taken the stream's messages. */
+/** The earliest time at which a poll can have collected the stream's messages. */
 export function takenAt({ argument, startTime, endTime }: Operation): Nanos {
   return Math.min(endTime, startTime + ((argument as Partial<PollRequest>).wait ?? 0));
 }

@@ -6,7 +6,7 @@ export type Write = readonly [key: string, value: unknown];
 
 type Performed = Pick<Operation, 'f' | 'key' | 'argument' | 'result' | 'outcome'>;
 
-/** The functions whose result has the store's revision. */
+/** The functions whose result includes the store's revision. */
 export const REVISED = ['put', 'delete', 'batch', 'get', 'scan'];
 
 /** The store's revision in the result of an acknowledged operation. */

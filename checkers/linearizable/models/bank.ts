@@ -8,8 +8,8 @@ type Balances = Readonly<Record<string, number>>;
 
 /** Net transfers per account, and the opening balances once they are known. */
 interface Accounts {
-  readonly moved: Balances;
-  readonly first: Balances | undefined;
+  readonly netTransfers: Balances;
+  readonly opening: Balances | undefined;
 }
 
 /**
@@ -17,19 +17,22 @@ interface Accounts {
  * balances are `initial`, or are inferred from the first read.
  */
 export function bankModel(initial: unknown = null): Model<Accounts> {
-  const given = typeof initial === 'object' && initial !== null ? (initial as Balances) : undefined;
+  const initialBalances = typeof initial === 'object' && initial !== null ? (initial as Balances) : undefined;
   return {
     name: 'bank',
-    init: () => ({ moved: {}, first: given }),
+    init: () => ({ netTransfers: {}, opening: initialBalances }),
     step(state, { f, argument, result, outcome }) {
-      const { moved, first } = state;
+      const { netTransfers, opening } = state;
       if (f === 'transfer') {
         const { from, to, amount } = transferOf(argument);
         if (typeof amount !== 'number')
           throw new MalformedOp(
             `the value of a transfer must be { from, to, amount }, not ${jsonOf(argument)}`,
           );
-        return { first, moved: credit(credit(moved, String(from), -amount), String(to), amount) };
+        return {
+          opening,
+          netTransfers: credit(credit(netTransfers, String(from), -amount), String(to), amount),
+        };
       }
       if (f !== 'read') throw unknownFunction('bank', f, ['transfer', 'read']);
       if (outcome === 'info') return state;
@@ -38,17 +41,21 @@ export function bankModel(initial: unknown = null): Model<Accounts> {
         throw new MalformedOp(
           `the answer of a read must be an object or array with the balance of every account, not ${jsonOf(result)}`,
         );
-      const before = balances.map(
-        ([account, balance]) => [account, Number(balance) - (moved[account] ?? 0)] as const,
+      const impliedOpening = balances.map(
+        ([account, balance]) => [account, Number(balance) - (netTransfers[account] ?? 0)] as const,
       );
-      if (first === undefined) return { moved, first: Object.fromEntries(before) };
-      return before.every(([account, balance]) => balance === (first[account] ?? 0)) ? state : undefined;
+      if (opening === undefined) return { netTransfers, opening: Object.fromEntries(impliedOpening) };
+      return impliedOpening.every(([account, balance]) => balance === (opening[account] ?? 0))
+        ? state
+        : undefined;
     },
     equal: (a, b) => canonical(a) === canonical(b),
     hash: canonical,
-    describe: ({ moved, first = {} }) =>
+    describe: ({ netTransfers, opening = {} }) =>
       JSON.stringify(
-        Object.fromEntries(Object.entries(first).map(([name, held]) => [name, held + (moved[name] ?? 0)])),
+        Object.fromEntries(
+          Object.entries(opening).map(([name, held]) => [name, held + (netTransfers[name] ?? 0)]),
+        ),
       ),
   };
 }
@@ -57,11 +64,11 @@ function credit(balances: Balances, account: string, by: number): Balances {
   return { ...balances, [account]: (balances[account] ?? 0) + by };
 }
 
-function canonical({ moved, first }: Accounts): string {
-  return JSON.stringify([sorted(moved), first === undefined ? null : sorted(first)]);
+function canonical({ netTransfers, opening }: Accounts): string {
+  return JSON.stringify([sorted(netTransfers), opening === undefined ? null : sorted(opening)]);
 }
 
-/** Balances by account, without zeros, so that equal states have equal text. */
+/** Returns the balances sorted by account and without zeros, so that equal states serialize equally. */
 function sorted(balances: Balances): (readonly [string, number])[] {
   return Object.entries(balances)
     .filter(([, amount]) => amount !== 0)

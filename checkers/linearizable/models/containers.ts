@@ -23,7 +23,7 @@ function container(
   name: string,
   put: string,
   take: string,
-  taken: (elements: Elements) => readonly [unknown, Elements],
+  removeOne: (elements: Elements) => readonly [unknown, Elements],
 ): Model<Elements> {
   return {
     name,
@@ -33,7 +33,7 @@ function container(
       if (op.f !== take) throw unknownFunction(name, op.f, [put, take]);
       if (foundNothing(op)) return state.length === 0 ? state : undefined;
       if (state.length === 0) return op.outcome === 'info' ? state : undefined;
-      const [element, rest] = taken(state);
+      const [element, rest] = removeOne(state);
       return op.outcome === 'info' || identity(element) === identity(op.result) ? rest : undefined;
     },
     equal: (a, b) => a.length === b.length && a.every((element, i) => identity(element) === identity(b[i])),

@@ -1,7 +1,10 @@
 import type { Model } from '../model.ts';
 import { unknownFunction } from './unknown-function.ts';
 
-/** A number that starts at `initial`: `add` with the amount, which may be negative, and `read`. A read of null counts as `initial`. */
+/**
+ * A counter that starts at `initial`, with `add` (the amount may be negative) and `read`. A read of null counts as
+ * `initial`.
+ */
 export function counterFrom(initial: number): Model<number> {
   return {
     name: 'counter',

@@ -17,9 +17,9 @@ export function semaphoreModel(permits: number): Model<number> {
     name: 'semaphore',
     init: () => permits,
     step(free, { f, argument }) {
-      const wanted = typeof argument === 'number' ? argument : 1;
-      if (f === 'acquire') return free >= wanted ? free - wanted : undefined;
-      if (f === 'release') return free + wanted <= permits ? free + wanted : undefined;
+      const requested = typeof argument === 'number' ? argument : 1;
+      if (f === 'acquire') return free >= requested ? free - requested : undefined;
+      if (f === 'release') return free + requested <= permits ? free + requested : undefined;
       throw unknownFunction('semaphore', f, ['acquire', 'release']);
     },
     equal: (a, b) => a === b,
@@ -49,11 +49,11 @@ export function ownedSemaphoreModel(permits: number): Model<Permits> {
       if (after === undefined) return undefined;
       const { process, f, outcome, result } = operation;
       if (!namesClient(result) && (f !== 'acquire' || outcome !== 'info')) return { free: after, held };
-      const own = (held[process] ?? 0) + free - after;
-      return own < 0 ? undefined : { free: after, held: { ...held, [process]: own } };
+      const owned = (held[process] ?? 0) + free - after;
+      return owned < 0 ? undefined : { free: after, held: { ...held, [process]: owned } };
     },
-    equal: (a, b) => textOf(a) === textOf(b),
-    hash: textOf,
+    equal: (a, b) => serialize(a) === serialize(b),
+    hash: serialize,
     describe: ({ free }) => describe!(free),
   };
 }
@@ -62,7 +62,7 @@ function namesClient(result: unknown): boolean {
   return typeof result === 'object' && result !== null && 'client' in result;
 }
 
-function textOf({ free, held }: Permits): string {
-  const holders = Object.entries(held).filter(([, own]) => own > 0);
+function serialize({ free, held }: Permits): string {
+  const holders = Object.entries(held).filter(([, owned]) => owned > 0);
   return JSON.stringify([free, holders.sort(([a], [b]) => Number(a) - Number(b))]);
 }

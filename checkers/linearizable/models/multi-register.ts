@@ -9,9 +9,9 @@ type Registers = Readonly<Record<string, unknown>>;
 const FUNCTIONS = ['txn', 'read', 'write'];
 
 /**
- * A map of registers with atomic multi-key operations: `txn`, or `read` and `write`, with a list of `["read",
- * name, value]` and `["write", name, value]` (or `r` and `w`), all done at one instant. Registers never
- * written hold their value in `initialKeys`, or else `initial`.
+ * A map of registers with atomic multi-key operations. The value of `txn`, `read` or `write` is a list of `["read",
+ * name, value]` and `["write", name, value]` (or `r` and `w`), which all take effect at one instant. A register that
+ * was never written holds its value in `initialKeys`, or else `initial`.
  */
 export function multiRegisterModel(initial: unknown = null, initialKeys: Registers = {}): Model<Registers> {
   return {
@@ -38,8 +38,9 @@ export function multiRegisterModel(initial: unknown = null, initialKeys: Registe
 type MicroOperation = readonly [action: string, name: string, value: unknown];
 
 function microOperations(value: unknown): readonly MicroOperation[] {
-  const good = (item: unknown) => Array.isArray(item) && /^(r|w|read|write)$/.test(String(item[0]));
-  if (Array.isArray(value) && value.every(good)) return value as MicroOperation[];
+  const isMicroOperation = (item: unknown) =>
+    Array.isArray(item) && /^(r|w|read|write)$/.test(String(item[0]));
+  if (Array.isArray(value) && value.every(isMicroOperation)) return value as MicroOperation[];
   throw new MalformedOp(
     `the value of a txn must be a list of ["read" or "write", name, value], not ${JSON.stringify(value)}`,
   );

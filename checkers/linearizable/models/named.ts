@@ -30,7 +30,7 @@ export const MODEL_NAMES = [
 export type ModelName = (typeof MODEL_NAMES)[number];
 
 /**
- * The model of this name; undefined for registers, which have their own encoding. A semaphore has
+ * Returns the model with this name, or undefined for registers, which have their own checker. A semaphore has
  * `initial` permits, one by default.
  */
 export function namedModel(

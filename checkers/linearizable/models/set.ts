@@ -20,10 +20,10 @@ export const setModel: Model<Elements> = {
   step(state, { f, argument, result, outcome }) {
     if (f === 'read') return outcome === 'info' || equalsResult(state, result) ? state : undefined;
     const element = identity(argument);
-    const inside = state.all.has(element);
-    if (f === 'contains') return outcome === 'info' || result === inside ? state : undefined;
+    const isPresent = state.all.has(element);
+    if (f === 'contains') return outcome === 'info' || result === isPresent ? state : undefined;
     if (f !== 'add' && f !== 'remove') throw unknownFunction('set', f, ['add', 'remove', 'contains', 'read']);
-    const changes = inside === (f === 'remove');
+    const changes = isPresent === (f === 'remove');
     if (outcome === 'ok' && typeof result === 'boolean' && result !== changes) return undefined;
     return changes ? toggled(state, element) : state;
   },
@@ -71,9 +71,9 @@ function isSubset(part: ReadonlySet<unknown>, whole: ReadonlySet<unknown>): bool
 
 function toggled({ all, hash }: Elements, element: unknown): Elements {
   const after = new Set(all);
-  const share = hashOf(String(element));
-  if (after.delete(element)) return { all: after, hash: (hash - share) | 0 };
-  return { all: after.add(element), hash: (hash + share) | 0 };
+  const elementHash = hashOf(String(element));
+  if (after.delete(element)) return { all: after, hash: (hash - elementHash) | 0 };
+  return { all: after.add(element), hash: (hash + elementHash) | 0 };
 }
 
 function hashOf(text: string): number {

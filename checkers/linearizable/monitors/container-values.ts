@@ -3,7 +3,7 @@ import { int32Column } from '../columns.ts';
 import { Interner } from '../intern.ts';
 import { type Intervals, NEVER } from '../intervals.ts';
 
-/** The functions of a queue or stack. */
+/** The names of the operations that insert (`put`) and remove (`take`) an element, such as `enqueue` and `dequeue`. */
 export interface ContainerFunctions {
   readonly put: string;
   readonly take: string;
@@ -18,17 +18,17 @@ export interface ContainerValues {
   readonly count: number;
   /** Row of each element's put, in invocation order. */
   readonly put: Int32Array;
-  /** The row of its take, or -1. */
+  /** Row of each element's take, or -1. */
   readonly take: Int32Array;
   /**
-   * Bounds on when the put takes effect: its invocation, and its completion or the take's, whichever is
-   * earlier.
+   * The interval in which each put takes effect. It starts at the put's invocation, and ends when the put or the
+   * element's take completes, whichever is earlier.
    */
   readonly putCall: Int32Array;
   readonly putRet: Int32Array;
   /**
-   * Bounds on when the take takes effect: the later of its own and the put's invocation, and its completion.
-   * `NEVER` if the element was not taken.
+   * The interval in which each take takes effect. It starts once both the take and the element's put are invoked, and
+   * ends when the take completes. Both bounds are `NEVER` if the element was not taken.
    */
   readonly takeCall: Int32Array;
   readonly takeRet: Int32Array;
@@ -61,9 +61,9 @@ export function containerValues(
   const putCode = history.fCode(put);
   const takeCode = history.fCode(take);
   const ids = new Interner();
-  const puts: number[] = [];
-  const takes: number[] = [];
-  const taken: number[] = [];
+  const putById: number[] = [];
+  const takeById: number[] = [];
+  const successfulTakes: number[] = [];
   const empty: number[] = [];
   const pending: number[] = [];
   for (let row = from; row < to; row++) {
@@ -71,47 +71,47 @@ export function containerValues(
     if (f === putCode) {
       if (outcome[row] === FAIL) continue;
       const id = ids.id(history.value(call[row]!));
-      if (puts[id] !== undefined) return undefined;
-      puts[id] = row;
+      if (putById[id] !== undefined) return undefined;
+      putById[id] = row;
     } else if (f !== takeCode) return undefined;
     else if (outcome[row] === FAIL) {
       if (history.error(ret[row]!) === 'empty') empty.push(row);
     } else if (outcome[row] !== OK) pending.push(row);
     else if (history.value(ret[row]!) === null || history.value(ret[row]!) === undefined) empty.push(row);
-    else taken.push(row);
+    else successfulTakes.push(row);
   }
-  for (const row of taken) {
+  for (const row of successfulTakes) {
     const id = ids.id(history.value(ret[row]!));
-    if (puts[id] === undefined) return { kind: 'never-put', take: row };
-    if (takes[id] !== undefined)
-      return { kind: 'taken-twice', put: puts[id]!, first: takes[id]!, second: row };
-    if (ret[row]! < call[puts[id]!]!) return { kind: 'taken-early', put: puts[id]!, take: row };
-    takes[id] = row;
+    if (putById[id] === undefined) return { kind: 'never-put', take: row };
+    if (takeById[id] !== undefined)
+      return { kind: 'taken-twice', put: putById[id]!, first: takeById[id]!, second: row };
+    if (ret[row]! < call[putById[id]!]!) return { kind: 'taken-early', put: putById[id]!, take: row };
+    takeById[id] = row;
   }
-  return columns(intervals, puts, takes, empty, pending);
+  return columns(intervals, putById, takeById, empty, pending);
 }
 
 function columns(
   { call, ret }: Intervals,
-  puts: readonly number[],
-  takes: readonly number[],
+  putById: readonly number[],
+  takeById: readonly number[],
   empty: readonly number[],
   pending: readonly number[],
 ): ContainerValues {
   const kept: number[] = [];
-  for (let id = 0; id < puts.length; id++) {
-    if (ret[puts[id]!] !== NEVER || takes[id] !== undefined) kept.push(id);
+  for (let id = 0; id < putById.length; id++) {
+    if (ret[putById[id]!] !== NEVER || takeById[id] !== undefined) kept.push(id);
   }
-  const takeRet = int32Column(kept, (id) => (takes[id] === undefined ? NEVER : ret[takes[id]!]!));
-  const putCall = int32Column(kept, (id) => call[puts[id]!]!);
+  const takeRet = int32Column(kept, (id) => (takeById[id] === undefined ? NEVER : ret[takeById[id]!]!));
+  const putCall = int32Column(kept, (id) => call[putById[id]!]!);
   return {
     count: kept.length,
-    put: int32Column(kept, (id) => puts[id]!),
-    take: int32Column(kept, (id) => takes[id] ?? -1),
+    put: int32Column(kept, (id) => putById[id]!),
+    take: int32Column(kept, (id) => takeById[id] ?? -1),
     putCall,
-    putRet: int32Column(kept, (id, v) => Math.min(ret[puts[id]!]!, takeRet[v]!)),
+    putRet: int32Column(kept, (id, v) => Math.min(ret[putById[id]!]!, takeRet[v]!)),
     takeCall: int32Column(kept, (id, v) =>
-      takes[id] === undefined ? NEVER : Math.max(call[takes[id]!]!, putCall[v]!),
+      takeById[id] === undefined ? NEVER : Math.max(call[takeById[id]!]!, putCall[v]!),
     ),
     takeRet,
     empty,

@@ -8,15 +8,15 @@ const GONE = 1 << 30;
  */
 export class CoverTree {
   private readonly size: number;
-  private readonly least: Int32Array;
+  private readonly minCount: Int32Array;
   private readonly added: Int32Array;
 
   constructor(covers: Int32Array) {
     this.size = 1;
     while (this.size < covers.length) this.size *= 2;
-    this.least = new Int32Array(this.size * 2).fill(GONE);
+    this.minCount = new Int32Array(this.size * 2).fill(GONE);
     this.added = new Int32Array(this.size);
-    this.least.set(covers, this.size);
+    this.minCount.set(covers, this.size);
     for (let node = this.size - 1; node >= 1; node--) this.refresh(node);
   }
 
@@ -25,8 +25,8 @@ export class CoverTree {
     let left = from + this.size;
     let right = to + this.size;
     for (; left < right; left >>= 1, right >>= 1) {
-      if (left & 1) this.lower(left++);
-      if (right & 1) this.lower(--right);
+      if (left & 1) this.decrement(left++);
+      if (right & 1) this.decrement(--right);
     }
     this.refreshAbove(from + this.size);
     this.refreshAbove(to - 1 + this.size);
@@ -34,26 +34,27 @@ export class CoverTree {
 
   /** Returns an uncovered point that was not returned before, or -1. */
   takeUncovered(): number {
-    if (this.least[1] !== 0) return -1;
+    if (this.minCount[1] !== 0) return -1;
     let node = 1;
     let wanted = 0;
     while (node < this.size) {
       wanted -= this.added[node]!;
       node *= 2;
-      if (this.least[node] !== wanted) node++;
+      if (this.minCount[node] !== wanted) node++;
     }
-    this.least[node] = GONE;
+    this.minCount[node] = GONE;
     this.refreshAbove(node);
     return node - this.size;
   }
 
-  private lower(node: number): void {
-    this.least[node]!--;
+  private decrement(node: number): void {
+    this.minCount[node]!--;
     if (node < this.size) this.added[node]!--;
   }
 
   private refresh(node: number): void {
-    this.least[node] = Math.min(this.least[node * 2]!, this.least[node * 2 + 1]!) + this.added[node]!;
+    this.minCount[node] =
+      Math.min(this.minCount[node * 2]!, this.minCount[node * 2 + 1]!) + this.added[node]!;
   }
 
   private refreshAbove(leaf: number): void {

@@ -3,8 +3,8 @@ import type { Intervals } from '../intervals.ts';
 import { byPutReturn, type ContainerValues } from './container-values.ts';
 
 /**
- * A take found the container empty, although at every instant of the take one of `elements` was definitely in
- * it.
+ * A violation: a take found the container empty, although at every instant of the take one of `elements` was
+ * definitely in it.
  */
 export interface Covered {
   readonly kind: 'covered';
@@ -14,23 +14,25 @@ export interface Covered {
 }
 
 /**
- * Finds the first take that reported an empty container although it cannot have been empty at any instant of
- * the take.
+ * Finds the first take that reported an empty container although the container was non-empty throughout the take.
+ *
+ * Example: the take runs from time 3 to 8. Element a is definitely present from 1 to 5, and b from 4 to 9. Neither
+ * covers the take alone, but together they do.
  */
 export function coveredEmpty({ call, ret }: Intervals, values: ContainerValues): Covered | undefined {
   if (values.empty.length === 0) return undefined;
   const order = byPutReturn(values);
-  const { starts, ends } = neverEmpty(values, order);
+  const { starts, ends } = nonEmptyIntervals(values, order);
   for (const take of values.empty) {
     const at = lastBelow(starts, call[take]!);
     if (at < 0 || ends[at]! < ret[take]!) continue;
-    return { kind: 'covered', take, elements: chain(values, order, call[take]!, ret[take]!) };
+    return { kind: 'covered', take, elements: coveringElements(values, order, call[take]!, ret[take]!) };
   }
   return undefined;
 }
 
 /** Returns the maximal intervals, in time order, during which the container was definitely non-empty. */
-function neverEmpty(
+function nonEmptyIntervals(
   { putRet, takeCall }: ContainerValues,
   order: Int32Array,
 ): { starts: number[]; ends: number[] } {
@@ -52,7 +54,7 @@ function lastBelow(sorted: readonly number[], bound: number): number {
 }
 
 /** Greedily picks the fewest elements whose time in the container covers `start` to `end`. */
-function chain(
+function coveringElements(
   { putRet, takeCall }: ContainerValues,
   order: Int32Array,
   start: number,

@@ -15,9 +15,12 @@ export interface Unsure {
 }
 
 /**
- * Checks a FIFO queue with distinct elements in O(n log n). It is linearizable if and only if no two elements
- * are definitely dequeued out of order, and every empty dequeue has an instant at which the queue may have
- * been empty (Bouajjani, Emmi, Enea and Hamza 2015, "On reducing linearizability to state reachability").
+ * Checks a FIFO queue with distinct elements in O(n log n). It is linearizable if and only if no two elements are
+ * definitely dequeued out of order, and every empty dequeue has an instant at which the queue may have been empty
+ * (Bouajjani, Emmi, Enea and Hamza 2015, "On reducing linearizability to state reachability").
+ *
+ * Example: enqueue(a) completes before enqueue(b) begins, but dequeue() = b completes before dequeue() = a begins.
+ * Then a and b are definitely dequeued out of order.
  */
 export function checkQueue(
   intervals: Intervals,
@@ -26,13 +29,13 @@ export function checkQueue(
   if (values.pending.length === 0 || !values.take.includes(-1)) {
     return wrongOrder(values) ?? coveredEmpty(intervals, values);
   }
-  // First check only the elements that a successful dequeue returned: they must form a valid queue on their
-  // own.
+  // First check only the elements that a successful dequeue returned. They must form a valid queue by themselves.
   const taken = takenElements(values);
-  const sure = onlyElements(values, taken);
-  const late = wrongOrder(sure);
-  if (late !== undefined) return { kind: 'order', early: taken[late.early]!, late: taken[late.late]! };
-  const covered = coveredEmpty(intervals, sure);
+  const dequeued = onlyElements(values, taken);
+  const misordered = wrongOrder(dequeued);
+  if (misordered !== undefined)
+    return { kind: 'order', early: taken[misordered.early]!, late: taken[misordered.late]! };
+  const covered = coveredEmpty(intervals, dequeued);
   if (covered !== undefined) return { ...covered, elements: covered.elements.map((v) => taken[v]!) };
   const deadlines = removalDeadlines(intervals, values);
   const { call } = intervals;
@@ -52,19 +55,20 @@ function wrongOrder(values: ContainerValues): WrongOrder | undefined {
   const { count, putCall, putRet, takeCall, takeRet } = values;
   const order = byPutReturn(values);
   let next = 0;
-  let slowest = -1;
+  let lastDequeued = -1;
   for (let late = 0; late < count; late++) {
     for (; next < count && putRet[order[next]!]! < putCall[late]!; next++) {
-      if (slowest < 0 || takeCall[order[next]!]! > takeCall[slowest]!) slowest = order[next]!;
+      if (lastDequeued < 0 || takeCall[order[next]!]! > takeCall[lastDequeued]!) lastDequeued = order[next]!;
     }
-    if (slowest >= 0 && takeRet[late]! < takeCall[slowest]!) return { kind: 'order', early: slowest, late };
+    if (lastDequeued >= 0 && takeRet[late]! < takeCall[lastDequeued]!)
+      return { kind: 'order', early: lastDequeued, late };
   }
   return undefined;
 }
 
 /**
- * For an element that no successful dequeue returned: the deadline by which a dequeue of unknown outcome must
- * have removed it, and the violation otherwise.
+ * Describes an element that no successful dequeue returned. A dequeue of unknown outcome must have removed it by
+ * `deadline`; otherwise the history has `violation`.
  */
 interface Deadline {
   readonly element: number;

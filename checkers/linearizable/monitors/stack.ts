@@ -15,27 +15,29 @@ export interface NoBottom {
 /**
  * Checks a stack with distinct elements in O(n log n).
  *
- * An element is definitely on the stack from the latest instant of its push to the earliest instant of its
- * pop. An instant is *uncovered* if no element is definitely on the stack. The stack may be empty then, so
- * the parts before and after are independent. Each covered interval needs a bottom element, which is pushed
- * before the interval and popped after it. That element constrains no other, so it can be *peeled* (removed),
- * which uncovers more instants.
+ * An element is definitely on the stack from the latest instant of its push to the earliest instant of its pop. An
+ * instant is *uncovered* if no element is definitely on the stack. The stack may be empty then, so the parts before
+ * and after are independent. Each covered interval needs a bottom element, which is pushed before the interval and
+ * popped after it. That element constrains no other, so it can be *peeled* (removed), which uncovers more instants.
  *
- * An element can be peeled when its push and its pop each contain an uncovered instant. The stack is
- * linearizable if and only if all elements can be peeled. (Peeling is from Lee and Mathur 2024, "Efficient
- * decrease-and-conquer linearizability monitoring"; this condition is our own.)
+ * An element can be peeled when its push and its pop each contain an uncovered instant. The stack is linearizable if
+ * and only if all elements can be peeled. (Peeling is from Lee and Mathur 2024, "Efficient decrease-and-conquer
+ * linearizability monitoring"; this condition is our own.)
+ *
+ * Example, without concurrency: in push(a), push(b), pop() = b, pop() = a, first a is peeled and then b. In push(a),
+ * push(b), pop() = a, pop() = b, neither can be peeled: b covers the pop of a, and a covers the push of b.
  */
 export function checkStack(
   intervals: Intervals,
   values: ContainerValues,
 ): NoBottom | Covered | Unsure | undefined {
-  const left = values.take.includes(-1);
-  if (values.pending.length === 0 || !left) return coveredEmpty(intervals, values) ?? noBottom(values);
+  const hasUnpopped = values.take.includes(-1);
+  if (values.pending.length === 0 || !hasUnpopped) return coveredEmpty(intervals, values) ?? noBottom(values);
   // First check only the elements that a successful pop returned: they must form a valid stack on their own.
   const taken = takenElements(values);
-  const sure = onlyElements(values, taken);
-  const broken = coveredEmpty(intervals, sure) ?? noBottom(sure);
-  if (broken !== undefined) return { ...broken, elements: broken.elements.map((v) => taken[v]!) };
+  const popped = onlyElements(values, taken);
+  const violation = coveredEmpty(intervals, popped) ?? noBottom(popped);
+  if (violation !== undefined) return { ...violation, elements: violation.elements.map((v) => taken[v]!) };
   // A pop of unknown outcome may have removed any remaining element. Try one assignment: if it fails, another
   // might still succeed.
   const assigned = assignPendingPops(intervals, values);
@@ -58,28 +60,28 @@ function assignPendingPops({ call }: Intervals, values: ContainerValues): Contai
   return { ...values, takeCall };
 }
 
-/** Peels as many elements as possible, and returns the remaining ones, if any. */
+/** Peels as many elements as possible. If any elements remain, returns them as a violation. */
 export function noBottom(values: ContainerValues): NoBottom | undefined {
   const critical: number[] = [];
   for (let v = 0; v < values.count; v++) if (values.putRet[v]! < values.takeCall[v]!) critical.push(v);
   if (critical.length === 0) return undefined;
   const line = timeline(values, critical);
   const { putFrom, putTo, takeFrom, takeTo } = line;
-  const cover = new CoverTree(covers(line));
+  const cover = new CoverTree(coverCounts(line));
   const puts = new StabbingTree(putFrom, putTo);
   const takes = new StabbingTree(takeFrom, takeTo);
   const uncoveredEnds = new Uint8Array(critical.length);
-  let left = critical.length;
+  let remaining = critical.length;
   for (let instant = cover.takeUncovered(); instant >= 0; instant = cover.takeUncovered()) {
     for (const tree of [puts, takes]) {
       for (let i = tree.take(instant); i >= 0; i = tree.take(instant)) {
         if (++uncoveredEnds[i]! < 2) continue;
         cover.remove(putTo[i]!, takeFrom[i]!);
-        left--;
+        remaining--;
       }
     }
   }
-  return left === 0
+  return remaining === 0
     ? undefined
     : { kind: 'no-bottom', elements: critical.filter((_, i) => uncoveredEnds[i]! < 2) };
 }
@@ -119,7 +121,7 @@ function timeline(
   return { putFrom: column(0), putTo: column(1), takeFrom, takeTo, instants };
 }
 
-function covers({ putTo, takeFrom, instants }: Timeline): Int32Array {
+function coverCounts({ putTo, takeFrom, instants }: Timeline): Int32Array {
   const result = new Int32Array(instants);
   for (const start of putTo) result[start]!++;
   for (const end of takeFrom) result[end]!--;

@@ -47,14 +47,14 @@ export class ChainBuilder {
   violations: ClusterViolation[] = [];
   /** Writer of each value. */
   private readonly writerOf: Int32Array;
-  private readonly writers: Uint8Array;
-  private readonly seen: Uint8Array;
+  private readonly writerCount: Uint8Array;
+  private readonly observed: Uint8Array;
 
   constructor(values: number, operations: number) {
     const column = (length: number) => new Int32Array(length);
     this.writerOf = column(values).fill(NO_WRITER);
-    this.writers = new Uint8Array(values);
-    this.seen = new Uint8Array(values);
+    this.writerCount = new Uint8Array(values);
+    this.observed = new Uint8Array(values);
     this.chains = {
       count: 0,
       firstLeftOut: NEVER,
@@ -68,13 +68,13 @@ export class ChainBuilder {
     };
   }
 
-  /** The chains of `ops`; undefined when a value that was seen has several writers. */
+  /** Builds the chains of `ops`. Returns undefined if an observed value has several writers. */
   build(ops: RegisterOperations): Chains | undefined {
     this.chains.count = 0;
     this.chains.firstLeftOut = NEVER;
     this.violations = [];
     this.noteWriters(ops);
-    if (this.noteSeen(ops)) {
+    if (this.markObserved(ops)) {
       this.cluster(ops);
       return this.chains;
     }
@@ -94,19 +94,19 @@ export class ChainBuilder {
 
   private clear(v: number): void {
     this.writerOf[v] = NO_WRITER;
-    this.writers[v] = 0;
-    this.seen[v] = 0;
+    this.writerCount[v] = 0;
+    this.observed[v] = 0;
     this.chains.ofValue[v] = -1;
   }
 
   private noteWriters({ kind, value, next }: RegisterOperations): void {
     this.writerOf[INITIAL] = INITIALLY;
-    this.writers[INITIAL] = 1;
+    this.writerCount[INITIAL] = 1;
     for (let i = 0; i < kind.length; i++) {
       const installed = kind[i] === WRITE ? value[i]! : kind[i] === CAS ? next[i]! : -1;
       if (installed < 0) continue;
       this.writerOf[installed] = i;
-      if (this.writers[installed]! < 2) this.writers[installed]!++;
+      if (this.writerCount[installed]! < 2) this.writerCount[installed]!++;
     }
   }
 
@@ -115,13 +115,13 @@ export class ChainBuilder {
    * expected value counts as observed too, even if it is pending. Returns false if an observed value has
    * several writers.
    */
-  private noteSeen({ kind, value, ret }: RegisterOperations): boolean {
+  private markObserved({ kind, value, ret }: RegisterOperations): boolean {
     for (let i = 0; i < kind.length; i++) {
       if (ret[i] === NEVER || (kind[i] !== READ && kind[i] !== CAS)) continue;
       let v = value[i]!;
-      while (this.seen[v] === 0) {
-        this.seen[v] = 1;
-        if (this.writers[v]! > 1) return false;
+      while (this.observed[v] === 0) {
+        this.observed[v] = 1;
+        if (this.writerCount[v]! > 1) return false;
         const writer = this.writerOf[v]!;
         if (writer < 0 || kind[writer] !== CAS) break;
         v = value[writer]!;
@@ -138,13 +138,13 @@ export class ChainBuilder {
     for (let i = 0; i < kind.length; i++) {
       const installed = kind[i] === WRITE ? value[i]! : kind[i] === CAS ? next[i]! : -1;
       if (installed < 0) continue;
-      if (ret[i] === NEVER && this.seen[installed] === 0) {
+      if (ret[i] === NEVER && this.observed[installed] === 0) {
         this.chains.firstLeftOut = Math.min(this.chains.firstLeftOut, call[i]!);
         continue;
       }
       // An unobserved value may have many writes. Each forms its own cluster.
       const cluster = this.addCluster(installed, i);
-      if (this.seen[installed] === 1) ofValue[installed] = cluster;
+      if (this.observed[installed] === 1) ofValue[installed] = cluster;
       this.include(ops, cluster, i);
     }
     for (let i = 0; i < kind.length; i++) {

@@ -9,7 +9,7 @@ import { proveRegister, type RegisterViolation, returnedValue } from './proof.ts
 import { type Attempt, repairsToValid } from './repair.ts';
 import { Zones } from './zones.ts';
 
-/** Maximum number of passes that look for an earlier violation than the last one found. */
+/** Maximum number of passes. Each pass looks for a violation that is earlier than the previous pass's violation. */
 const MAX_ROUNDS = 20;
 
 /**
@@ -47,7 +47,7 @@ export class ChainChecker {
       const found = this.examine(prefix, (violations, chains) => {
         if (violations.length === 0) return undefined;
         const violation = earliest(prefix, chains, violations);
-        const end = Math.max(...involved(chains, violation).map((op) => endOf(prefix, op)));
+        const end = Math.max(...involvedOps(chains, violation).map((op) => endOf(prefix, op)));
         const evidence = { history, ops: prefix, whole: ops, chains, values };
         return {
           end,
@@ -65,7 +65,7 @@ export class ChainChecker {
 
   /** Whether an ambiguous register can be shown to be linearizable without a search. False proves nothing. */
   repairs(ops: RegisterOperations): boolean {
-    return repairsToValid(ops, (guessed) => this.attempt(guessed));
+    return repairsToValid(ops, (candidate) => this.attempt(candidate));
   }
 
   private attempt(ops: RegisterOperations): Attempt {
@@ -106,7 +106,7 @@ function earliest(
   violations: readonly RegisterViolation[],
 ): RegisterViolation {
   const ends = violations.map((violation) =>
-    Math.max(...involved(chains, violation).map((op) => endOf(ops, op))),
+    Math.max(...involvedOps(chains, violation).map((op) => endOf(ops, op))),
   );
   return violations[ends.indexOf(ends.reduce((a, b) => Math.min(a, b)))]!;
 }
@@ -117,7 +117,7 @@ function endOf({ call, ret }: RegisterOperations, op: number): number {
 }
 
 /** The operations that make up a violation. -1 denotes the initial value. */
-function involved({ writer }: Chains, violation: RegisterViolation): number[] {
+function involvedOps({ writer }: Chains, violation: RegisterViolation): number[] {
   switch (violation.kind) {
     case 'thin-air':
     case 'future':

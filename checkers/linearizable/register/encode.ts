@@ -7,7 +7,7 @@ import { type Intervals, NEVER, type ObjectRange } from '../intervals.ts';
 export const READ = 0;
 export const WRITE = 1;
 export const CAS = 2;
-/** A compare-and-set that found another value than the one it expected. */
+/** A compare-and-set that failed because the register did not hold the expected value. */
 export const FAILED_CAS = 3;
 
 const FUNCTIONS = ['read', 'write', 'cas'];
@@ -41,7 +41,7 @@ export class Registers {
   readonly values: readonly unknown[];
   private readonly columns: Omit<RegisterOperations, 'key'>;
   private readonly objects: readonly ObjectRange[];
-  /** Register `n` has the rows from `start[n]` to before `start[n + 1]`. */
+  /** Register `n` has the rows `start[n]` to `start[n + 1] - 1`. */
   private readonly start: Int32Array;
 
   constructor(
@@ -60,7 +60,7 @@ export class Registers {
     return this.objects.length;
   }
 
-  /** How many operations the largest register has. */
+  /** The number of operations of the largest register. */
   get largest(): number {
     let most = 0;
     for (let n = 0; n < this.count; n++) most = Math.max(most, this.start[n + 1]! - this.start[n]!);
@@ -98,8 +98,8 @@ export function isMismatch(error: string | undefined): boolean {
 }
 
 /**
- * Reads a history as operations on registers: `read`, `write` and `cas` with `[from, to]`. Throws
- * `MalformedOp` when it meets another function.
+ * Encodes a history as operations on registers: `read`, `write` and `cas` with `[from, to]`. Throws `MalformedOp` for
+ * any other function.
  */
 export function encodeRegisters(intervals: Intervals, initial: unknown): Registers {
   const { history } = intervals;
@@ -174,12 +174,12 @@ function casValues(history: History, event: number): readonly unknown[] {
   throw malformed(history, event, '[from, to]');
 }
 
-/** The value that an operation puts into the register, or -1. */
+/** Returns the id of the value that operation `i` writes, or -1. */
 export function installs({ kind, value, next }: RegisterOperations, i: number): number {
   return kind[i] === WRITE ? value[i]! : kind[i] === CAS ? next[i]! : -1;
 }
 
-/** The operation that may have installed the value, or -1. */
+/** Returns the first operation that may have written the value, or -1. */
 export function writerOf({ kind, value, next }: RegisterOperations, id: number): number {
   return kind.findIndex((k, i) => (k === WRITE && value[i] === id) || (k === CAS && next[i] === id));
 }

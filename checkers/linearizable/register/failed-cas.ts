@@ -4,18 +4,21 @@ import { WitnessOrder } from './witness.ts';
 import type { Zones } from './zones.ts';
 
 /**
- * A compare-and-set reported a mismatch, although the register held the expected value whenever it could have
- * taken effect.
+ * A violation: a compare-and-set reported a mismatch, although the register held the expected value whenever the
+ * operation could have taken effect.
  */
 export interface Covered {
   readonly kind: 'covered';
   /** The offending operation, followed by any failed compare-and-sets that had to precede it. */
   readonly failed: readonly number[];
-  /** An operation that completed before it began and shows the value as present, or -1 for the initial value. */
+  /**
+   * An operation that shows the value as present and completed before the offending operation began. -1 for the
+   * initial value.
+   */
   readonly before: number;
   /**
-   * An operation that began after it completed and shows the value as still present, or -1 if no write can
-   * have replaced the value by then.
+   * An operation that shows the value as still present and began after the offending operation completed. -1 if no
+   * write can have replaced the value by then.
    */
   readonly after: number;
 }
@@ -26,18 +29,20 @@ interface Placed {
   readonly place: number;
   /** The earlier failed compare-and-set that determined `place`, if any. */
   readonly pushedBy: Placed | undefined;
-  /** The entry with the highest place so far, including this one. */
+  /** The entry with the highest place so far, which may be this entry. */
   highest: Placed;
 }
 
 /**
- * Finds a linearization point for every failed compare-and-set. The zones must be consistent. Returns
- * `unsure` if some operation has none in the order tried, but might have one in another order.
+ * Finds a linearization point for every failed compare-and-set. The zones must be consistent. Returns `unsure` if some
+ * operation has no such point in the order that was tried, but might have one in another order.
  *
- * An operation that expected x needs an instant at which the value is not x. For a fixed order of clusters,
- * it is optimal to give each operation the lowest possible place, in completion order. Valid orders differ
- * only in the order of the chains, so the result holds for all orders if the operation lies inside a forward
- * zone that contains x.
+ * An operation that expected x needs an instant at which the value is not x. For a fixed order of clusters, it is
+ * optimal to give each operation the lowest possible place, in completion order. Valid orders differ only in the order
+ * of the chains, so the result holds for all orders if the operation lies inside a forward zone that contains x.
+ *
+ * Example: write(1) completes, then cas(1, 2) fails, then a read returns 1. The cas lies inside the forward zone of 1,
+ * where the value is always 1, so the mismatch is a violation.
  */
 export function placeFailedCas(
   ops: RegisterOperations,
@@ -50,8 +55,8 @@ export function placeFailedCas(
   const stuck = placeAll(ops, chains, order, failed);
   if (stuck === undefined) return undefined;
   const confined = failed.filter((op) => clusterAround(ops, chains, zones, op) >= 0);
-  const sure = placeAll(ops, chains, order, confined);
-  if (sure !== undefined) return covered(ops, chains, zones, sure);
+  const definite = placeAll(ops, chains, order, confined);
+  if (definite !== undefined) return covered(ops, chains, zones, definite);
   return neverReplaced(ops, chains, zones, stuck.op) ?? 'unsure';
 }
 
@@ -66,7 +71,7 @@ function failedByCompletion({ kind, ret }: RegisterOperations): number[] {
   return failed.sort((a, b) => ret[a]! - ret[b]!);
 }
 
-/** Places operations in this order; returns the first that doesn't fit. */
+/** Places the failed operations one by one. Returns the first operation that does not fit. */
 function placeAll(
   ops: RegisterOperations,
   chains: Chains,
@@ -75,14 +80,15 @@ function placeAll(
 ): Placed | undefined {
   const placed: Placed[] = [];
   for (const op of failed) {
-    const next = lowest(ops, chains, order, op, placed);
+    const next = placeLowest(ops, chains, order, op, placed);
     if (next.place > order.highest(op)) return next;
     placed.push(next);
   }
   return undefined;
 }
 
-function lowest(
+/** Finds the lowest place for `op` that follows its real-time predecessors and does not hold the expected value. */
+function placeLowest(
   ops: RegisterOperations,
   chains: Chains,
   order: WitnessOrder,
@@ -102,7 +108,7 @@ function lowest(
   return result;
 }
 
-/** The cluster of the expected value in the forward zone around `op`; -1 where there is none. */
+/** Returns the cluster of the expected value in the forward zone that contains `op`, or -1. */
 function clusterAround(ops: RegisterOperations, chains: Chains, zones: Zones, op: number): number {
   const head = zones.forwardBefore(ops.call[op]!);
   if (head < 0 || zones.s(ops, head) < ops.ret[op]!) return -1;
@@ -136,8 +142,8 @@ function neverReplaced(
   if (cluster !== 0 && ops.ret[first]! > ops.call[op]!) return undefined;
   for (let other = 0; other < chains.count; other++) {
     if (chains.previous[other]! >= 0 || other === head || other === 0) continue;
-    const afterIt = zones.f(ops, other) > zones.s(ops, head);
-    if (afterIt && ops.call[chains.writer[other]!]! < ops.ret[op]!) return undefined;
+    const mayFollow = zones.f(ops, other) > zones.s(ops, head);
+    if (mayFollow && ops.call[chains.writer[other]!]! < ops.ret[op]!) return undefined;
   }
   return { kind: 'covered', failed: [op], before: cluster === 0 ? -1 : first, after: -1 };
 }

@@ -1,19 +1,22 @@
 import { NEVER } from '../intervals.ts';
 import { CAS, installs, READ, type RegisterOperations } from './encode.ts';
 
-/** The result of trying one order: the first failed compare-and-set that does not fit into it, if that is the only obstacle. */
+/** The result of trying one order. `stuck` is the first failed compare-and-set that does not fit, if nothing else is wrong. */
 export type Attempt = 'valid' | 'invalid' | { readonly stuck: number };
 
-/** Each attempt reads the whole register, so more of them would cost more than a search. */
+/** Each attempt scans the whole register, so further attempts would cost more than a search. */
 const MAX_ATTEMPTS = 60;
 
-/** Completed writers whose values are tried for one failed compare-and-set. */
+/** Number of recent writers whose values are tried for each failed compare-and-set. */
 const NEAREST_WRITERS = 6;
 
 /**
- * Tries to show without a search that a register is linearizable, when some failed compare-and-sets do not fit into the
- * order that was tried. It guesses the value that such an operation found, and replaces the operation by a read of that
- * value. The read is a stronger constraint, so a linearization of the result is also one of the original. False proves nothing.
+ * Tries to show, without a search, that a register is linearizable although some failed compare-and-sets do not fit
+ * the first order tried. A result of false proves nothing.
+ *
+ * It guesses the value that a failed compare-and-set found, and replaces the operation with a read of that value. For
+ * example, a failed cas(1, 2) that overlaps write(3) becomes read = 3. The read is a stronger constraint, so a
+ * linearization of the modified history also linearizes the original.
  */
 export function repairsToValid(
   original: RegisterOperations,
@@ -24,7 +27,7 @@ export function repairsToValid(
   let attempts = 1;
   while (typeof result === 'object') {
     const { stuck } = result;
-    const candidates = valuesFound(ops, stuck);
+    const candidates = candidateValues(ops, stuck);
     ops.kind[stuck] = READ;
     result = 'invalid';
     for (const value of candidates) {
@@ -37,20 +40,20 @@ export function repairsToValid(
   return result === 'valid';
 }
 
-/** The values that a failed compare-and-set may have found, the likeliest first; never the value that it expected. */
-function valuesFound(ops: RegisterOperations, failed: number): number[] {
+/** Returns the values that a failed compare-and-set may have found, most likely first. Excludes its expected value. */
+function candidateValues(ops: RegisterOperations, failed: number): number[] {
   const { kind, value, call, ret } = ops;
   const expected = value[failed]!;
-  const seen = new Set<number>();
+  const observed = new Set<number>();
   const pendingValues: number[] = [];
   for (let i = 0; i < kind.length; i++) {
     if (ret[i] !== NEVER) continue;
     if (call[i]! < ret[failed]! && (kind[i] !== CAS || value[i] === expected))
       pendingValues.push(installs(ops, i));
   }
-  const wanted = new Set(pendingValues);
+  const pendingSet = new Set(pendingValues);
   for (let i = 0; i < kind.length; i++) {
-    if ((kind[i] === READ || kind[i] === CAS) && wanted.has(value[i]!)) seen.add(value[i]!);
+    if ((kind[i] === READ || kind[i] === CAS) && pendingSet.has(value[i]!)) observed.add(value[i]!);
   }
   const nearest: number[] = [];
   let last = failed;
@@ -59,6 +62,6 @@ function valuesFound(ops: RegisterOperations, failed: number): number[] {
     if (installs(ops, i) >= 0) nearest.push(installs(ops, i));
   }
   // Pending writes of unobserved values are interchangeable, so the latest is enough.
-  const unseen = pendingValues.filter((id) => !seen.has(id)).slice(-1);
-  return [...new Set([...nearest, ...unseen])].filter((id) => id >= 0 && id !== expected);
+  const unobserved = pendingValues.filter((id) => !observed.has(id)).slice(-1);
+  return [...new Set([...nearest, ...unobserved])].filter((id) => id >= 0 && id !== expected);
 }

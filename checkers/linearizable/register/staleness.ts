@@ -9,7 +9,7 @@ import { CAS, INITIAL, READ, type RegisterOperations, WRITE } from './encode.ts'
 import { registerProblem } from './search.ts';
 
 /**
- * How stale a register that is not linearizable was (Golab, Li and Shah 2011, "Analyzing consistency
+ * Measures how stale the reads of a non-linearizable register were (Golab, Li and Shah 2011, "Analyzing consistency
  * properties for fun and profit").
  */
 export interface Staleness {
@@ -19,7 +19,7 @@ export interface Staleness {
    * before it began. Undefined if no time is enough, or if it is too expensive to compute.
    */
   readonly delta: Nanos | undefined;
-  /** Reads returned values at least this many writes old: 1 is the latest. A lower bound. */
+  /** A lower bound on how many writes old the stalest read was. 1 means that it returned the latest write. */
   readonly k: number;
 }
 
@@ -38,24 +38,24 @@ export function stalenessOf(history: History, ops: RegisterOperations, valueCoun
 function leastDelta({ time }: History, ops: RegisterOperations, valueCount: number): Nanos | undefined {
   if (ops.kind.length > MAX_OPERATIONS) return undefined;
   const checker = new ChainChecker(valueCount, ops.kind.length);
-  const enough = (delta: Nanos): boolean | undefined => {
+  const isLinearizableWith = (delta: Nanos): boolean | undefined => {
     const shifted = shiftReads(ops, time, delta);
     const verdict = checker.decide(shifted);
     if (verdict !== 'ambiguous') return verdict === 'valid';
     const { verdict: found } = searchEachWay(registerProblem(shifted), SEARCH_BUDGET);
     return found === 'linearizable' ? true : found === 'not-linearizable' ? false : undefined;
   };
-  let least = 0;
-  let most = time[time.length - 1]! - time[0]! + 1;
-  if (enough(most) !== true) return undefined;
-  while (most - least > 1) {
-    const middle = Math.floor((least + most) / 2);
-    const verdict = enough(middle);
+  let low = 0;
+  let high = time[time.length - 1]! - time[0]! + 1;
+  if (isLinearizableWith(high) !== true) return undefined;
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    const verdict = isLinearizableWith(middle);
     if (verdict === undefined) return undefined;
-    if (verdict) most = middle;
-    else least = middle;
+    if (verdict) high = middle;
+    else low = middle;
   }
-  return most;
+  return high;
 }
 
 /** Moves each read's invocation `delta` earlier, and renumbers the events. */
@@ -119,7 +119,7 @@ class FenwickTree {
   private readonly tree: Int32Array;
   private total = 0;
 
-  /** `possible`: the numbers that may be added, in order. */
+  /** `possible` lists the numbers that may be added, sorted. */
   constructor(possible: Int32Array) {
     this.sorted = possible;
     this.tree = new Int32Array(possible.length + 1);

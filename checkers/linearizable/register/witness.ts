@@ -7,9 +7,10 @@ import type { Zones } from './zones.ts';
 const SHIFT = 2 ** 22;
 
 /**
- * A valid order of all clusters: the chains sorted by f + s, where f is a chain's first completion and s its
- * last invocation. If chain A must precede B, then f(A) < s(B) and s(A) <= f(B), so f(A) + s(A) < f(B) +
- * s(B). A *place* is an index into this order.
+ * A valid order of all clusters (see `chains.ts`). A *place* is an index into this order.
+ *
+ * The chains are sorted by f + s, where f is a chain's first completion and s its last invocation. If chain A must
+ * precede B, then f(A) < s(B) and s(A) <= f(B), so f(A) + s(A) < f(B) + s(B).
  */
 export class WitnessOrder {
   readonly clusters: Int32Array;

@@ -3,7 +3,7 @@ import type { Chains } from './chains.ts';
 import type { RegisterOperations } from './encode.ts';
 
 export type ZoneViolation =
-  /** Each of these compare-and-sets needs another of them to come first. */
+  /** A cycle of compare-and-sets, each of which expects the value that the previous one wrote. */
   | { readonly kind: 'cycle'; readonly clusters: readonly number[] }
   /**
    * `late` began after `early` completed, but its cluster `to` precedes the cluster `from` of `early` in
@@ -31,20 +31,23 @@ export interface Zone {
   readonly lastCluster: number;
 }
 
-/** Enough for a report. An invalid register may have as many violations as operations. */
+/** Maximum number of violations collected. An invalid register may have as many violations as operations. */
 const MAX_VIOLATIONS = 32;
 
 /** Factor that packs an event index and a cluster number into the 53 bits of a float. */
 const SHIFT = 2 ** 22;
 
 /**
- * Checks the order between chains and of the clusters within each chain (Gibbons and Korach 1997). Chain A
- * must precede chain B if an operation of A completes before an operation of B is invoked. The register is
- * linearizable if and only if this never holds in both directions.
+ * Checks the order between chains and of the clusters within each chain (Gibbons and Korach 1997). Chain A must
+ * precede chain B if an operation of A completes before an operation of B is invoked. The register is linearizable if
+ * and only if this never holds in both directions.
  *
- * Let f be a chain's first completion and s its last invocation. If f < s, the chain is a *forward zone*, and
- * occupies the register from f to s. Otherwise it is a *backward zone*. Forward zones must be disjoint, and
- * no backward zone may lie inside a forward zone.
+ * Let f be a chain's first completion and s its last invocation. If f < s, the chain is a *forward zone*, and occupies
+ * the register from f to s. Otherwise it is a *backward zone*. Forward zones must be disjoint, and no backward zone
+ * may lie inside a forward zone.
+ *
+ * Example: write(1) completes at time 2, and a read of 1 begins at 9, so 1 has the forward zone from 2 to 9. A
+ * write(2) from 4 to 6 is a backward zone inside it, which makes the read stale.
  */
 export class Zones {
   /** For each cluster, the first and the last cluster of its chain. */
@@ -160,8 +163,8 @@ export class Zones {
       const f = this.f(ops, c);
       const s = this.s(ops, c);
       if (f < s) continue;
-      const around = this.forwardBefore(s);
-      if (around >= 0 && f < this.s(ops, around)) conflict(around, c);
+      const enclosing = this.forwardBefore(s);
+      if (enclosing >= 0 && f < this.s(ops, enclosing)) conflict(enclosing, c);
     }
   }
 

@@ -2,7 +2,7 @@ import { countOnes } from '../../structures/bits.ts';
 import { BOUNDARY, type Layout, STATE } from './layout.ts';
 
 const NO_ENTRY = -1;
-/** Replaces the state of a configuration that another one dominates. */
+/** Replaces the state of a dominated configuration. */
 const DEAD = -1;
 const MIN_CAPACITY = 16;
 
@@ -13,9 +13,12 @@ const SAME = 2;
 const BETTER = 3;
 
 /**
- * A hash set of search configurations that drops dominated ones. A dominates B if both have the same state
- * and linearized mandatory operations, and B is no better in any other respect (a later overwrite, more
- * observers satisfied, fewer operations used up). Every continuation of B is then also possible from A.
+ * A hash set of search configurations (see `Layout`) that drops dominated configurations.
+ *
+ * A dominates B if both have the same state and the same linearized mandatory operations, and B is no better in any
+ * other respect (a later overwrite, more observers satisfied, fewer operations used up). Every continuation of B is
+ * then also possible from A. For example, if A and B differ only in that A has already satisfied an open read, B is
+ * dropped.
  */
 export class ConfigurationSet {
   /** Number of rows, dead ones included. */
@@ -123,24 +126,25 @@ export class ConfigurationSet {
       const a = words[base + w]!;
       const b = config[w]!;
       if (a === b) continue;
-      const more = (a & b) === b;
-      if (!more && (a & b) !== a) return DIFFERENT;
+      const isSuperset = (a & b) === b;
+      if (!isSuperset && (a & b) !== a) return DIFFERENT;
       // More observers are better, more operations used up are worse.
-      const better = more === w < used;
+      const better = isSuperset === w < used;
       if (order === SAME) order = better ? BETTER : WORSE;
       else if ((order === BETTER) !== better) return DIFFERENT;
     }
     if (!this.additive) return order;
-    const left = this.compareLeft(config, base);
-    return order === SAME ? left : left === SAME || left === order ? order : DIFFERENT;
+    const unusedOrder = this.compareUnused(config, base);
+    return order === SAME ? unusedOrder : unusedOrder === SAME || unusedOrder === order ? order : DIFFERENT;
   }
 
   /**
    * Compares the unused optional operations of an additive model. Both configurations have the same state and
-   * mandatory operations, so the operations that only A has left have the same sum as those that only B has
-   * left. If B's are a single operation, A can simulate it by running all of its own, so A dominates B.
+   * mandatory operations, so the operations that only A has left have the same sum as the operations that only B has
+   * left. If B has only one such operation, A can simulate it, so A dominates B. For example, add(1) and add(2) can
+   * replace add(3).
    */
-  private compareLeft(config: Int32Array, base: number): number {
+  private compareUnused(config: Int32Array, base: number): number {
     let onlyOfRow = 0;
     let onlyOfConfig = 0;
     for (let w = this.used; w < this.stride; w++) {

@@ -25,7 +25,7 @@ export interface Layout {
   /** For each operation, the word that holds its bit, and the bit's mask. */
   readonly word: Uint16Array;
   readonly bit: Int32Array;
-  /** First word of the observers, first word of the used-up bits, number of words. */
+  /** Offsets of the first word of observer bits and of used-up bits, and the total number of words. */
   readonly observers: number;
   readonly used: number;
   readonly stride: number;
@@ -54,8 +54,8 @@ export function layoutOf(problem: SearchProblem): Layout {
   for (const event of events) {
     const op = event >= 0 ? event : ~event;
     if (role[op] === INSTANT) continue;
-    if (event >= 0) slot[op] = poolOf(op).take();
-    else poolOf(op).give(slot[op]!);
+    if (event >= 0) slot[op] = poolOf(op).allocate();
+    else poolOf(op).release(slot[op]!);
   }
   const starts: number[] = [FIRST_BIT_WORD];
   for (const pool of pools) starts.push(starts.at(-1)! + Math.ceil(pool.size / 32));
@@ -72,13 +72,13 @@ export function layoutOf(problem: SearchProblem): Layout {
 
 function roleOf({ kind, effect, optional }: SearchProblem, op: number): number {
   if (optional[op] === 1) return OPTIONAL;
-  const does = effect[kind[op]!]!;
-  if (does === NONE) return OBSERVER;
-  if (does === GIVEN || does === LATE) return INSTANT;
-  return does === OVERWRITE ? ABSORBABLE : MANDATORY;
+  const opEffect = effect[kind[op]!]!;
+  if (opEffect === NONE) return OBSERVER;
+  if (opEffect === GIVEN || opEffect === LATE) return INSTANT;
+  return opEffect === OVERWRITE ? ABSORBABLE : MANDATORY;
 }
 
-/** Invocations and completions merged by time; pending operations have no completion. */
+/** Merges invocations and completions by time. Pending operations have no completion. */
 function eventsOf({ count, call, ret }: SearchProblem): Int32Array {
   const returns: number[] = [];
   for (let op = 0; op < count; op++) if (ret[op] !== NEVER) returns.push(op);
@@ -99,11 +99,11 @@ class SlotPool {
   size = 0;
   private readonly free: number[] = [];
 
-  take(): number {
+  allocate(): number {
     return this.free.pop() ?? this.size++;
   }
 
-  give(slot: number): void {
+  release(slot: number): void {
     this.free.push(slot);
   }
 }

@@ -22,25 +22,26 @@ interface Contents {
 }
 
 /**
- * A FIFO queue model that fixes the order of enqueues only when the elements are dequeued. `offer` and
- * `go-in` mark the invocation and completion of an enqueue. `take` dequeues an element with a given value.
- * `may-take` marks an indeterminate dequeue, and permits one `take-unseen`.
+ * A FIFO queue model that fixes the order of enqueues only when the elements are dequeued. `offer` and `go-in` mark
+ * the invocation and completion of an enqueue. `take` dequeues an element with a given value. `may-take` marks an
+ * indeterminate dequeue, and permits one `take-unseen`.
  *
- * An element can be dequeued next unless the enqueue of a remaining element completed before its own began.
- * Any dequeue order that obeys this rule is a valid enqueue order: linearize each enqueue as early as
- * possible after the previous ones. Among equal elements, `take` picks the one whose enqueue completed first,
- * because the other blocks fewer elements. Delaying a dequeue rules nothing out, so the search need not
- * branch at `offer` or `go-in`. The exception is an empty dequeue, which must happen while no element is
- * definitely in the queue.
+ * Example: ten concurrent enqueues have 10! possible orders, but only one state here, the set of ten elements.
+ *
+ * An element can be dequeued next unless the enqueue of a remaining element completed before its own enqueue began.
+ * Any dequeue order that obeys this rule is a valid enqueue order: linearize each enqueue as early as possible after
+ * the previous enqueues. Among equal elements, `take` picks the element whose enqueue completed first, because the
+ * other blocks fewer elements. Delaying a dequeue rules nothing out, so the search need not branch at `offer` or
+ * `go-in`. The exception is an empty dequeue, which must happen while no element is definitely in the queue.
  */
 export function lazyQueue(elements: readonly Element[]): Model<Contents> {
-  const next = (offered: readonly number[], id: unknown): number | undefined => {
+  const nextToDequeue = (offered: readonly number[], id: unknown): number | undefined => {
     let barrier = NEVER;
     for (const element of offered) barrier = Math.min(barrier, elements[element]!.ret);
     let first: number | undefined;
     for (const element of offered) {
-      const { call, ret, id: own } = elements[element]!;
-      if (own !== id || call > barrier) continue;
+      const { call, ret, id: elementId } = elements[element]!;
+      if (elementId !== id || call > barrier) continue;
       if (first === undefined || ret < elements[first]!.ret) first = element;
     }
     return first;
@@ -62,10 +63,14 @@ export function lazyQueue(elements: readonly Element[]): Model<Contents> {
           return inside.length === 0 ? state : undefined;
         default: {
           const unseen = f === 'take-unseen';
-          const taken = next(offered, argument);
+          const taken = nextToDequeue(offered, argument);
           if (taken === undefined || (unseen && takers === 0)) return undefined;
-          const others = (all: readonly number[]) => all.filter((element) => element !== taken);
-          return { offered: others(offered), inside: others(inside), takers: unseen ? takers - 1 : takers };
+          const withoutTaken = (all: readonly number[]) => all.filter((element) => element !== taken);
+          return {
+            offered: withoutTaken(offered),
+            inside: withoutTaken(inside),
+            takers: unseen ? takers - 1 : takers,
+          };
         }
       }
     },

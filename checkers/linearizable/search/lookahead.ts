@@ -7,8 +7,11 @@ import { OVERWRITE, type SearchProblem } from './problem.ts';
 const WINDOW = 3;
 
 /**
- * Prunes configurations from which an upcoming observer's value is unreachable, when no overwrite can happen
- * in time. Applies only to models that define `rulesOut`.
+ * Prunes configurations from which an upcoming observer's value is unreachable, when no overwrite can happen in time.
+ * Applies only to models that define `rulesOut`.
+ *
+ * Example: the state is "ab", an upcoming `get` returns "ba", and no `put` can come first. No append turns "ab" into
+ * "ba", so the configuration is dropped now instead of at the `get`.
  */
 export class Lookahead {
   private readonly problem: SearchProblem;
@@ -40,9 +43,9 @@ export class Lookahead {
     this.ruledOut.clear();
     while (this.next > 0 && ret[this.observers[this.next - 1]!]! >= time) this.next--;
     while (this.next < this.observers.length && ret[this.observers[this.next]!]! < time) this.next++;
-    const coming = this.firstOverwriteAfter(time);
+    const nextOverwrite = this.firstOverwriteAfter(time);
     this.guards = [...this.observers.subarray(this.next, this.next + WINDOW)].filter(
-      (op) => ret[op]! < coming,
+      (op) => ret[op]! < nextOverwrite,
     );
   }
 

@@ -18,49 +18,49 @@ const COST_OF_OPERATION = 1 / 8;
 export function operationsThatMatter(problem: SearchProblem, stuck: number): number[] {
   const { call, ret } = problem;
   const cut = ret[stuck]!;
-  const seen: number[] = [];
-  for (let op = 0; op < problem.count && call[op]! < cut; op++) seen.push(op);
+  const invoked: number[] = [];
+  for (let op = 0; op < problem.count && call[op]! < cut; op++) invoked.push(op);
   let steps = 0;
   const proves = (mandatory: readonly number[]): boolean => {
     if (steps > TOTAL_STEPS) return false;
-    const must = [...mandatory, stuck];
-    const easier = problem.relaxed?.(must, cut) ?? relaxed(problem, seen, must, cut);
-    const outcome = new Search(easier, ATTEMPT, WIDE).run();
-    steps += outcome.steps + seen.length * COST_OF_OPERATION;
+    const required = [...mandatory, stuck];
+    const relaxedProblem = problem.relaxed?.(required, cut) ?? relaxed(problem, invoked, required, cut);
+    const outcome = new Search(relaxedProblem, ATTEMPT, WIDE).run();
+    steps += outcome.steps + invoked.length * COST_OF_OPERATION;
     return outcome.verdict === 'not-linearizable';
   };
-  const completed = seen.filter(
+  const completed = invoked.filter(
     (op) => ret[op]! <= cut && op !== stuck && problem.effect[problem.kind[op]!] !== GIVEN,
   );
-  return [...fewest(latest(completed, proves), proves), stuck];
+  return [...fewest(shortSuffix(completed, proves), proves), stuck];
 }
 
 /** Returns a short suffix that still proves the violation, because the cause is usually recent. */
-function latest(
+function shortSuffix(
   operations: readonly number[],
-  enough: (suffix: readonly number[]) => boolean,
+  isSufficient: (suffix: readonly number[]) => boolean,
 ): readonly number[] {
   for (let length = 8; length < operations.length; length *= 4) {
-    if (enough(operations.slice(-length))) return operations.slice(-length);
+    if (isSufficient(operations.slice(-length))) return operations.slice(-length);
   }
   return operations;
 }
 
-/** Restricts the problem to the operations `seen` before time `cut`, and makes all but `mandatory` optional. */
+/** Restricts the problem to the operations `invoked` before time `cut`, and makes all but `mandatory` optional. */
 function relaxed(
   problem: SearchProblem,
-  seen: readonly number[],
+  invoked: readonly number[],
   mandatory: readonly number[],
   cut: number,
 ): SearchProblem {
-  const must = new Set(mandatory);
-  const rows = seen.filter((op) => must.has(op) || problem.effect[problem.kind[op]!] !== NONE);
+  const required = new Set(mandatory);
+  const rows = invoked.filter((op) => required.has(op) || problem.effect[problem.kind[op]!] !== NONE);
   return {
     count: rows.length,
     call: int32Column(rows, (op) => problem.call[op]!),
     ret: int32Column(rows, (op) => (problem.ret[op]! > cut ? NEVER : problem.ret[op]!)),
     kind: int32Column(rows, (op) => problem.kind[op]!),
-    optional: uint8Column(rows, (op) => (must.has(op) ? 0 : 1)),
+    optional: uint8Column(rows, (op) => (required.has(op) ? 0 : 1)),
     effect: problem.effect,
     automaton: problem.automaton,
   };

@@ -22,10 +22,10 @@ export function modelProblems(
   const rows = operationsOf(model, intervals, from, to);
   const operations = rows.map(([, operation]) => operation);
   return partitions(model, operations).map((members) => {
-    const own = members.map((i) => operations[i]!);
-    return problem(
+    const partOperations = members.map((i) => operations[i]!);
+    return buildProblem(
       model,
-      own,
+      partOperations,
       intervals,
       int32Column(members, (i) => rows[i]![0]),
     );
@@ -66,8 +66,8 @@ function operationAt(
     outcome: OP_TYPES[type] as ModelOperation['outcome'],
     process: history.process[event]!,
   };
-  const idle = type === INFO && model.effect?.(operation) === 'none';
-  return idle ? undefined : operation;
+  const isIrrelevant = type === INFO && model.effect?.(operation) === 'none';
+  return isIrrelevant ? undefined : operation;
 }
 
 function partitions(model: AnyModel, operations: readonly ModelOperation[]): (readonly number[])[] {
@@ -82,7 +82,7 @@ function partitions(model: AnyModel, operations: readonly ModelOperation[]): (re
   return [...parts.values()];
 }
 
-function problem(
+function buildProblem(
   model: AnyModel,
   operations: readonly ModelOperation[],
   intervals: Intervals,
@@ -108,7 +108,7 @@ function problem(
   };
 }
 
-/** Groups equal operations into kinds. Returns each operation's kind and one sample per kind. */
+/** Groups equal operations into classes. Returns each operation's class (`kind`) and one sample operation per class. */
 export function kindsOf(operations: readonly ModelOperation[]): {
   readonly kind: Int32Array;
   readonly samples: readonly ModelOperation[];

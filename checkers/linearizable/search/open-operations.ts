@@ -4,8 +4,8 @@ import { OVERWRITE, type SearchProblem } from './problem.ts';
 /** Tracks the operations that are open at a position in the history. The position can move in both directions. */
 export class OpenOperations {
   /**
-   * Operations that may change the state, by class. Each list is sorted by completion, so pending operations
-   * come last.
+   * Operations that may change the state, by class (a group of equal operations). Each list is sorted by completion,
+   * so pending operations come last.
    */
   readonly mutators = new Map<number, number[]>();
   readonly observers: number[] = [];

@@ -13,17 +13,17 @@ const NARROW = 1;
 
 const WIDTHS = [NARROW, 32, WIDE];
 
-/** Runs the search at each width in turn, with a share of the step budget, until one decides. */
-export function searchEachWay(problem: SearchProblem, { steps: all, bytes }: Budget): SearchOutcome {
+/** Runs the search at each width in turn, with a share of the step budget, until one of the searches decides. */
+export function searchEachWay(problem: SearchProblem, { steps: totalSteps, bytes }: Budget): SearchOutcome {
   let steps = 0;
   let undecided: SearchOutcome | undefined;
   for (const [tried, width] of WIDTHS.entries()) {
-    const share = Math.ceil((all - steps) / (WIDTHS.length - tried));
+    const share = Math.ceil((totalSteps - steps) / (WIDTHS.length - tried));
     const outcome = new Search(problem, { steps: share, bytes }, width).run();
     steps += outcome.steps;
     const { verdict, reached } = outcome;
     if (verdict === 'linearizable' || verdict === 'not-linearizable') return { ...outcome, steps };
-    // Prefer to report a lack of steps: a retry with more steps may succeed, but memory does not grow.
+    // Prefer to report that the steps ran out rather than the memory, because only the step limit grows on a retry.
     const better =
       undecided === undefined ||
       (verdict === undecided.verdict ? reached > undecided.reached : verdict === 'steps');

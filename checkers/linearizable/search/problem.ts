@@ -14,7 +14,7 @@ export const LATE = 4;
 /** Result of `step` if the operation cannot happen in the state. */
 export const IMPOSSIBLE = -1;
 
-/** An object's states and transitions. Operations of the same class have the same transitions. */
+/** An object's states and transitions. Equal operations form a *class*, and have the same transitions. */
 export interface Automaton {
   /** The initial state. States are numbered from 0. */
   readonly initial: number;
@@ -30,7 +30,7 @@ export interface Automaton {
   readonly rulesOut?: ((operation: number, state: number) => boolean) | undefined;
 }
 
-/** The operations on one object, as numbers, in the order of their invocations. */
+/** The operations on one object, encoded as numbers, in invocation order. */
 export interface SearchProblem {
   readonly count: number;
   /** Times of invocation; all times are distinct. */

@@ -10,19 +10,19 @@ import { StateTable } from './state-table.ts';
 
 /** An operation on a queue. */
 interface QueueOperation extends Element {
-  readonly does: 'put' | 'take' | 'take-any' | 'find-nothing';
+  readonly action: 'put' | 'take' | 'take-any' | 'find-nothing';
   /** Whether a dequeue may have had no effect. */
   readonly optional: boolean;
 }
 
-/** One step of the search. An enqueue has two: one at its invocation and one at its completion. */
+/** One step of the search. An enqueue has two steps, at its invocation and at its completion. */
 interface Step {
   readonly call: number;
   readonly ret: number;
   readonly f: keyof typeof EFFECTS;
   readonly argument: unknown;
   readonly optional: boolean;
-  readonly of: QueueOperation;
+  readonly source: QueueOperation;
 }
 
 /** Effects of the steps, for the search. */
@@ -52,13 +52,13 @@ function queueOperation(operation: ModelOperation, call: number, ret: number): Q
   const isPut = operation.f === 'enqueue';
   const value = isPut ? operation.argument : operation.result;
   const shared = { call, ret, value, id: identity(value), optional: false };
-  if (isPut) return { ...shared, does: 'put' };
-  if (foundNothing(operation)) return { ...shared, does: 'find-nothing' };
-  return { ...shared, does: operation.outcome === 'info' ? 'take-any' : 'take' };
+  if (isPut) return { ...shared, action: 'put' };
+  if (foundNothing(operation)) return { ...shared, action: 'find-nothing' };
+  return { ...shared, action: operation.outcome === 'info' ? 'take-any' : 'take' };
 }
 
 function problemOf(operations: readonly QueueOperation[]): ModelProblem {
-  const elements = operations.filter(({ does }) => does === 'put');
+  const elements = operations.filter(({ action }) => action === 'put');
   const steps = stepsOf(operations).sort((a, b) => a.call - b.call);
   const { kind, samples } = kindsOf(
     steps.map(({ f, argument }) => ({ f, argument, result: undefined, outcome: 'ok', process: 0 })),
@@ -75,8 +75,8 @@ function problemOf(operations: readonly QueueOperation[]): ModelProblem {
     automaton: states,
     describe: (state) => model.describe!(states.states[state] as never),
     relaxed: (mandatory, cut) => {
-      const must = new Set(mandatory.map((step) => steps[step]!.of));
-      return problemOf(relaxed(operations, must, cut));
+      const required = new Set(mandatory.map((step) => steps[step]!.source));
+      return problemOf(relaxed(operations, required, cut));
     },
   };
 }
@@ -86,23 +86,23 @@ function stepsOf(operations: readonly QueueOperation[]): Step[] {
   const surplus = surplusOf(operations);
   let elements = 0;
   const steps: Step[] = [];
-  for (const of of operations) {
-    const { call, ret, id, does, optional } = of;
+  for (const source of operations) {
+    const { call, ret, id, action, optional } = source;
     const at = (time: number, f: Step['f'], argument: unknown) =>
-      steps.push({ call: time, ret: time, f, argument, optional: false, of });
-    if (does === 'put') {
+      steps.push({ call: time, ret: time, f, argument, optional: false, source });
+    if (action === 'put') {
       const number = elements++;
       at(call, 'offer', number);
       if (ret !== NEVER) at(ret, 'go-in', number);
-    } else if (does === 'take-any') {
+    } else if (action === 'take-any') {
       at(call, 'may-take', null);
       for (const [element, left] of surplus) {
         if (left === 0) continue;
         surplus.set(element, left - 1);
-        steps.push({ call, ret, f: 'take-unseen', argument: element, optional: true, of });
+        steps.push({ call, ret, f: 'take-unseen', argument: element, optional: true, source });
       }
     } else {
-      steps.push({ call, ret, f: does, argument: does === 'take' ? id : null, optional, of });
+      steps.push({ call, ret, f: action, argument: action === 'take' ? id : null, optional, source });
     }
   }
   return steps;
@@ -111,26 +111,28 @@ function stepsOf(operations: readonly QueueOperation[]): Step[] {
 /** For each value, counts possible enqueues minus definite dequeues. Keeps only positive counts. */
 function surplusOf(operations: readonly QueueOperation[]): Map<unknown, number> {
   const surplus = new Map<unknown, number>();
-  for (const { does, id, optional } of operations) {
-    const change = does === 'put' ? 1 : does === 'take' && !optional ? -1 : 0;
+  for (const { action, id, optional } of operations) {
+    const change = action === 'put' ? 1 : action === 'take' && !optional ? -1 : 0;
     if (change !== 0) surplus.set(id, (surplus.get(id) ?? 0) + change);
   }
   for (const [id, left] of surplus) if (left <= 0) surplus.delete(id);
   return surplus;
 }
 
-/** Keeps the operations before time `cut`, and makes all but `must` optional. */
+/** Keeps the operations before time `cut`, and makes all but `required` optional. */
 function relaxed(
   operations: readonly QueueOperation[],
-  must: ReadonlySet<QueueOperation>,
+  required: ReadonlySet<QueueOperation>,
   cut: number,
 ): QueueOperation[] {
   return operations.flatMap((operation): QueueOperation[] => {
     if (operation.call >= cut) return [];
     const ret = operation.ret > cut ? NEVER : operation.ret;
-    if (must.has(operation)) return [{ ...operation, ret }];
-    if (operation.does === 'find-nothing') return [];
+    if (required.has(operation)) return [{ ...operation, ret }];
+    if (operation.action === 'find-nothing') return [];
     // A pending enqueue need not take effect.
-    return [operation.does === 'put' ? { ...operation, ret: NEVER } : { ...operation, ret, optional: true }];
+    return [
+      operation.action === 'put' ? { ...operation, ret: NEVER } : { ...operation, ret, optional: true },
+    ];
   });
 }

@@ -20,13 +20,14 @@ export interface SearchTask<P extends SearchProblem = SearchProblem> {
 
 export interface Searched {
   readonly anomalies: readonly Anomaly[];
-  /** Objects that were not decided, because the budget ran out or something else was found first. */
+  /** Number of undecided objects, because the budget ran out or another object's violation ended the search. */
   readonly undecided: number;
   readonly steps: number;
-  /** Why some are undecided, if the budget is the reason. */
+  /** If the budget ran out, an explanation for the user. */
   readonly reason: string | undefined;
 }
 
+/** Step limit per problem in the first round, and the factor by which it grows in each further round. */
 const FIRST_ROUND = 150_000;
 const GROWTH = 4;
 
@@ -48,30 +49,30 @@ export function searchAll(tasks: readonly SearchTask[], budget: Budget): Searche
   let steps = 0;
   let reason: string | undefined;
   for (
-    let share = FIRST_ROUND;
+    let stepLimit = FIRST_ROUND;
     waiting.length > 0 && anomalies.length === 0 && steps < budget.steps;
-    share *= GROWTH
+    stepLimit *= GROWTH
   ) {
     const undecided: Waiting[] = [];
     for (const { task, problems } of waiting) {
-      const all = task.problems();
-      const left: number[] = [];
-      for (const n of problems ?? all.keys()) {
-        const problem = all[n]!;
+      const allProblems = task.problems();
+      const unfinished: number[] = [];
+      for (const n of problems ?? allProblems.keys()) {
+        const problem = allProblems[n]!;
         const outcome = searchEachWay(problem, {
-          steps: Math.min(share, budget.steps - steps),
+          steps: Math.min(stepLimit, budget.steps - steps),
           bytes: budget.bytes,
         });
         steps += outcome.steps;
         if (outcome.verdict === 'linearizable') continue;
         if (outcome.verdict === 'not-linearizable') anomalies.push(task.explain(problem, outcome));
         else reason = reasonFor(task, outcome, budget);
-        if (outcome.verdict === 'steps') left.push(n);
+        if (outcome.verdict === 'steps') unfinished.push(n);
         if (outcome.verdict === 'bytes') givenUp.add(task);
       }
-      const proof = left.length > 0 && share === FIRST_ROUND ? task.refute?.() : undefined;
+      const proof = unfinished.length > 0 && stepLimit === FIRST_ROUND ? task.refute?.() : undefined;
       if (proof !== undefined) anomalies.push(proof);
-      else if (left.length > 0) undecided.push({ task, problems: left });
+      else if (unfinished.length > 0) undecided.push({ task, problems: unfinished });
     }
     waiting = undecided;
   }

@@ -6,7 +6,7 @@ import { OpenOperations } from './open-operations.ts';
 import { IMPOSSIBLE, LATE, OVERWRITE, type SearchProblem } from './problem.ts';
 
 export interface SearchOutcome {
-  /** `steps` and `bytes`: the budget that ran out. */
+  /** `steps` and `bytes` mean that the search is undecided, because that budget ran out. */
   readonly verdict: 'linearizable' | 'not-linearizable' | 'steps' | 'bytes';
   readonly steps: number;
   /**
@@ -15,9 +15,9 @@ export interface SearchOutcome {
    */
   readonly reached: number;
   readonly events: number;
-  /** The operation at whose completion no configuration was left, when not linearizable. */
+  /** If not linearizable, the operation at whose completion no configuration was left. */
   readonly stuck: number;
-  /** The states that were possible just before. */
+  /** The states that were possible just before `stuck` completed. */
   readonly states: readonly number[];
 }
 
@@ -28,7 +28,7 @@ const STEPS_PER_STATE = 16;
 const COMPARISONS_PER_STEP = 16;
 
 /** Maximum number of configuration sets pooled for reuse. */
-const MAX_SPARE = 16;
+const MAX_POOLED = 16;
 
 /** The configurations that are possible before event `position`. Rows before `done` have been expanded. */
 interface Layer {
@@ -38,17 +38,23 @@ interface Layer {
 }
 
 /**
- * Decides linearizability by just-in-time linearization (Lowe 2017, "Testing for linearizability"). It scans
- * the events in order, keeps the set of possible configurations (a layer), and linearizes an operation only
- * when a completion requires it. These reductions keep layers small:
+ * Decides linearizability by just-in-time linearization (Lowe 2017, "Testing for linearizability"). It scans the
+ * events in order, keeps the set of possible configurations (a layer), and linearizes an operation only when a
+ * completion requires it.
+ *
+ * Example: write(1) and write(2) are open when a read of 1 completes. That forces write(1) to be linearized, either
+ * alone or after write(2). A configuration in which the read cannot be linearized is dropped, and the history is not
+ * linearizable if none is left.
+ *
+ * These reductions keep layers small:
  * - An observer is linearized as soon as the state allows it, because it changes nothing.
- * - Among equivalent open operations, the one that completes first is chosen, and optional ones last.
+ * - Among equivalent open operations, the first to complete is chosen, and optional operations come last.
  * - A write that need not be observed is absorbed by the first concurrent overwrite.
  * - Dominated configurations are dropped (see `ConfigurationSet`).
  *
- * Memory grows with the size of a layer, not with the length of the history. Layers larger than `width` are
- * split into slices, and each slice is explored to the end before the next. With a width of 1 the search is
- * depth-first, and uses optional operations only as a last resort.
+ * Memory grows with the size of a layer, not with the length of the history. Layers larger than `width` are split into
+ * slices, and each slice is explored to the end before the next. With a width of 1 the search is depth-first, and uses
+ * optional operations only as a last resort.
  */
 export class Search {
   private readonly problem: SearchProblem;
@@ -67,10 +73,10 @@ export class Search {
   /** Configurations of the current layer in which the completing operation is not linearized yet. */
   private readonly waiting: ConfigurationSet;
   private target: ConfigurationSet;
-  private readonly spare: ConfigurationSet[] = [];
+  private readonly pool: ConfigurationSet[] = [];
   private readonly config: Int32Array;
   /** For each state, the open observers that it satisfies. Valid until an observer is invoked or completes. */
-  private readonly fitting = new Map<number, Int32Array>();
+  private readonly satisfiedByState = new Map<number, Int32Array>();
   private readonly width: number;
   private steps = 0;
   private reached = 0;
@@ -123,13 +129,13 @@ export class Search {
     if (completion === this.layout.events.length) return 'linearizable';
     const op = ~this.layout.events[completion]!;
     this.open.moveTo(completion);
-    this.fitting.clear();
+    this.satisfiedByState.clear();
     this.lookahead?.prepare(this.problem.ret[op]!);
     const next = this.remembered.get(completion + 1) ?? this.freshLayer(completion + 1);
     const bytes = next.set.bytes;
     this.target = next.set;
     this.expand(layer, op);
-    if (layer.done === layer.set.rows) this.leave(layer);
+    if (layer.done === layer.set.rows) this.popLayer(layer);
     if (this.remembered.has(next.position)) this.rememberedBytes += next.set.bytes - bytes;
     else if (this.layers.length > 0) this.remember(next);
     if (next.done < next.set.rows) this.layers.push(next);
@@ -166,7 +172,7 @@ export class Search {
   }
 
   private freshLayer(position: number): Layer {
-    const set = this.spare.pop() ?? new ConfigurationSet(this.layout);
+    const set = this.pool.pop() ?? new ConfigurationSet(this.layout);
     set.clear();
     return { position, set, done: 0 };
   }
@@ -175,7 +181,7 @@ export class Search {
    * Pops the deepest layer. If no earlier layer remains, frees the layers that the search can no longer
    * revisit.
    */
-  private leave(layer: Layer): void {
+  private popLayer(layer: Layer): void {
     this.layers.pop();
     if (this.layers.length > 0) return;
     if (!this.remembered.has(layer.position)) this.release(layer.set);
@@ -196,14 +202,14 @@ export class Search {
   }
 
   private release(set: ConfigurationSet): void {
-    if (this.spare.length < MAX_SPARE) this.spare.push(set);
+    if (this.pool.length < MAX_POOLED) this.pool.push(set);
   }
 
   /** Whether the memory budget is exceeded even after caches are dropped. */
   private isFull(): boolean {
     if (this.full || this.bytes() <= this.budget.bytes) return this.full;
     for (const [position, { set, done }] of this.remembered) if (done === set.rows) this.forget(position);
-    this.spare.length = 0;
+    this.pool.length = 0;
     // The flag is sticky: configurations were dropped when memory ran out, so the search cannot continue.
     this.full ||= this.bytes() > this.budget.bytes;
     return this.full;
@@ -233,7 +239,7 @@ export class Search {
   }
 
   /**
-   * Applies an `INSTANT` operation to the current configuration. Also keeps the old one waiting if an
+   * Applies an `INSTANT` operation to the current configuration. Also keeps the old configuration waiting if an
    * observer may need its state.
    */
   private applyInstant(op: number): void {
@@ -264,11 +270,11 @@ export class Search {
     // This is the last chance to observe a dispensable operation, so the configuration goes to both sets.
     if (this.lookahead?.isHopeless(this.config)) return;
     if (!done) this.waiting.add(this.config);
-    if (done || dispensable) this.pass(op);
+    if (done || dispensable) this.carryOver(op);
   }
 
   /** Adds the current configuration to the next layer, and frees the bit of `op`. */
-  private pass(op: number): void {
+  private carryOver(op: number): void {
     const { config, layout } = this;
     config[layout.word[op]!]! &= ~layout.bit[op]!;
     // Normalize the boundary: all values between two open overwrites are equivalent.
@@ -314,22 +320,22 @@ export class Search {
     if (observers === used) return;
     const { config } = this;
     const state = config[STATE]!;
-    let fits = this.fitting.get(state);
-    if (fits === undefined) {
-      fits = this.observersFitting(state);
-      this.fitting.set(state, fits);
+    let satisfied = this.satisfiedByState.get(state);
+    if (satisfied === undefined) {
+      satisfied = this.satisfiedObservers(state);
+      this.satisfiedByState.set(state, satisfied);
     }
-    for (let w = observers; w < used; w++) config[w]! |= fits[w - observers]!;
+    for (let w = observers; w < used; w++) config[w]! |= satisfied[w - observers]!;
   }
 
-  private observersFitting(state: number): Int32Array {
+  private satisfiedObservers(state: number): Int32Array {
     const { observers, used, word, bit } = this.layout;
     const { kind, automaton } = this.problem;
-    const fits = new Int32Array(used - observers);
+    const satisfied = new Int32Array(used - observers);
     for (const op of this.open.observers) {
-      if (automaton.step(kind[op]!, state) !== IMPOSSIBLE) fits[word[op]! - observers]! |= bit[op]!;
+      if (automaton.step(kind[op]!, state) !== IMPOSSIBLE) satisfied[word[op]! - observers]! |= bit[op]!;
     }
-    return fits;
+    return satisfied;
   }
 }
 

@@ -4,7 +4,7 @@ import { type Automaton, IMPOSSIBLE } from './problem.ts';
 import { roughSize } from './size.ts';
 
 const UNKNOWN = -2;
-/** With up to this many classes, a state's transitions are stored in an array rather than a map. */
+/** With up to this many operation classes, a state's transitions are stored in an array rather than a map. */
 const MAX_ROW = 1024;
 /** Estimated overhead of one state in the tables. */
 const STATE_BYTES = 200;
@@ -35,8 +35,8 @@ export class StateTable implements Automaton {
 
   step(operation: number, state: number): number {
     const row = this.rows[state]!;
-    const known = row instanceof Int32Array ? row[operation]! : (row.get(operation) ?? UNKNOWN);
-    if (known !== UNKNOWN) return known;
+    const cached = row instanceof Int32Array ? row[operation]! : (row.get(operation) ?? UNKNOWN);
+    if (cached !== UNKNOWN) return cached;
     const after = this.model.step(this.states[state], this.operations[operation]!);
     const id = after === undefined ? IMPOSSIBLE : this.id(after);
     if (row instanceof Int32Array) row[operation] = id;
@@ -47,8 +47,8 @@ export class StateTable implements Automaton {
   private id(state: unknown): number {
     const hash = this.model.hash === undefined ? identity(state) : this.model.hash(state);
     const bucket = this.byHash.get(hash);
-    const known = bucket?.find((id) => this.model.equal(this.states[id], state));
-    if (known !== undefined) return known;
+    const cached = bucket?.find((id) => this.model.equal(this.states[id], state));
+    if (cached !== undefined) return cached;
     const id = this.states.length;
     this.states.push(state);
     const classes = this.operations.length;
