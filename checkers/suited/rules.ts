@@ -39,7 +39,7 @@ import { reentersLock, type Shown, shownByReads, writesKeysOnce } from './reads.
 import { type Rule, type Suited, suited, suitedFrom } from './rule.ts';
 import { hasFields, isObject, isPair, only, type Vocabulary, vocabularyOf } from './vocabulary.ts';
 
-/** Whether the history is of bank accounts: it has transfers, or only reads that return balances. */
+/** Whether the history describes bank accounts: it has transfers, or only reads that return balances. */
 export function isOfAccounts({ functions, answers }: Vocabulary): boolean {
   const balances = answers.get('read');
   if ([...functions].some((f) => f !== 'read' && f !== 'transfer')) return false;
@@ -66,8 +66,8 @@ function readsTimes({ answers }: Vocabulary): boolean {
 }
 
 /** Whether `add` takes an array of elements and `read` returns a flat list of them. */
-function readsMembers({ arguments: called, answers }: Vocabulary): boolean {
-  const [group, elements] = [called.get('add'), answers.get('read')];
+function readsMembers({ arguments: firstArguments, answers }: Vocabulary): boolean {
+  const [group, elements] = [firstArguments.get('add'), answers.get('read')];
   return (
     Array.isArray(group) &&
     Array.isArray(elements) &&
@@ -94,15 +94,15 @@ const READINGS: Readonly<Record<Shown, () => Reading>> = {
 
 /** Picks checkers for a history of `write` and `read`, based on what the reads return. */
 function writtenAndRead(history: History): Suited {
-  const [shown, also] = shownByReads(history);
-  if (shown === 'value' && also === undefined) return registers(history);
-  const one = READINGS[shown]();
-  if (also === undefined) return { what: one.what, checkers: [one.checker] };
-  const other = READINGS[also]();
-  return { what: `${one.what} or ${other.what}`, checkers: [eitherWay(one, other)] };
+  const [shown, alsoShown] = shownByReads(history);
+  if (shown === 'value' && alsoShown === undefined) return registers(history);
+  const primary = READINGS[shown]();
+  if (alsoShown === undefined) return { what: primary.what, checkers: [primary.checker] };
+  const alternative = READINGS[alsoShown]();
+  return { what: `${primary.what} or ${alternative.what}`, checkers: [eitherWay(primary, alternative)] };
 }
 
-const jepsensSet = () => setFull({ lastCallDecides: true });
+const jepsenSetChecker = () => setFull({ lastCallDecides: true });
 
 const registers = suitedFrom('registers', (initial) => linearizableFrom('register', initial));
 
@@ -110,10 +110,7 @@ const multiRegisters = suitedFrom('registers that are changed together', (initia
   linearizableFrom('multi-register', initial),
 );
 
-/**
- * Whether the history is of a counter: reads return numbers, or all return null and the updates cannot be a
- * set's.
- */
+/** Whether the history describes a counter: reads return numbers, or they all return null and the updates do not fit a set. */
 function isCounter(vocabulary: Vocabulary): boolean {
   if (!only(...CHANGES, 'read')(vocabulary)) return false;
   return vocabulary.answers.has('read')
@@ -123,20 +120,20 @@ function isCounter(vocabulary: Vocabulary): boolean {
 
 /** Picks checkers for locks. If the operations' values may be lock names, checks both interpretations. */
 function locks(history: History): Suited {
-  const one = lockReading(history);
-  if (namesLocks(history) !== 'maybe') return { what: one.what, checkers: [one.checker] };
+  const primary = lockReading(history);
+  if (namesLocks(history) !== 'maybe') return { what: primary.what, checkers: [primary.checker] };
   const named = lockReading(withKeysOfLocks(history)).checker;
-  const several: Reading = {
+  const namedLocks: Reading = {
     what: 'several locks with names',
     checker: { ...named, check: (whole, options) => named.check(withKeysOfLocks(whole), options) },
     flags: '--tuples yes',
   };
-  return { what: `${one.what}, or several`, checkers: [eitherWay(one, several)] };
+  return { what: `${primary.what}, or several`, checkers: [eitherWay(primary, namedLocks)] };
 }
 
 /**
- * Locks with fencing tokens. Two holders are a violation if grants state their lease. Otherwise a lease
- * may have expired unnoticed, which fencing is meant to tolerate.
+ * Picks checkers for locks with fencing tokens. If each grant states its lease, two simultaneous holders are a
+ * violation. Otherwise a lease may have expired unnoticed, which fencing is meant to tolerate.
  */
 function fencedLocks(history: History): Suited {
   const what = 'a lock with fencing tokens';
@@ -173,7 +170,7 @@ function lockReading(history: History): Reading {
   };
 }
 
-/** Functions of Jepsen's `default-value`. */
+/** The schema-changing operations of Jepsen's `default-value` workload. */
 const SCHEMA_CHANGES = ['create-table', 'drop-table', 'add-column', 'drop-column'];
 
 /** Rules that map a kind of history to its checkers. The first matching rule applies. */
@@ -275,8 +272,11 @@ export const RULES: readonly Rule[] = [
         ? suitedFrom('a counter', WITH_INITIAL.counter)(history)
         : suitedFrom('a counter, of which the final reads count', WITH_INITIAL['pn-counter'])(history),
   },
-  { when: only('add', 'read'), judges: suited('a set', jepsensSet) },
-  { when: only('broadcast', 'read'), judges: suited('messages that every node is to have', jepsensSet) },
+  { when: only('add', 'read'), judges: suited('a set', jepsenSetChecker) },
+  {
+    when: only('broadcast', 'read'),
+    judges: suited('messages that every node is to have', jepsenSetChecker),
+  },
   {
     when: only('enqueue', 'dequeue'),
     judges: suited('a queue', () => linearizable({ model: 'queue' }), totalQueue),

@@ -54,7 +54,7 @@ export function bankModel(initial: unknown = null): Model<Accounts> {
     describe: ({ netTransfers, opening = {} }) =>
       JSON.stringify(
         Object.fromEntries(
-          Object.entries(opening).map(([name, held]) => [name, held + (netTransfers[name] ?? 0)]),
+          Object.entries(opening).map(([name, start]) => [name, start + (netTransfers[name] ?? 0)]),
         ),
       ),
   };
