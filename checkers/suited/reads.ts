@@ -4,7 +4,7 @@ import { identity } from '../history/identity.ts';
 import { subkeysRead } from '../registers/subkeys.ts';
 
 /**
- * What the reads of a history return:
+ * The kind of data that the reads of a history return:
  * - `value`: the value of a register, which may be a list.
  * - `rows`: rows that were inserted one by one.
  * - `set`: rows that every write sets to one value.
