@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { stayOnCore } from '../../src/worlds/traced/trace/core.ts';
+import { pinToCore } from '../../src/worlds/traced/trace/core.ts';
 import { ignoreStops } from '../../src/worlds/traced/trace/libc.ts';
 import { Tracee } from '../../src/worlds/traced/trace/tracee.ts';
 
@@ -7,7 +7,7 @@ const STOPS = 100_000;
 
 /** The seconds that tracer and tracee together spend on a ptrace stop at which nothing is read or changed. */
 export function bareStop(): number {
-  const leaveCore = stayOnCore();
+  const unpinCpu = pinToCore();
   const child = spawn('dd', ['if=/dev/zero', 'of=/dev/null', 'bs=1'], { stdio: 'ignore' });
   child.unref();
   ignoreStops();
@@ -20,6 +20,6 @@ export function bareStop(): number {
   } finally {
     child.kill('SIGKILL');
     tracee.waitForEnd();
-    leaveCore();
+    unpinCpu();
   }
 }

@@ -7,7 +7,7 @@ import { lanIn } from '../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../src/worlds/sim/simulation.ts';
 import { VirtualKernel } from '../../src/worlds/traced/kernel/machine.ts';
 import type { Scheduling } from '../../src/worlds/traced/schedule/scheduling.ts';
-import { stayOnCore } from '../../src/worlds/traced/trace/core.ts';
+import { pinToCore } from '../../src/worlds/traced/trace/core.ts';
 
 /** Runs a program to its end, and gives its exit code. */
 type Run = (path: string, ...args: readonly string[]) => number;
@@ -18,7 +18,7 @@ export function onMachine<T>(
   act: (run: Run, machine: VirtualKernel) => T,
 ): T {
   const folder = mkdtempSync(join(tmpdir(), 'momus-bench-'));
-  const leaveCore = stayOnCore();
+  const unpinCpu = pinToCore();
   const sim = new Simulation({ random: randomOf(seed) });
   const machine = new VirtualKernel(sim, {
     ...{ name: 'n1', network: lanIn(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
@@ -43,7 +43,7 @@ export function onMachine<T>(
     return act(run, machine);
   } finally {
     machine.close();
-    leaveCore();
+    unpinCpu();
     rmSync(folder, { recursive: true });
   }
 }

@@ -15,8 +15,8 @@ export function environmentOf({ omitsLineVariables }: Semantics): Readonly<Recor
   return omitsLineVariables ? ENVIRONMENT : { ...ENVIRONMENT, ...LINE_VARIABLES };
 }
 
-/** One run in this many sets GOMAXPROCS to 2. That allows more interleavings, but takes twice as many stops. */
-const PARALLEL_GO = 4;
+/** One run in this many sets GOMAXPROCS to 2. That allows more interleavings, but takes twice as many ptrace stops. */
+const PARALLEL_GO_ODDS = 4;
 
 /** The environment of a traced server. `run` is the RNG of the whole simulation, so that all nodes make the same choice. */
 export function serverEnvironmentOf(
@@ -25,13 +25,13 @@ export function serverEnvironmentOf(
   cores = 1,
 ): Readonly<Record<string, string>> {
   if (semantics.serialGo || cores > 1) return environmentOf(semantics);
-  const parallel = run.fork('cores').int(PARALLEL_GO) === 0 ? 2 : 1;
-  return { ...environmentOf(semantics), GOMAXPROCS: String(parallel) };
+  const maxProcs = run.fork('cores').int(PARALLEL_GO_ODDS) === 0 ? 2 : 1;
+  return { ...environmentOf(semantics), GOMAXPROCS: String(maxProcs) };
 }
 
-/** A PATH that finds the same programs as `directories`, and has the same text in every shell. */
+/** Returns a PATH that finds the same programs as `directories`, but whose text does not depend on the user's shell. */
 export function portablePath(directories: readonly string[], view: PathView): string {
-  // Python finds its virtual environment only through the directory in which the PATH has it.
+  // Keep the directories of Python virtual environments, because Python finds its environment through its directory on the PATH.
   const environments = directories.filter((directory) => existsSync(join(directory, '../pyvenv.cfg')));
   for (const directory of environments) view.addProgram(join(directory, 'python'));
   return [...environments.map((directory) => view.seen(directory)), SHELL_PROGRAMS, ...SYSTEM_FOLDERS].join(

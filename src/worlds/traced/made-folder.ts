@@ -25,7 +25,7 @@ import type { Command } from './trace/launch.ts';
  * version, deterministically on an isolated machine, and the result is cached. `needs` lists other programs whose versions affect the result.
  * Throws an `Error` with the command's output if it fails.
  */
-export function placeMade(
+export function placeSetupDirectory(
   folder: string,
   command: Omit<Command, 'folder'>,
   files: MachineFiles,
@@ -41,19 +41,19 @@ export function placeMade(
   const name = createHash('sha256')
     .update(JSON.stringify([folder, path, args, env, versions, ...(showsHost ? [] : [visibleCpu()])]))
     .digest('hex');
-  const kept = keptFolder(join(OWN_CACHE, `made-${name.slice(0, 16)}`), (into) =>
-    make(folder, command, into, showsHost),
+  const cached = keptFolder(join(OWN_CACHE, `made-${name.slice(0, 16)}`), (into) =>
+    runSetup(folder, command, into, showsHost),
   );
   const target = files.real(folder);
   mkdirSync(dirname(target), { recursive: true });
-  files.atEnd.push(lendCopy(join(kept, 'made'), target));
+  files.atEnd.push(lendCopy(join(cached, 'made'), target));
 }
 
 export interface AloneOptions {
   readonly root?: MachineRoot;
   /** The start date, in ms since 1970. */
   readonly date?: number;
-  /** The machine's name, and the names of all machines in its network. The others stay idle, and only determine this machine's address. */
+  /** The machine's name, and the names of all machines in its network. The other machines stay idle, and only affect its address. */
   readonly name?: string;
   readonly neighbours?: readonly string[];
   /** As in `Semantics`. Default: true. */
@@ -61,11 +61,11 @@ export interface AloneOptions {
 }
 
 /** Creates a deterministic machine in its own simulation. `folder` is the real directory for its files. */
-export function machineAlone(
+export function isolatedMachine(
   folder: string,
   { root, date = BEGINNING, name = 'alone', neighbours = [name], showsHost = true }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
-  // Runs of all versions share the directory, so its content must not depend on how later versions schedule programs.
+  // Fix the semantics: all versions of Momus share the cached directory, so its content must not depend on later scheduling changes.
   const semantics = {
     ...NEWEST,
     forgivingDisk: true,
@@ -77,7 +77,9 @@ export function machineAlone(
   };
   const sim = new Simulation({ random: randomOf(1), semantics });
   const lan = lanIn(sim);
-  const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
+  const networks = new Map(
+    neighbours.map((neighbour) => [neighbour, lan.join(neighbour, sim.join(neighbour))]),
+  );
   const machine = new VirtualKernel(sim, {
     name,
     network: networks.get(name)!,
@@ -94,14 +96,14 @@ export function machineAlone(
 /** The maximum virtual time of a setup command. */
 const TIMEOUT = 10 * MINUTE;
 
-function make(folder: string, command: Omit<Command, 'folder'>, into: string, showsHost: boolean): void {
-  const place = newRunFolder();
-  const { machine, sim } = machineAlone(place, { showsHost });
+function runSetup(folder: string, command: Omit<Command, 'folder'>, into: string, showsHost: boolean): void {
+  const runDirectory = newRunFolder();
+  const { machine, sim } = isolatedMachine(runDirectory, { showsHost });
   let output = '';
-  let ended: number | undefined;
+  let exitCode: number | undefined;
   const { HOME = '/node', TMPDIR = HOME } = command.env;
-  for (const needed of [dirname(folder), HOME, TMPDIR])
-    mkdirSync(machine.files.real(needed), { recursive: true });
+  for (const directory of [dirname(folder), HOME, TMPDIR])
+    mkdirSync(machine.files.real(directory), { recursive: true });
   machine.run(
     { ...command, folder: machine.files.real('/node') },
     {
@@ -110,26 +112,26 @@ function make(folder: string, command: Omit<Command, 'folder'>, into: string, sh
         output += text;
       },
       onEnd(code) {
-        ended = code;
+        exitCode = code;
       },
     },
   );
-  while (ended === undefined && sim.now < TIMEOUT && sim.step()) THREAD.signs[EVENTS]!++;
-  const made = machine.files.real(folder);
+  while (exitCode === undefined && sim.now < TIMEOUT && sim.step()) THREAD.signs[EVENTS]!++;
+  const result = machine.files.real(folder);
   machine.close();
-  const how = ended === undefined ? 'did not end' : `ended with code ${ended}`;
-  if (ended !== 0) throw new Error(`${command.args.join(' ')} ${how}:\n${output}`);
-  copyFolder(made, join(into, 'made'));
-  dateLate(into);
-  removeRunFolder(place);
+  const outcome = exitCode === undefined ? 'did not end' : `ended with code ${exitCode}`;
+  if (exitCode !== 0) throw new Error(`${command.args.join(' ')} ${outcome}:\n${output}`);
+  copyFolder(result, join(into, 'made'));
+  setFutureTimes(into);
+  removeRunFolder(runDirectory);
 }
 
 const FUTURE = new Date('2200-01-01');
 
 /** Gives all files in a tree a future timestamp. Machines then report the run's start date for them, and /tmp cleaners leave them alone. */
-export function dateLate(folder: string): void {
+export function setFutureTimes(folder: string): void {
   for (const path of readdirSync(folder).map((name) => join(folder, name))) {
-    if (lstatSync(path).isDirectory()) dateLate(path);
+    if (lstatSync(path).isDirectory()) setFutureTimes(path);
     lutimesSync(path, FUTURE, FUTURE);
   }
 }

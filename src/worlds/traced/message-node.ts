@@ -50,7 +50,7 @@ const NODE = 'node';
 
 /** A simulated machine with a traced program that reads messages from stdin and writes them to stdout. */
 export class MessageNode {
-  /** Whether its program has ever died of a feature that virtual time does not support. */
+  /** Whether the node's program has ever died because it used a feature that virtual time does not support. */
   diedOfUnsupported = false;
   private readonly options: MessageNodeOptions;
   private readonly machine: VirtualKernel;
@@ -76,7 +76,7 @@ export class MessageNode {
     sim.machines.set(site.id, this.machine);
     for (const path of [site.data, site.home])
       outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
-    // These nodes run in the user's own process, with the user's umask.
+    // Remove the effect of the user's umask. These nodes run in the user's own process, so Momus cannot set the umask.
     if (!sim.semantics.showsHost) outside(() => resetModes(folder));
   }
 

@@ -25,7 +25,7 @@ import { runStateOf } from './kernel/run-state.ts';
 import { MessageNode } from './message-node.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
-import { stayOnCore } from './trace/core.ts';
+import { pinToCore } from './trace/core.ts';
 
 export interface MessagesOptions {
   readonly deployment: MessageDeployment;
@@ -42,14 +42,14 @@ export interface MessagesOptions {
   readonly folder: string | null;
 }
 
-/** The interval at which to check whether all nodes have answered their greetings. */
+/** The interval at which to check whether all nodes have answered their initial messages, such as Maelstrom's `init`. */
 const POLL_INTERVAL = 10 * MILLISECOND;
 
 /** The world of traced programs that communicate over stdin and stdout. It runs in virtual time, and the seed determines everything. */
 export function virtualMessagesWorld(options: MessagesOptions): World {
   const { deployment, random, semantics, fileSystem, steady = false, onHappening } = options;
   const folder = newRunFolder();
-  const leaveCore = stayOnCore();
+  const unpinCpu = pinToCore();
   const sim = new Simulation({ random, steady, semantics, fileSystem, ...(onHappening && { onHappening }) });
   const { inputs, counts: limits } = runStateOf(sim);
   inputs.entry = process.cwd();
@@ -108,7 +108,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       lastLines: (node) => nodes.get(node)!.lastLines(),
     },
     now: () => sim.now,
-    deliver: (act) => void sim.wakeAt(sim.now, act),
+    deliver: (action) => void sim.wakeAt(sim.now, action),
     fail: (error) => fail(error),
   });
   const greeter: Greeter = new Greeter(post.client(), deployment, sites);
@@ -116,14 +116,17 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     nodes: options.nodes,
     client: () => deployment.newClient(post.client()),
   });
-  /** Waits until all nodes that are not gone have answered their greetings. Returns a message for each node that times out. */
-  const greeted = async (): Promise<string[]> => {
+  /**
+   * Waits until all nodes that are not gone have answered their initial messages. Returns an error message for each node that times
+   * out.
+   */
+  const awaitGreetings = async (): Promise<string[]> => {
     const deadline = sim.now + deployment.startsWithin;
     for (;;) {
-      const late = sites.filter(({ id }) => !nodes.get(id)!.gone && greeter.waitsFor(id) !== undefined);
-      if (late.length === 0) return [];
+      const unanswered = sites.filter(({ id }) => !nodes.get(id)!.gone && greeter.waitsFor(id) !== undefined);
+      if (unanswered.length === 0) return [];
       if (sim.now >= deadline)
-        return late.map(({ id }) => `${id} has not answered "${greeter.waitsFor(id)}"`);
+        return unanswered.map(({ id }) => `${id} has not answered "${greeter.waitsFor(id)}"`);
       await new Promise<void>((resolve) => void sim.wakeAt(sim.now + POLL_INTERVAL, resolve));
     }
   };
@@ -142,14 +145,14 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     async healAll() {
       network.healAll();
       await world.healAll();
-      for (const why of await greeted()) sim.observer({ f: 'process/not-ready', value: why });
+      for (const why of await awaitGreetings()) sim.observer({ f: 'process/not-ready', value: why });
     },
     async start() {
       await world.start();
-      const late = await greeted();
-      if (late.length === 0) return;
+      const unanswered = await awaitGreetings();
+      if (unanswered.length === 0) return;
       const within = formatDuration(deployment.startsWithin);
-      const message = `the nodes did not come up within ${within}: ${late.join('; ')}`;
+      const message = `the nodes did not come up within ${within}: ${unanswered.join('; ')}`;
       const isUnsupported = [...nodes.values()].some((node) => node.diedOfUnsupported);
       throw isUnsupported ? new UnsupportedStartError(message) : new StartError(message);
     },
@@ -163,7 +166,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
         };
       } finally {
         for (const node of nodes.values()) node.close();
-        leaveCore();
+        unpinCpu();
         removeRunFolder(folder);
       }
     },

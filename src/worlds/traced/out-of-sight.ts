@@ -2,14 +2,14 @@ import { realpathSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { placeOf } from '../local/programs/required.ts';
-import { isOwn } from './kernel/files/own-directories.ts';
+import { isPrivatePath } from './kernel/files/own-directories.ts';
 
 /** Throws a `UsageError` if a server is installed in a directory that is private to each node, where it would not find its libraries. */
-export function refuseOutOfSight(requires: readonly ServerBinary[] = []): void {
+export function rejectHiddenServers(requires: readonly ServerBinary[] = []): void {
   const hidden = requires
     .flatMap((binary) => placeOf(binary) ?? [])
     .map((path) => realpathSync(path))
-    .find(isOwn);
+    .find(isPrivatePath);
   if (hidden !== undefined)
     throw new UsageError(
       `${hidden} is not visible in virtual time, where each node has its own /dev/shm and /tmp: install it in another directory`,

@@ -4,12 +4,12 @@ import { stretched } from '../../core/watchdog/deadline.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { versionCommand, versionIn } from '../local/programs/version.ts';
 
-/** How long a program may take to print its version, ms. */
+/** How long a program may take to print its version, in ms. */
 const VERSION_TIMEOUT = 10_000;
 
-const known = new Map<string, string>();
+const versionCache = new Map<string, string>();
 
-/** The versions that a traced run depends on besides its spec, by name: the kernel, the CPU and the servers. */
+/** Returns the versions that a traced run depends on besides its spec, keyed by name: the kernel, the CPU and the servers. */
 export function platformOf(programs: readonly ServerBinary[]): Record<string, string> {
   const versions = programs.flatMap((program) => {
     const version = versionOf(program);
@@ -21,8 +21,8 @@ export function platformOf(programs: readonly ServerBinary[]): Record<string, st
 /** The version of an installed program, or an empty string if it prints none. */
 export function versionOf(program: ServerBinary): string {
   const key = `${program.installedIn ?? ''}:${program.binary}`;
-  const version = known.get(key) ?? printedVersion(program);
-  known.set(key, version);
+  const version = versionCache.get(key) ?? printedVersion(program);
+  versionCache.set(key, version);
   return version;
 }
 

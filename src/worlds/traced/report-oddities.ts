@@ -4,20 +4,23 @@ import type { Observation } from '../../core/world/world.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 
-/** Records blind spots in the history, once per process: loops without system calls, which make a run nondeterministic, and unsupported calls. */
+/**
+ * Returns callbacks that record blind spots in the history, once per process: unsupported calls, and loops without system calls,
+ * which make a run nondeterministic.
+ */
 export function reportOddities(
   sim: Simulation,
   node: NodeId,
   observe = (observation: Observation) => sim.observer(observation),
 ): Pick<MachineOptions, 'onSpin' | 'onRefusal'> {
-  const known = new Set<string>();
+  const reported = new Set<string>();
   const report = (f: string, value: string): void => {
-    if (known.has(`${f} ${value}`)) return;
-    known.add(`${f} ${value}`);
+    if (reported.has(`${f} ${value}`)) return;
+    reported.add(`${f} ${value}`);
     sim.wakeAt(sim.now, () => observe({ f, node, value }));
   };
   return {
     onSpin: (process) => report('process/spin', process),
-    onRefusal: (process, what) => report('process/refused', unsupportedUseText(what, process)),
+    onRefusal: (process, feature) => report('process/refused', unsupportedUseText(feature, process)),
   };
 }

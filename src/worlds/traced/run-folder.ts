@@ -26,16 +26,16 @@ export function removeRunFolder(folder: string): void {
   try {
     removeTree(folder);
   } catch {
-    // Programs have created read-only directories.
-    allowChanges(folder);
+    // A program may have created read-only directories. Make them writable and try again.
+    makeWritable(folder);
     removeTree(folder);
   }
 }
 
-function allowChanges(folder: string): void {
+function makeWritable(folder: string): void {
   chmodSync(folder, 0o700);
   for (const entry of readdirSync(folder, { withFileTypes: true }))
-    if (entry.isDirectory()) allowChanges(join(folder, entry.name));
+    if (entry.isDirectory()) makeWritable(join(folder, entry.name));
 }
 
 /** Gives everything in a directory the permissions that it would have with umask 022. */

@@ -5,17 +5,17 @@ import { regionsIn } from '../../core/runtime/regions.ts';
 import { SHARED_AT } from './trace/shared-place.ts';
 
 /** The probe is retried, because it can fail spuriously on a busy machine and its result is cached. */
-const TRIES = 3;
+const MAX_ATTEMPTS = 3;
 
-let answer: true | string | null = null;
+let cachedSupport: true | string | null = null;
 
 /** Returns true if this machine can run Linux programs in virtual time, and otherwise the reason why not. */
 export async function virtualSupport(): Promise<true | string> {
-  for (let i = 1; answer === null; i++) {
-    const found = await probe();
-    if (found === true || i === TRIES) answer = found;
+  for (let i = 1; cachedSupport === null; i++) {
+    const result = await probe();
+    if (result === true || i === MAX_ATTEMPTS) cachedSupport = result;
   }
-  return answer;
+  return cachedSupport;
 }
 
 /** Throws a `UsageError` with the reason if tracing is not supported. */
@@ -35,8 +35,8 @@ async function probe(): Promise<true | string> {
     tracee.waitForEnd();
     return true;
   } catch (error) {
-    const library = withoutLibrary(error);
-    if (library !== null) return library;
+    const missingLibrary = withoutLibrary(error);
+    if (missingLibrary !== null) return missingLibrary;
     const why = (error as Error).message;
     return read('/proc/sys/kernel/yama/ptrace_scope') === '3'
       ? 'this kernel forbids tracing other processes (kernel.yama.ptrace_scope is 3 until the next boot)'
@@ -45,23 +45,23 @@ async function probe(): Promise<true | string> {
 }
 
 /** The supported architectures, mapped from Node.js's names to the kernel's. */
-const KERNELS: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
+const KERNEL_ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
 
 /** The machine to check. `read` returns an empty string for a missing file. */
-interface Computer {
+interface HostInfo {
   readonly platform: string;
   readonly arch: string;
   read(path: string): string;
 }
 
 /** Returns the reason why a machine cannot trace programs, or null if none is evident without trying. */
-export function obstacleOn({ platform, arch, read }: Computer): string | null {
-  if (platform !== 'linux' || KERNELS[arch] === undefined)
+export function obstacleOn({ platform, arch, read }: HostInfo): string | null {
+  if (platform !== 'linux' || KERNEL_ARCHITECTURES[arch] === undefined)
     return `programs are traced on Linux for x86-64 and arm64 only, and this is ${platform} on ${arch}`;
   // Emulators fake `uname`, but not this file.
-  const kernel = read('/proc/sys/kernel/arch') || KERNELS[arch];
-  if (kernel !== KERNELS[arch])
-    return `this Node is for ${KERNELS[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
+  const kernel = read('/proc/sys/kernel/arch') || KERNEL_ARCHITECTURES[arch];
+  if (kernel !== KERNEL_ARCHITECTURES[arch])
+    return `this Node is for ${KERNEL_ARCHITECTURES[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
   const stack = regionsIn(read('/proc/self/maps')).find(({ name }) => name === '[stack]');
   if (stack !== undefined && stack.end < SHARED_AT)
     return "this kernel's virtual address space is too small: 47 bits are needed (CONFIG_ARM64_VA_BITS)";

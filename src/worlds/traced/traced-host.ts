@@ -31,7 +31,7 @@ export interface TracedProgram extends ProgramToRun {
   readonly isFirst?: boolean;
   /** The container to run in. By default the program runs on the host itself. */
   readonly container?: VirtualKernel | undefined;
-  /** The readiness condition: a text that the program prints, or a check. By default it is ready when it listens. */
+  /** The readiness condition: a string that the program prints, or a check. By default the program is ready when it listens. */
   readonly ready?: string | Readiness | undefined;
   /** The delay before a restart after the program exits, or null for no restart. */
   restartAfter?(end: ProgramEnd): Nanos | null;
@@ -49,7 +49,7 @@ export const SHARED_HOME = '/home';
 /** A program counts as ready after this time even if it is not listening, since some programs never listen. */
 const READY_TIMEOUT: Nanos = 5 * SECOND;
 
-/** Characters of a program's output that are kept to report why it ended. */
+/** This many characters at the end of a program's output are kept, to report why it ended. */
 const MAX_OUTPUT = 20_000;
 
 /** A fault that waits for a number of system calls is injected after this time at the latest. */
@@ -62,12 +62,13 @@ const CONTAINER_ENDED = 'the program of its container has ended';
 const PACE: Pace = { look: 1_000, call: 2_000, jitter: 6_000 };
 
 /**
- * The pace in containers. MySQL and MariaDB calibrate a timer by reading it twice in a loop, until it ticks between the two reads. With an even number
- * of reads per millisecond that never happens in half of their starts, which then take 20 million reads.
+ * The pace in containers. A clock read takes 1,003 ns instead of 1,000, because MySQL and MariaDB calibrate a timer by reading it
+ * twice in a loop until it ticks between the two reads. With an even number of reads per millisecond that never happens in half of
+ * their starts, which then take 20 million reads.
  */
 const CONTAINER_PACE: Pace = { ...PACE, look: 1_003 };
 
-type OwnOptions = Pick<
+type KernelOptions = Pick<
   MachineOptions,
   'date' | 'folder' | 'root' | keyof Scheduling | 'onSpin' | 'onRefusal' | 'onExecute'
 >;
@@ -82,7 +83,7 @@ export class TracedHost implements Machine {
   readonly linux: VirtualKernel;
   /** `linux`, followed by the containers that share its network (`addContainer`). */
   readonly machines: VirtualKernel[];
-  private readonly own: OwnOptions;
+  private readonly kernelOptions: KernelOptions;
   private readonly sim: Simulation;
   private readonly host: Host;
   private readonly listener: HostListener;
@@ -95,11 +96,11 @@ export class TracedHost implements Machine {
   /** The pending fault of `strikeAfter`. */
   private pendingFault: (() => void) | null = null;
 
-  constructor(sim: Simulation, host: Host, listener: HostListener, own: OwnOptions) {
+  constructor(sim: Simulation, host: Host, listener: HostListener, kernelOptions: KernelOptions) {
     this.sim = sim;
     this.host = host;
     this.listener = listener;
-    this.own = own;
+    this.kernelOptions = kernelOptions;
     const { name, network, random } = host;
     const { separateKernels } = sim.semantics;
     this.linux = new VirtualKernel(sim, {
@@ -107,11 +108,11 @@ export class TracedHost implements Machine {
       network,
       random: random.fork('traced'),
       host: host.files,
-      ...own,
+      ...kernelOptions,
       ...(!separateKernels && {
-        pace: paceOf(own.root, sim),
-        // Simulated programs would miss their modules in an image.
-        sharesFiles: own.root === undefined,
+        pace: paceOf(kernelOptions.root, sim),
+        // Do not share the files of an image, because simulated programs would not find their modules in it.
+        sharesFiles: kernelOptions.root === undefined,
         newNumber: () => host.newPid(),
         signalOthers: (to: number, signal: number) => this.signalSimulated(to, signal),
       }),
@@ -120,14 +121,15 @@ export class TracedHost implements Machine {
       },
     });
     this.machines = [this.linux];
-    if (own.root === undefined) outside(() => mkdirSync(this.linux.files.real(HOME), { recursive: true }));
+    if (kernelOptions.root === undefined)
+      outside(() => mkdirSync(this.linux.files.real(HOME), { recursive: true }));
     if (!separateKernels) {
       host.neighbours = {
         signal: (to, signal) => this.signalTraced(to, signal),
         called: () => this.linux.countCall()?.(),
       };
-      if (own.root === undefined) new SharedFiles(host.files, this.linux);
-      // Faults may have been injected before the host's first traced program started.
+      if (kernelOptions.root === undefined) new SharedFiles(host.files, this.linux);
+      // Copy the host's fault state, because faults may have been injected before its first traced program started.
       this.linux.clock = host.clock;
       this.linux.paused = host.paused;
       this.linux.disk.policy = host.disk.policy;
@@ -137,13 +139,13 @@ export class TracedHost implements Machine {
 
   /** Adds a container with its own files and processes. It shares the host's network and faults. */
   addContainer(name: string, root: MachineRoot): VirtualKernel {
-    const { host, linux, machines, own, sim } = this;
+    const { host, linux, machines, kernelOptions, sim } = this;
     const added = new VirtualKernel(sim, {
-      ...own,
+      ...kernelOptions,
       name: host.name,
       host: host.files,
       root,
-      folder: `${own.folder}-${machines.length}`,
+      folder: `${kernelOptions.folder}-${machines.length}`,
       network: host.network.shared(),
       random: host.random.fork(`container/${name}`),
       restart() {},
@@ -182,9 +184,9 @@ export class TracedHost implements Machine {
     return this.host.gone;
   }
 
-  set gone(is: boolean) {
-    this.host.gone = is;
-    for (const machine of this.machines) machine.gone = is;
+  set gone(isGone: boolean) {
+    this.host.gone = isGone;
+    for (const machine of this.machines) machine.gone = isGone;
   }
 
   /** Starts a program. `before` is the output of an earlier start, which is prepended to its log. */
@@ -232,8 +234,8 @@ export class TracedHost implements Machine {
           printed,
           this.sim.semantics,
         );
-        const pause = program.restartAfter?.({ code, error, log }) ?? null;
-        if (pause === null) {
+        const restartDelay = program.restartAfter?.({ code, error, log }) ?? null;
+        if (restartDelay === null) {
           this.running.delete(running);
           const diedWithContainer =
             code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
@@ -243,7 +245,7 @@ export class TracedHost implements Machine {
           return;
         }
         this.watches.get(running)?.end({ code, error, log });
-        sim.at(sim.now + pause, () => this.running.has(running) && this.begin(running));
+        sim.at(sim.now + restartDelay, () => this.running.has(running) && this.begin(running));
       },
     };
     this.jobs.set(running, job);
@@ -292,12 +294,12 @@ export class TracedHost implements Machine {
 
   private signalTraced(to: number, signal: number): boolean {
     const { linux, sim } = this;
-    const wanted = [...linux.processes.values()].filter(({ id, group }) => id === to || -group === to);
+    const targets = [...linux.processes.values()].filter(({ id, group }) => id === to || -group === to);
     if (signal !== 0)
       sim.at(sim.now, () => {
-        for (const { signals } of wanted) signals.receive(signalFrom(null, signal));
+        for (const { signals } of targets) signals.receive(signalFrom(null, signal));
       });
-    return wanted.length > 0;
+    return targets.length > 0;
   }
 
   strikeAfter(calls: number, inject: () => void): boolean {

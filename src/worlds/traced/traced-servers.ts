@@ -16,7 +16,7 @@ import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { signalFrom } from './kernel/signals.ts';
-import { placeMade } from './made-folder.ts';
+import { placeSetupDirectory } from './made-folder.ts';
 import { reportOddities } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import type { Command } from './trace/launch.ts';
@@ -39,18 +39,18 @@ export class TracedServers implements NodeServers {
   /** The number of servers that should be running. */
   private expected = 0;
   /** The number of commands started so far. */
-  private asked = 0;
+  private commandCount = 0;
 
   constructor(
     options: NodeServersOptions,
     /** `folder` is the real directory for the node's files. */
-    own: Pick<MachineOptions, 'folder'> & Scheduling,
+    kernelOptions: Pick<MachineOptions, 'folder'> & Scheduling,
     findCommand: FindCommand,
   ) {
     const { sim, site, network, random, date, logs, restart, listener } = options;
     this.options = options;
     this.findCommand = findCommand;
-    this.environment = serverEnvironmentOf(sim.semantics, sim.random, own.cores);
+    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions.cores);
     this.log = new ServerLog(logs);
     this.machine = new VirtualKernel(sim, {
       name: site.id,
@@ -60,7 +60,7 @@ export class TracedServers implements NodeServers {
       restart,
       dataDirectory: site.data,
       coversFiles: !sim.semantics.stopsForFiles,
-      ...own,
+      ...kernelOptions,
       ...reportOddities(sim, site.id),
       onKill: () => {
         this.servers.clear();
@@ -125,19 +125,21 @@ export class TracedServers implements NodeServers {
     done: (ended: EndedCommand) => void,
   ): void {
     if (makes !== undefined) {
-      // The directory is made on a separate machine, which does not know the project's fixed path.
+      // The setup command runs on a separate machine, which does not map the project to its fixed virtual path, so pass real paths.
       const paths = pathsOf(this.options.sim);
       const real = (text: string) => paths.realIn(paths.realArgument(text));
       const realEnv = Object.fromEntries(
         Object.entries(env ?? {}).map(([name, value]) => [name, real(value)]),
       );
-      outside(() => placeMade(makes, this.commandOf(command.map(real), realEnv), this.machine.files));
+      outside(() =>
+        placeSetupDirectory(makes, this.commandOf(command.map(real), realEnv), this.machine.files),
+      );
       done({ code: 0, stdout: '', stderr: '' });
       return;
     }
     const printed = { stdout: '', stderr: '' };
     const job: Job = {
-      name: `command ${++this.asked}`,
+      name: `command ${++this.commandCount}`,
       ...(input !== undefined && { input: inputOf(input) }),
       onOutput: (stream, text) => {
         printed[stream] += text;
@@ -166,10 +168,10 @@ export class TracedServers implements NodeServers {
   }
 
   kill(): boolean {
-    const was = this.alive;
+    const wasAlive = this.alive;
     this.expected = 0;
     this.machine.kill(true);
-    return was;
+    return wasAlive;
   }
 
   printed(name: string): string {

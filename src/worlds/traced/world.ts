@@ -5,11 +5,11 @@ import { type ServersOptions, serversWorld } from '../node/servers/servers-world
 import type { Simulation } from '../sim/simulation.ts';
 import type { VirtualKernel } from './kernel/machine.ts';
 import { type RunState, runStateOf } from './kernel/run-state.ts';
-import { refuseOutOfSight } from './out-of-sight.ts';
+import { rejectHiddenServers } from './out-of-sight.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import type { TracedRun } from './snapshot/traced-run.ts';
-import { stayOnCore } from './trace/core.ts';
+import { pinToCore } from './trace/core.ts';
 import { adoptOrphans } from './trace/subreaper.ts';
 import { TracedServers } from './traced-servers.ts';
 
@@ -21,32 +21,32 @@ export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
 
 /** The world of unmodified Linux servers in virtual time. The seed determines everything. */
 export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOptions): World {
-  refuseOutOfSight(options.deployment.requires);
+  rejectHiddenServers(options.deployment.requires);
   const folder = newRunFolder();
   const findCommand = commandsWith(options.deployment.requires);
-  const leaveCore = stayOnCore();
-  let stopAdopting = () => {};
+  const unpinCpu = pinToCore();
+  let stopReapingOrphans = () => {};
   let state: RunState | undefined;
   let sim: Simulation | undefined;
   const kernels: VirtualKernel[] = [];
   const world = serversWorld({
     ...options,
-    machine(one) {
-      state = runStateOf(one.sim);
-      sim = one.sim;
-      const own = { folder: join(folder, one.site.id), ...scheduling };
-      const servers = new TracedServers(one, own, findCommand);
+    machine(nodeOptions) {
+      state = runStateOf(nodeOptions.sim);
+      sim = nodeOptions.sim;
+      const kernelOptions = { folder: join(folder, nodeOptions.site.id), ...scheduling };
+      const servers = new TracedServers(nodeOptions, kernelOptions, findCommand);
       kernels.push(servers.machine);
       return servers;
     },
   });
-  const run: TracedRun = { sim: sim!, kernels, folder, keepsFolder: false, leaveCore };
+  const run: TracedRun = { sim: sim!, kernels, folder, keepsFolder: false, unpinCpu };
   onTraced?.(run);
   return {
     ...world,
     kind: 'virtual',
     async start() {
-      stopAdopting = adoptOrphans();
+      stopReapingOrphans = adoptOrphans();
       state!.isBooting = true;
       await world.start();
       state!.isBooting = false;
@@ -56,8 +56,8 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
         const { counts, files } = await world.stop();
         return { counts: { ...counts, ...state?.counts }, files };
       } finally {
-        stopAdopting();
-        run.leaveCore();
+        stopReapingOrphans();
+        run.unpinCpu();
         if (!run.keepsFolder) removeRunFolder(folder);
       }
     },

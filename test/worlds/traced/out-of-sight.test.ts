@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { refuseOutOfSight } from '../../../src/worlds/traced/out-of-sight.ts';
+import { rejectHiddenServers } from '../../../src/worlds/traced/out-of-sight.ts';
 
 test.skipIf(process.platform !== 'linux')(
   'a server in a folder that nodes have for themselves is refused',
@@ -17,12 +17,14 @@ test.skipIf(process.platform !== 'linux')(
     for (const folder of folders) writeFileSync(join(folder, 'momus-stored'), '#!/bin/sh\n', { mode: 0o755 });
     const requires = [{ binary: 'momus-stored', package: 'stored' }];
     vi.stubEnv('PATH', seen);
-    expect(() => refuseOutOfSight(requires)).not.toThrow();
+    expect(() => rejectHiddenServers(requires)).not.toThrow();
     vi.stubEnv('PATH', hidden);
-    expect(() => refuseOutOfSight(requires)).toThrow(`${hidden}/momus-stored is not visible in virtual time`);
+    expect(() => rejectHiddenServers(requires)).toThrow(
+      `${hidden}/momus-stored is not visible in virtual time`,
+    );
     rmSync(join(seen, 'momus-stored'));
     symlinkSync(join(hidden, 'momus-stored'), join(seen, 'momus-stored'));
     vi.stubEnv('PATH', seen);
-    expect(() => refuseOutOfSight(requires)).toThrow('not visible');
+    expect(() => rejectHiddenServers(requires)).toThrow('not visible');
   },
 );

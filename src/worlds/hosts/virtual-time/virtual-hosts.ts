@@ -29,7 +29,7 @@ import { runSimulation } from '../../sim/run.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import type { Lan } from '../../sim/sockets/lan.ts';
 import { worldOf } from '../../sim/world.ts';
-import { lookBehind } from '../../traced/disk/look-at.ts';
+import { tryStat } from '../../traced/disk/look-at.ts';
 import { runStateOf } from '../../traced/kernel/run-state.ts';
 import { schedulingOf } from '../../traced/schedule/scheduling.ts';
 import type { OutputListener } from './commands.ts';
@@ -160,7 +160,7 @@ export class VirtualHosts implements Hosts {
 
   setRoot(name: NodeId, path: string, kept: readonly string[]): string | null {
     const folder = this.paths.real(path);
-    if (!outside(() => lookBehind(folder))?.isDirectory()) return `there is no folder ${folder}`;
+    if (!outside(() => tryStat(folder))?.isDirectory()) return `there is no folder ${folder}`;
     const host = this.add(name);
     const existing = this.roots.get(host)?.root.folder;
     if (existing !== undefined)

@@ -16,7 +16,7 @@ import { FILE_TIME_CALLS } from './files/set-times.ts';
 import { SYNC_CALLS } from './files/sync.ts';
 import { TRANSFER_CALLS } from './files/transfers.ts';
 import { WATCHING_CALLS, withWatchers } from './files/watching.ts';
-import type { Answers, Handler } from './handler.ts';
+import type { Handler, HandlerTable } from './handler.ts';
 import { MACHINE_CALLS } from './machine.ts';
 import { POLL_CALLS } from './poll.ts';
 import { FUTEX_CALLS } from './processes/futex.ts';
@@ -35,7 +35,7 @@ import { SOCKET_OPTION_CALLS } from './sockets/options.ts';
 import { SOCKET_CALLS } from './sockets/sockets.ts';
 import { USER_CALLS } from './users.ts';
 
-const TABLES: readonly Answers[] = [
+const TABLES: readonly HandlerTable[] = [
   CAPABILITY_CALLS,
   DESCRIPTOR_CALLS,
   ATTRIBUTE_CALLS,
@@ -80,7 +80,7 @@ export function answerCall(thread: Thread): Outcome {
   thread.process.unsupported.onCall(thread);
   thread.process.machine.disk.noteCloses();
   try {
-    // A sync fails only when it completes, and then drops its data.
+    // An injected error does not fail a sync here. A sync fails when it completes, and then drops its data (`finishSync`).
     if (thread.mustFail && thread.call !== CALL.fsync && thread.call !== CALL.fdatasync) return ERRNO.EIO;
     checkPermissions(thread);
     const handler = HANDLERS.get(thread.call) ?? missed;
@@ -95,7 +95,7 @@ export function answerCall(thread: Thread): Outcome {
   }
 }
 
-/** Whether the call was rejected but is optional for most programs. rseq(2) is ignored, because libc calls it at every start. */
+/** Whether Momus rejected a call that most programs can do without. rseq(2) is excluded, because libc calls it at every start. */
 function isOptionalRefusal({ call }: Thread, handler: Handler, outcome: Outcome): outcome is number {
   if (outcome !== ERRNO.ENOSYS && outcome !== ERRNO.EPERM && outcome !== ERRNO.EOPNOTSUPP) return false;
   return call !== CALL.rseq && (refusalBy(handler) ?? 'missed') !== 'missed';

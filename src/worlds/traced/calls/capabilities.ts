@@ -14,7 +14,7 @@ import {
   SECBIT_NO_CAP_AMBIENT_RAISE,
   withCapabilities,
 } from '../kernel/users/credentials.ts';
-import type { Answers } from './handler.ts';
+import type { HandlerTable } from './handler.ts';
 import { threadById } from './processes/signals.ts';
 
 /** The number of `struct __user_cap_data_struct` entries for each version of capget(2). */
@@ -41,7 +41,7 @@ function capabilityHeader(
 /** The order of the sets in capget(2). The lower halves of all three come first, then the upper halves. */
 const SETS = ['effective', 'permitted', 'inheritable'] as const;
 
-function bytesOf(capabilities: Capabilities, parts: number): Buffer {
+function encodeSets(capabilities: Capabilities, parts: number): Buffer {
   const bytes = Buffer.alloc(parts * SET_BYTES);
   for (let part = 0; part < parts; part++)
     for (const [i, name] of SETS.entries())
@@ -52,17 +52,17 @@ function bytesOf(capabilities: Capabilities, parts: number): Buffer {
   return bytes;
 }
 
-function setsIn(bytes: Buffer): Pick<Capabilities, (typeof SETS)[number]> {
+function decodeSets(bytes: Buffer): Pick<Capabilities, (typeof SETS)[number]> {
   const set = (i: number) => {
-    let all = 0n;
+    let bits64 = 0n;
     for (let at = 4 * i; at < bytes.length; at += SET_BYTES)
-      all |= BigInt(bytes.readUInt32LE(at)) << BigInt((32 * (at - 4 * i)) / SET_BYTES);
-    return all;
+      bits64 |= BigInt(bytes.readUInt32LE(at)) << BigInt((32 * (at - 4 * i)) / SET_BYTES);
+    return bits64;
   };
   return { effective: set(0), permitted: set(1), inheritable: set(2) };
 }
 
-export const CAPABILITY_CALLS: Answers = {
+export const CAPABILITY_CALLS: HandlerTable = {
   capget(thread) {
     const header = capabilityHeader(thread);
     // With a null data pointer, the call only probes for the version.
@@ -71,25 +71,25 @@ export const CAPABILITY_CALLS: Answers = {
     const target = header.id === 0 ? thread : threadById(thread, header.id);
     if (target === null) return ERRNO.ESRCH;
     if (header.isProbe) return 0;
-    thread.put(thread.argument(1), bytesOf(target.credentials.capabilities, header.parts));
+    thread.put(thread.argument(1), encodeSets(target.credentials.capabilities, header.parts));
     return 0;
   },
   capset(thread) {
     const header = capabilityHeader(thread);
     if (typeof header === 'number') return header;
     if (header.id !== 0 && header.id !== thread.id) return ERRNO.EPERM;
-    const wanted = setsIn(thread.copy(thread.argument(1), header.parts * SET_BYTES));
+    const requested = decodeSets(thread.copy(thread.argument(1), header.parts * SET_BYTES));
     const { credentials } = thread;
     const current = credentials.capabilities;
     const mayInherit = has(credentials, CAP_SETPCAP) ? current.bounding : current.permitted;
     const isAllowed =
-      isSubset(wanted.inheritable, current.inheritable | mayInherit) &&
-      isSubset(wanted.inheritable, current.inheritable | current.bounding) &&
-      isSubset(wanted.permitted, current.permitted) &&
-      isSubset(wanted.effective, wanted.permitted);
+      isSubset(requested.inheritable, current.inheritable | mayInherit) &&
+      isSubset(requested.inheritable, current.inheritable | current.bounding) &&
+      isSubset(requested.permitted, current.permitted) &&
+      isSubset(requested.effective, requested.permitted);
     if (!isAllowed) return ERRNO.EPERM;
-    const ambient = current.ambient & wanted.permitted & wanted.inheritable;
-    thread.credentials = withCapabilities(credentials, { ...wanted, ambient });
+    const ambient = current.ambient & requested.permitted & requested.inheritable;
+    thread.credentials = withCapabilities(credentials, { ...requested, ambient });
     return 0;
   },
 };
@@ -116,8 +116,8 @@ export function controlCapabilities(thread: Thread): number | null {
   const { credentials } = thread;
   const { capabilities: current, securebits } = credentials;
   const [option, value] = [thread.int(0), thread.argument(1)];
-  const isKnown = (number: number) => number <= CAP_LAST_CAP;
-  const change = (bits: number) => {
+  const isValidCapability = (number: number) => number <= CAP_LAST_CAP;
+  const setSecurebits = (bits: number) => {
     thread.credentials = { ...credentials, securebits: bits };
     return 0;
   };
@@ -127,12 +127,12 @@ export function controlCapabilities(thread: Thread): number | null {
     case PR_SET_KEEPCAPS:
       if (value > 1) return ERRNO.EINVAL;
       if ((securebits & SECBIT_KEEP_CAPS_LOCKED) !== 0) return ERRNO.EPERM;
-      return change(value === 1 ? securebits | SECBIT_KEEP_CAPS : securebits & ~SECBIT_KEEP_CAPS);
+      return setSecurebits(value === 1 ? securebits | SECBIT_KEEP_CAPS : securebits & ~SECBIT_KEEP_CAPS);
     case PR_CAPBSET_READ:
-      return isKnown(value) ? Number((current.bounding & capability(value)) !== 0n) : ERRNO.EINVAL;
+      return isValidCapability(value) ? Number((current.bounding & capability(value)) !== 0n) : ERRNO.EINVAL;
     case PR_CAPBSET_DROP:
       if (!has(credentials, CAP_SETPCAP)) return ERRNO.EPERM;
-      if (!isKnown(value)) return ERRNO.EINVAL;
+      if (!isValidCapability(value)) return ERRNO.EINVAL;
       thread.credentials = withCapabilities(credentials, { bounding: current.bounding & ~capability(value) });
       return 0;
     case PR_GET_SECUREBITS:
@@ -141,7 +141,7 @@ export function controlCapabilities(thread: Thread): number | null {
       const isLocked = (((securebits & SECURE_ALL_LOCKS) >> 1) & (securebits ^ value)) !== 0;
       const unlocks = (securebits & SECURE_ALL_LOCKS & ~value) !== 0;
       if (isLocked || unlocks || value > SECUREBITS || !has(credentials, CAP_SETPCAP)) return ERRNO.EPERM;
-      return change(value);
+      return setSecurebits(value);
     }
     case PR_CAP_AMBIENT:
       return controlAmbient(thread);

@@ -11,14 +11,15 @@ import { type Outcome, PASS_THROUGH, type Process, type Thread } from '../kernel
 import { durationOf, isTime, timespecOf } from '../kernel/time/clock.ts';
 import { ownershipBy } from '../kernel/users/permissions.ts';
 import { takeSyncError } from './files/sync-errors.ts';
-import type { Answers, Handler } from './handler.ts';
+import type { Handler, HandlerTable } from './handler.ts';
 import { ioSignalCommand, O_ASYNC, setAsync, stopIoSignals } from './io-signals.ts';
 import { isOpen } from './open-descriptor.ts';
 import { interfaceIoctl } from './sockets/interfaces.ts';
 import { creatorOf } from './sockets/of-socket.ts';
 
 /**
- * Binds an emulated description to a real descriptor. The real descriptor only reserves the number and holds options, and is never read or written.
+ * Binds an emulated description to a real descriptor. The real descriptor only reserves the number and holds options. It is never
+ * read or written.
  */
 export function bindDescription(thread: Thread, fd: number, description: Description, flags: number): number {
   if (fd < 0) return fd;
@@ -28,7 +29,7 @@ export function bindDescription(thread: Thread, fd: number, description: Descrip
   return fd;
 }
 
-const creating =
+const createHandler =
   (make: (thread: Thread) => Description, flags: number | null): Handler =>
   (thread) =>
     bindDescription(thread, thread.native(), make(thread), flags === null ? 0 : thread.int(flags));
@@ -48,8 +49,8 @@ function bindBothEnds(thread: Thread, address: number, ends: readonly Descriptio
 }
 
 const EFD_SEMAPHORE = 1;
-const counter = (flags: number | null): Handler =>
-  creating(
+const eventfdHandler = (flags: number | null): Handler =>
+  createHandler(
     (thread) => new EventCounter(thread.int(0), flags !== null && (thread.int(flags) & EFD_SEMAPHORE) !== 0),
     flags,
   );
@@ -64,7 +65,7 @@ function onDuplicated(thread: Thread, result: number, closesOnExec: boolean): nu
   return result;
 }
 
-export const DESCRIPTOR_CALLS: Answers = {
+export const DESCRIPTOR_CALLS: HandlerTable = {
   pipe: pipe(null),
   pipe2: pipe(1),
   socketpair(thread) {
@@ -74,10 +75,10 @@ export const DESCRIPTOR_CALLS: Answers = {
     if (result === 0) bindBothEnds(thread, thread.argument(3), ends, thread.int(1));
     return result;
   },
-  eventfd: counter(null),
-  eventfd2: counter(1),
-  epoll_create: creating(() => new Epoll(), null),
-  epoll_create1: creating(() => new Epoll(), 0),
+  eventfd: eventfdHandler(null),
+  eventfd2: eventfdHandler(1),
+  epoll_create: createHandler(() => new Epoll(), null),
+  epoll_create1: createHandler(() => new Epoll(), 0),
   timerfd_create(thread) {
     const result = thread.native();
     const { machine } = thread.process;
@@ -93,18 +94,18 @@ export const DESCRIPTOR_CALLS: Answers = {
     if (typeof timer === 'number') return timer;
     const { machine } = thread.process;
     const times = thread.copy(thread.argument(2), 32);
-    const first = times.subarray(16);
+    const initial = times.subarray(16);
     const KNOWN_FLAGS = 3;
-    if (!isTime(times) || !isTime(first) || (thread.int(1) & ~KNOWN_FLAGS) !== 0) return ERRNO.EINVAL;
+    if (!isTime(times) || !isTime(initial) || (thread.int(1) & ~KNOWN_FLAGS) !== 0) return ERRNO.EINVAL;
     const interval = durationOf(times);
     if (thread.argument(3) !== 0) writeTimer(thread, thread.argument(3), timer);
-    if (durationOf(first) === 0) {
+    if (durationOf(initial) === 0) {
       timer.set(null, interval);
       return 0;
     }
     const TFD_TIMER_ABSTIME = 1;
     const isAbsolute = (thread.int(1) & TFD_TIMER_ABSTIME) !== 0;
-    let deadline = isAbsolute ? machine.when(timer.clock, first) : machine.after(durationOf(first));
+    let deadline = isAbsolute ? machine.when(timer.clock, initial) : machine.after(durationOf(initial));
     timer.set((onExpiry) => {
       const at = machine.now + machine.trueTimeUntil(deadline);
       deadline = { ...deadline, at: deadline.at + interval };
@@ -199,26 +200,26 @@ function fcntl(thread: Thread): Outcome {
       // F_OFD_SETLKW. For both commands, `command - 1` is the non-blocking variant.
       const { process } = thread;
       const result = thread.native({ 1: command - 1 });
-      const isTaken = result === ERRNO.EAGAIN || result === ERRNO.EACCES;
-      process.waitsFor = isTaken && command === 7 ? holderOf(thread) : null;
-      for (let other = process.waitsFor; other !== null; other = other.waitsFor)
+      const isContended = result === ERRNO.EAGAIN || result === ERRNO.EACCES;
+      process.blockedByLockOf = isContended && command === 7 ? lockHolder(thread) : null;
+      for (let other = process.blockedByLockOf; other !== null; other = other.blockedByLockOf)
         if (other === process) {
-          process.waitsFor = null;
+          process.blockedByLockOf = null;
           return ERRNO.EDEADLK;
         }
       thread.onInterrupt = () => {
-        process.waitsFor = null;
+        process.blockedByLockOf = null;
         return null;
       };
-      return isTaken ? waitForLock(thread) : result;
+      return isContended ? waitForLock(thread) : result;
     }
     default:
       return ioSignalCommand(thread) ?? PASS_THROUGH;
   }
 }
 
-/** The process that holds the lock for which a thread waits. */
-function holderOf(thread: Thread): Process | null {
+/** Returns the process that holds the lock for which the thread waits. */
+function lockHolder(thread: Thread): Process | null {
   const F_GETLK = 5;
   const lock = thread.copy(thread.argument(2), LOCK_BYTES);
   const { machine } = thread.process;
@@ -231,7 +232,7 @@ const PAGE_SIZE = 4096;
 /** F_SETPIPE_SZ. A pipe cannot shrink below the data that it holds. */
 function resizePipe(thread: Thread, { incoming, outgoing }: ChannelEnd): number {
   const channel = (incoming ?? outgoing)!;
-  // The capacity is rounded up to a power of two of pages.
+  // The capacity in pages is rounded up to a power of two.
   const pages = Math.max(1, thread.argument(2) / PAGE_SIZE);
   if (PAGE_SIZE * 2 ** (32 - Math.clz32(Math.ceil(pages) - 1)) < channel.bytes.size) return ERRNO.EBUSY;
   const size = thread.native();

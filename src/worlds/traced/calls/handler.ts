@@ -5,4 +5,4 @@ import type { TracedCall } from '../trace/filter.ts';
 export type Handler = (thread: Thread) => Outcome;
 
 /** Handlers by system call name. `answer.ts` collects all such tables. */
-export type Answers = Readonly<Partial<Record<TracedCall, Handler>>>;
+export type HandlerTable = Readonly<Partial<Record<TracedCall, Handler>>>;

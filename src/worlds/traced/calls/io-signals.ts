@@ -29,7 +29,7 @@ class IoSignals {
   fd: number;
   private readonly machine: Kernel;
   private description: Description | null = null;
-  private folder: FileWatcher | null = null;
+  private directoryWatcher: FileWatcher | null = null;
 
   constructor(machine: Kernel, fd: number) {
     this.machine = machine;
@@ -44,11 +44,11 @@ class IoSignals {
   }
 
   /** Starts signalling changes in a directory, or stops if it is null (F_NOTIFY in fcntl(2)). */
-  watchFolder(folder: FileWatcher | null): void {
+  watchDirectory(directory: FileWatcher | null): void {
     const { watchers } = this.machine;
-    if (this.folder !== null) watchers.delete(this.folder);
-    this.folder = folder;
-    if (folder !== null) watchers.add(folder);
+    if (this.directoryWatcher !== null) watchers.delete(this.directoryWatcher);
+    this.directoryWatcher = directory;
+    if (directory !== null) watchers.add(directory);
   }
 
   send(): void {
@@ -71,7 +71,10 @@ class IoSignals {
   };
 }
 
-/** The state is per description, so duplicated descriptors share it. Directories have no emulated description, so theirs is per process and descriptor. */
+/**
+ * The state is per description, so duplicated descriptors share it. A directory has no emulated description, so its state is per
+ * process and descriptor.
+ */
 const SIGNALS = new WeakMap<Description, IoSignals>();
 const DIRECTORY_SIGNALS = new WeakMap<Process, Map<number, IoSignals>>();
 
@@ -92,7 +95,7 @@ function signalsOf({ process }: Thread, fd: number): IoSignals {
 /** Ends directory notification when a descriptor is closed. */
 export function stopIoSignals(process: Process, fd: number): void {
   const signals = DIRECTORY_SIGNALS.get(process);
-  signals?.get(fd)?.watchFolder(null);
+  signals?.get(fd)?.watchDirectory(null);
   signals?.delete(fd);
 }
 
@@ -118,8 +121,8 @@ export function ioSignalCommand(thread: Thread): number | null {
   const [fd, command, argument] = [thread.int(0), thread.int(1), thread.int(2)];
   const [F_SETOWN, F_GETOWN, F_SETSIG, F_GETSIG, F_SETOWN_EX, F_GETOWN_EX] = [8, 9, 10, 11, 15, 16];
   const F_NOTIFY = 1026;
-  const isKnown = command === F_NOTIFY || (command >= F_SETOWN && command <= F_GETSIG);
-  if (!isKnown && command !== F_SETOWN_EX && command !== F_GETOWN_EX) return null;
+  const isHandled = command === F_NOTIFY || (command >= F_SETOWN && command <= F_GETSIG);
+  if (!isHandled && command !== F_SETOWN_EX && command !== F_GETOWN_EX) return null;
   // Let the real kernel validate the descriptor.
   const F_GETFL = 3;
   const flags = thread.native({ 1: F_GETFL });
@@ -150,37 +153,47 @@ export function ioSignalCommand(thread: Thread): number | null {
       thread.putInt(thread.argument(2) + 4, id);
       return 0;
     default:
-      return watchFolder(thread, signals, argument);
+      return watchDirectory(thread, signals, argument);
   }
 }
 
 /** The inotify events for each `DN_*` flag of F_NOTIFY, indexed by bit position. */
-const CHANGES = [IN_ACCESS, IN_MODIFY, IN_CREATE | IN_MOVED_TO, IN_DELETE | IN_MOVED_FROM, 0, IN_ATTRIB];
+const EVENTS_BY_DN_BIT = [
+  IN_ACCESS,
+  IN_MODIFY,
+  IN_CREATE | IN_MOVED_TO,
+  IN_DELETE | IN_MOVED_FROM,
+  0,
+  IN_ATTRIB,
+];
 const DN_RENAME = 1 << 4;
 
-function watchFolder(thread: Thread, signals: IoSignals, wanted: number): number {
+function watchDirectory(thread: Thread, signals: IoSignals, notifyFlags: number): number {
   const DN_MULTISHOT = 1 << 31;
   const { process, tracee } = thread;
   const link = `/proc/${tracee.tid}/fd/${thread.int(0)}`;
   const path = outside(() => (statSync(link).isDirectory() ? readlinkSync(link) : null));
   if (path === null) return ERRNO.ENOTDIR;
-  const folder = process.machine.files.seen(path);
-  const mask = CHANGES.reduce((all, change, bit) => ((wanted & (1 << bit)) === 0 ? all : all | change), 0);
+  const directory = process.machine.files.seen(path);
+  const mask = EVENTS_BY_DN_BIT.reduce(
+    (all, change, bit) => ((notifyFlags & (1 << bit)) === 0 ? all : all | change),
+    0,
+  );
   let movedFromCookie = 0;
   const watcher: FileWatcher = {
-    report(where, event, _, cookie = 0) {
-      if (process.hasEnded) signals.watchFolder(null);
-      if (where !== folder || process.hasEnded) return;
+    report(changedPath, event, _, cookie = 0) {
+      if (process.hasEnded) signals.watchDirectory(null);
+      if (changedPath !== directory || process.hasEnded) return;
       const isRename =
-        (wanted & DN_RENAME) !== 0 && (event & IN_MOVED_TO) !== 0 && cookie === movedFromCookie;
+        (notifyFlags & DN_RENAME) !== 0 && (event & IN_MOVED_TO) !== 0 && cookie === movedFromCookie;
       if ((event & IN_MOVED_FROM) !== 0) movedFromCookie = cookie;
       if ((event & mask) === 0 && !isRename) return;
       signals.send();
-      if ((wanted & DN_MULTISHOT) === 0) signals.watchFolder(null);
+      if ((notifyFlags & DN_MULTISHOT) === 0) signals.watchDirectory(null);
     },
     follow() {},
   };
-  signals.watchFolder(wanted === 0 ? null : watcher);
+  signals.watchDirectory(notifyFlags === 0 ? null : watcher);
   if (signals.owner.id === 0) signals.owner = { kind: F_OWNER_PID, id: process.id };
   return 0;
 }

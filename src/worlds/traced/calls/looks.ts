@@ -7,8 +7,8 @@ import { forgetPaths } from './files/real-paths.ts';
 /** Calls with which loggers get their PID or thread ID. */
 const IDENTITY_CALLS: ReadonlySet<number> = new Set([CALL.getpid, CALL.gettid]);
 
-/** Calls that print, or that inspect the output stream before the first line. */
-const PRINTS: ReadonlySet<number> = new Set([
+/** Calls with which a program prints, or inspects its output stream before it prints. */
+const PRINT_CALLS: ReadonlySet<number> = new Set([
   CALL.write,
   CALL.writev,
   CALL.fstat,
@@ -17,19 +17,22 @@ const PRINTS: ReadonlySet<number> = new Set([
   CALL.fcntl,
 ]);
 
-/** Handles a free call (`free-looks.ts`), such as printing or `getpid`, which no program can observe. Returns null for any other call. */
-export function answerLook(thread: Thread): Outcome | null {
+/**
+ * Handles a free call, such as printing or `getpid`, and returns null for any other call. A free call takes no virtual time and
+ * draws no random numbers, so logging does not change a run (`free-looks.ts`).
+ */
+export function answerFreeCall(thread: Thread): Outcome | null {
   if (!isFreeCall(thread)) return null;
   // Free calls do not advance the call count, so the previous call's cached paths would appear current.
   forgetPaths(thread);
   const outcome = answerCall(thread);
-  if (thread.call === CALL.fcntl) thread.process.stretch.copied();
+  if (thread.call === CALL.fcntl) thread.process.timeSlice.copied();
   return outcome;
 }
 
 function isFreeCall(thread: Thread): boolean {
   if (IDENTITY_CALLS.has(thread.call)) return true;
-  if (!PRINTS.has(thread.call)) return false;
+  if (!PRINT_CALLS.has(thread.call)) return false;
   const { description } = thread;
   return description instanceof Output && !description.isRead;
 }

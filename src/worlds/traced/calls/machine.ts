@@ -1,10 +1,10 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { KERNEL } from '../kernel/files/own-files.ts';
 import type { TracedCall } from '../trace/filter.ts';
-import type { Answers, Handler } from './handler.ts';
+import type { Handler, HandlerTable } from './handler.ts';
 import { forbidden, missed, missedAsForbidden, unknown } from './refusals.ts';
 
-const NAME_BYTES = 65;
+const UTSNAME_FIELD_BYTES = 65;
 
 const succeed: Handler = () => 0;
 /** Calls that require root, because they change the machine or inspect other processes. */
@@ -25,11 +25,14 @@ const PRIVILEGED = [
 ] as const satisfies readonly TracedCall[];
 
 /** Calls whose results would depend on the real machine, on randomness, or on the user who runs Momus. */
-export const MACHINE_CALLS: Answers = {
+export const MACHINE_CALLS: HandlerTable = {
   getrandom(thread) {
-    const [RANDOM, INSECURE, KNOWN_FLAGS] = [2, 4, 7];
+    const [GRND_RANDOM, GRND_INSECURE, KNOWN_FLAGS] = [2, 4, 7];
     const flags = thread.int(2);
-    if ((flags & ~KNOWN_FLAGS) !== 0 || (flags & (RANDOM | INSECURE)) === (RANDOM | INSECURE))
+    if (
+      (flags & ~KNOWN_FLAGS) !== 0 ||
+      (flags & (GRND_RANDOM | GRND_INSECURE)) === (GRND_RANDOM | GRND_INSECURE)
+    )
       return ERRNO.EINVAL;
     const length = Math.min(thread.argument(1), 1 << 20);
     thread.put(thread.argument(0), thread.process.machine.chance(length));
@@ -37,14 +40,14 @@ export const MACHINE_CALLS: Answers = {
   },
   uname(thread) {
     const result = thread.native();
-    const name = Buffer.alloc(NAME_BYTES);
+    const name = Buffer.alloc(UTSNAME_FIELD_BYTES);
     name.write(thread.process.machine.hostname);
-    thread.put(thread.argument(0) + NAME_BYTES, name);
+    thread.put(thread.argument(0) + UTSNAME_FIELD_BYTES, name);
     if (!thread.process.machine.semantics.showsHost) {
-      const kernel = Buffer.alloc(2 * NAME_BYTES);
+      const kernel = Buffer.alloc(2 * UTSNAME_FIELD_BYTES);
       kernel.write(KERNEL.release);
-      kernel.write(KERNEL.version, NAME_BYTES);
-      thread.put(thread.argument(0) + 2 * NAME_BYTES, kernel);
+      kernel.write(KERNEL.version, UTSNAME_FIELD_BYTES);
+      thread.put(thread.argument(0) + 2 * UTSNAME_FIELD_BYTES, kernel);
     }
     return result;
   },
@@ -78,10 +81,10 @@ export const MACHINE_CALLS: Answers = {
     const [kind, id] = [thread.int(0), thread.int(1)];
     const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
     if (kind < PRIO_PROCESS || kind > PRIO_USER) return ERRNO.EINVAL;
-    const all = [...thread.process.machine.processes.values()];
+    const processes = [...thread.process.machine.processes.values()];
     const exists =
       id === 0 ||
-      all.some((candidate) => {
+      processes.some((candidate) => {
         if (kind === PRIO_USER) return candidate.credentials.user.real === id;
         return (kind === PRIO_PGRP ? candidate.group : candidate.id) === id;
       });

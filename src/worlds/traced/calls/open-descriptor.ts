@@ -1,5 +1,5 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
-import { lookAt } from '../disk/look-at.ts';
+import { tryLstat } from '../disk/look-at.ts';
 import { openState } from '../disk/open-state.ts';
 import { O_ACCMODE, O_PATH } from '../kernel/files/open-flags.ts';
 import type { Thread } from '../kernel/kernel.ts';
@@ -8,7 +8,7 @@ import { AT_FDCWD, CALL } from '../trace/calls.ts';
 /** Whether a descriptor is open in the real kernel. */
 export function isOpen(thread: Thread, fd: number): boolean {
   const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
-  return outside(() => lookAt(path)) !== null;
+  return outside(() => tryLstat(path)) !== null;
 }
 
 /** The access mode of a descriptor, or null if it is closed or was opened with O_PATH (open(2)). */
@@ -28,6 +28,6 @@ export function isUsable(thread: Thread, fd: number): boolean {
 
 /** Opens a real path in the tracee. Returns the descriptor or an errno. */
 export function openReal(thread: Thread, path: string, flags: number): number {
-  const text = thread.process.machine.page.say(path);
+  const text = thread.process.machine.page.putString(path);
   return thread.native({ 0: AT_FDCWD, 1: text, 2: flags, 3: 0 }, CALL.openat);
 }

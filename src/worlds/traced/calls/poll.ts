@@ -6,18 +6,18 @@ import { ERRNO } from '../kernel/errno.ts';
 import type { Outcome, Thread } from '../kernel/kernel.ts';
 import { timespecOf } from '../kernel/time/clock.ts';
 import { MASK_BYTES } from '../kernel/waiting-thread.ts';
-import type { Answers, Handler } from './handler.ts';
+import type { Handler, HandlerTable } from './handler.ts';
 import { isOpen, isUsable } from './open-descriptor.ts';
 import { timeoutAt, within } from './time-outs.ts';
 
 /** A regular file is always ready. */
 const FILE_EVENTS = POLLIN | POLLOUT;
 
-/** The maximum number of descriptors per call, which is the highest `RLIMIT_NOFILE` on most machines. */
+/** The maximum number of descriptors per call. It equals the highest `RLIMIT_NOFILE` on most machines. */
 const MAX_DESCRIPTORS = 1 << 20;
 
 /** The poll events that a descriptor is ready for, or null if it is not open. */
-function readyAt(thread: Thread, fd: number): number | null {
+function readyEvents(thread: Thread, fd: number): number | null {
   const description = thread.process.table.get(fd);
   if (description !== undefined) return description.ready;
   return isOpen(thread, fd) ? FILE_EVENTS : null;
@@ -32,14 +32,14 @@ function millis(timeout: number): Nanos | null {
 function writeRemaining(thread: Thread, address: number, unit: 1 | 1_000): void {
   const timeout = timeoutAt(thread, address, unit);
   if (timeout === null || timeout === 0) return;
-  const rest = thread.isLate ? 0 : thread.process.machine.trueTimeUntil(within(thread, timeout)!);
-  thread.write(address, timespecOf(rest, unit));
+  const remaining = thread.hasTimedOut ? 0 : thread.process.machine.trueTimeUntil(within(thread, timeout)!);
+  thread.write(address, timespecOf(remaining, unit));
 }
 
 /** Installs a temporary signal mask for the wait. `size` must be the size of the kernel's mask. */
-function blockMeanwhile(thread: Thread, mask: number, size: number): void {
+function setTemporaryMask(thread: Thread, mask: number, size: number): void {
   if (mask !== 0 && size !== MASK_BYTES) throw new CallError(ERRNO.EINVAL);
-  thread.blockMeanwhile(mask);
+  thread.setTemporaryMask(mask);
 }
 
 /** Builds a handler of the epoll_wait(2) family. `mask` is the index of the signal mask argument, if there is one. */
@@ -50,15 +50,15 @@ const epollWait =
     if (!(epoll instanceof Epoll))
       return epoll === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
     if (thread.int(2) <= 0) return ERRNO.EINVAL;
-    if (mask !== null) blockMeanwhile(thread, thread.argument(mask), thread.argument(mask + 1));
+    if (mask !== null) setTemporaryMask(thread, thread.argument(mask), thread.argument(mask + 1));
     const timeout = timeoutOf(thread);
-    thread.process.stretch.poll = thread.int(0);
+    thread.process.timeSlice.poll = thread.int(0);
     const events = epoll.take(thread.int(2));
     if (events.length > 0) {
       thread.put(thread.argument(1), events);
       return events.length / EVENT_BYTES;
     }
-    if (thread.isLate || (timeout === 0 && !thread.isInterrupted)) return 0;
+    if (thread.hasTimedOut || (timeout === 0 && !thread.isInterrupted)) return 0;
     return thread.waitFor([epoll], within(thread, timeout));
   };
 
@@ -66,20 +66,21 @@ const epollWait =
 function poll(thread: Thread, timeout: Nanos | null): Outcome {
   const [address, count] = [thread.argument(0), thread.argument(1)];
   if (count > MAX_DESCRIPTORS) return ERRNO.EINVAL;
-  const asked = thread.copy(address, 8 * count);
+  const requested = thread.copy(address, 8 * count);
   const descriptions: Description[] = [];
   let ready = 0;
-  for (let at = 0; at < asked.length; at += 8) {
-    const fd = asked.readInt32LE(at);
+  for (let at = 0; at < requested.length; at += 8) {
+    const fd = requested.readInt32LE(at);
     const description = thread.process.table.get(fd);
     if (description !== undefined) descriptions.push(description);
-    const events = fd < 0 ? 0 : eventsFor(readyAt(thread, fd) ?? POLLNVAL, asked.readUInt16LE(at + 4));
-    asked.writeUInt16LE(events, at + 6);
+    const events =
+      fd < 0 ? 0 : eventsFor(readyEvents(thread, fd) ?? POLLNVAL, requested.readUInt16LE(at + 4));
+    requested.writeUInt16LE(events, at + 6);
     if (events !== 0) ready++;
   }
-  if (ready === 0 && !thread.isLate && (timeout !== 0 || thread.isInterrupted))
+  if (ready === 0 && !thread.hasTimedOut && (timeout !== 0 || thread.isInterrupted))
     return thread.waitFor(descriptions, within(thread, timeout));
-  thread.put(address, asked);
+  thread.put(address, requested);
   return ready;
 }
 
@@ -92,30 +93,30 @@ function select(thread: Thread, unit: 1 | 1_000): Outcome {
   const bytes = Math.ceil(count / 64) * 8;
   const descriptions = new Set<Description>();
   let ready = 0;
-  const answers = [POLLIN | 0x18, POLLOUT | 0x8, 0x2].map((events, i) => {
+  const resultSets = [POLLIN | 0x18, POLLOUT | 0x8, 0x2].map((events, i) => {
     const address = thread.argument(1 + i);
-    const asked = address === 0 ? Buffer.alloc(0) : thread.copy(address, bytes);
-    const answer = Buffer.alloc(asked.length);
-    for (let fd = 0; fd < count && asked.length > 0; fd++) {
-      if ((asked[fd >> 3]! & (1 << (fd & 7))) === 0) continue;
+    const requested = address === 0 ? Buffer.alloc(0) : thread.copy(address, bytes);
+    const resultSet = Buffer.alloc(requested.length);
+    for (let fd = 0; fd < count && requested.length > 0; fd++) {
+      if ((requested[fd >> 3]! & (1 << (fd & 7))) === 0) continue;
       const description = thread.process.table.get(fd);
       if (description !== undefined) descriptions.add(description);
-      const now = readyAt(thread, fd);
-      hasBadDescriptor ||= now === null;
-      if (((now ?? 0) & events) === 0) continue;
-      answer[fd >> 3]! |= 1 << (fd & 7);
+      const readiness = readyEvents(thread, fd);
+      hasBadDescriptor ||= readiness === null;
+      if (((readiness ?? 0) & events) === 0) continue;
+      resultSet[fd >> 3]! |= 1 << (fd & 7);
       ready++;
     }
-    return { address, answer };
+    return { address, resultSet };
   });
   if (hasBadDescriptor) return ERRNO.EBADF;
-  if (ready === 0 && !thread.isLate && (timeout !== 0 || thread.isInterrupted))
+  if (ready === 0 && !thread.hasTimedOut && (timeout !== 0 || thread.isInterrupted))
     return thread.waitFor([...descriptions], within(thread, timeout));
-  for (const { address, answer } of answers) if (address !== 0) thread.put(address, answer);
+  for (const { address, resultSet } of resultSets) if (address !== 0) thread.put(address, resultSet);
   return ready;
 }
 
-export const POLL_CALLS: Answers = {
+export const POLL_CALLS: HandlerTable = {
   epoll_wait: epollWait(null),
   epoll_pwait: epollWait(4),
   epoll_pwait2: epollWait(4, (thread) => timeoutAt(thread, thread.argument(3), 1)),
@@ -132,21 +133,21 @@ export const POLL_CALLS: Answers = {
     if (![EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD].includes(thread.int(1))) return ERRNO.EINVAL;
     if (thread.int(1) === EPOLL_CTL_DEL) return epoll.remove(fd, description);
     const event = thread.copy(thread.argument(3), EVENT_BYTES);
-    const act = thread.int(1) === EPOLL_CTL_ADD ? 'add' : 'modify';
-    return epoll[act](fd, description, event.readUInt32LE(0), event.subarray(EVENT_DATA));
+    const method = thread.int(1) === EPOLL_CTL_ADD ? 'add' : 'modify';
+    return epoll[method](fd, description, event.readUInt32LE(0), event.subarray(EVENT_DATA));
   },
   poll: (thread) => poll(thread, millis(thread.int(2))),
   ppoll(thread) {
     const timeout = timeoutAt(thread, thread.argument(2), 1);
-    blockMeanwhile(thread, thread.argument(3), thread.argument(4));
-    thread.restAt = thread.argument(2);
+    setTemporaryMask(thread, thread.argument(3), thread.argument(4));
+    thread.remainingAddress = thread.argument(2);
     const result = poll(thread, timeout);
     if (typeof result === 'number') writeRemaining(thread, thread.argument(2), 1);
     return result;
   },
   select(thread) {
-    thread.restAt = thread.argument(4);
-    thread.restUnit = 1_000;
+    thread.remainingAddress = thread.argument(4);
+    thread.remainingUnit = 1_000;
     const result = select(thread, 1_000);
     if (typeof result === 'number') writeRemaining(thread, thread.argument(4), 1_000);
     return result;
@@ -156,8 +157,8 @@ export const POLL_CALLS: Answers = {
     const maskArgument = thread.argument(5) === 0 ? null : thread.copy(thread.argument(5), 16);
     const [mask, size] =
       maskArgument === null ? [0, 0] : [0, 8].map((at) => Number(maskArgument.readBigUInt64LE(at)));
-    blockMeanwhile(thread, mask!, size!);
-    thread.restAt = thread.argument(4);
+    setTemporaryMask(thread, mask!, size!);
+    thread.remainingAddress = thread.argument(4);
     const result = select(thread, 1);
     if (typeof result === 'number') writeRemaining(thread, thread.argument(4), 1);
     return result;

@@ -1,9 +1,9 @@
 import { PASS_THROUGH, type Thread } from '../kernel/kernel.ts';
 import type { TracedCall } from '../trace/filter.ts';
-import type { Answers } from './handler.ts';
+import type { HandlerTable } from './handler.ts';
 
 /** Calls that pass through unchanged, because they never block and affect only the caller. */
-const REAL = [
+const PASSED_THROUGH = [
   'mincore',
   'memfd_create',
   'lseek',
@@ -25,7 +25,10 @@ const REAL = [
   'pkey_free',
 ] as const satisfies readonly TracedCall[];
 
-/** Calls that take a PID. They run with PID 0 (the caller), since the real kernel does not know virtual PIDs and the result is equal for all processes. */
+/**
+ * Calls that take a PID. The real kernel does not know virtual PIDs, so they run with PID 0 (the caller). All processes get the same
+ * result.
+ */
 const WITH_PID = [
   'sched_getscheduler',
   'sched_getparam',
@@ -33,7 +36,7 @@ const WITH_PID = [
   'sched_getattr',
 ] as const satisfies readonly TracedCall[];
 
-export const REAL_CALLS: Answers = Object.fromEntries([
-  ...REAL.map((name) => [name, () => PASS_THROUGH]),
+export const REAL_CALLS: HandlerTable = Object.fromEntries([
+  ...PASSED_THROUGH.map((name) => [name, () => PASS_THROUGH]),
   ...WITH_PID.map((name) => [name, (thread: Thread) => thread.native({ 0: 0 })]),
 ]);

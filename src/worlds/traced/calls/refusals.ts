@@ -32,21 +32,21 @@ export function nameOfCall({ call }: Thread): string {
 }
 
 /** Fails a call with `errno`, and records the unsupported feature in the history. */
-export function miss(thread: Thread, what: string, errno: number): number {
-  thread.process.miss(what);
-  return thread.process.unsupported.add(thread, what, errno, true);
+export function miss(thread: Thread, feature: string, errno: number): number {
+  thread.process.miss(feature);
+  return thread.process.unsupported.add(thread, feature, errno, true);
 }
 
-/** Like `miss`, but without an event, which would change the fingerprints of stored runs. Use it for new cases. */
-export function unsupported(thread: Thread, what: string, errno: number): number {
+/** Like `miss`, but records no event, because a new event would change the fingerprints of stored runs. Use this for new cases. */
+export function unsupported(thread: Thread, feature: string, errno: number): number {
   const { process } = thread;
-  process.machine.runState.noteUnsupported(process, what);
-  return process.unsupported.add(thread, what, errno, true);
+  process.machine.runState.noteUnsupported(process, feature);
+  return process.unsupported.add(thread, feature, errno, true);
 }
 
 const missedWith = (error: number) => refusing('missed', (thread) => miss(thread, nameOfCall(thread), error));
 
-/** Also the handler of all unknown calls. */
+/** Fails with ENOSYS and records the call as unsupported. Calls without a handler get this one. */
 export const missed = missedWith(ERRNO.ENOSYS);
 export const missedAsForbidden = missedWith(ERRNO.EPERM);
 export const unknown = refusing('unknown', () => ERRNO.ENOSYS);
@@ -58,7 +58,7 @@ export const REFUSED_PARTS = {
   packets: 'Unix sockets of packets (SOCK_SEQPACKET)',
 } as const;
 
-/** Rejects one of these features. */
-export function missPart(thread: Thread, part: keyof typeof REFUSED_PARTS): number {
+/** Rejects a feature of `REFUSED_PARTS` with EOPNOTSUPP. */
+export function rejectFeature(thread: Thread, part: keyof typeof REFUSED_PARTS): number {
   return miss(thread, REFUSED_PARTS[part], ERRNO.EOPNOTSUPP);
 }

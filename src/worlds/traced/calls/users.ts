@@ -11,7 +11,7 @@ import {
   setResIds,
   UNCHANGED,
 } from '../kernel/users/credentials.ts';
-import type { Answers, Handler } from './handler.ts';
+import type { Handler, HandlerTable } from './handler.ts';
 import { refusing } from './refusals.ts';
 
 type Kind = 'user' | 'group';
@@ -28,7 +28,7 @@ export function idAt(thread: Thread, i: number): number {
 }
 
 /** getresuid(2) and getresgid(2). */
-const getAll =
+const getResIdsHandler =
   (kind: Kind): Handler =>
   (thread) => {
     const { real, effective, saved } = thread.credentials[kind];
@@ -49,12 +49,12 @@ const set =
       ? ERRNO.EINVAL
       : applyChange(thread, setId(thread.credentials, kind, idAt(thread, 0)));
 
-const setTwo =
+const setReIdsHandler =
   (kind: Kind): Handler =>
   (thread) =>
     applyChange(thread, setRealAndEffective(thread.credentials, kind, idAt(thread, 0), idAt(thread, 1)));
 
-const setAll =
+const setResIdsHandler =
   (kind: Kind): Handler =>
   (thread) =>
     applyChange(
@@ -66,34 +66,34 @@ const setFileSystemId =
   (kind: Kind): Handler =>
   (thread) => {
     const before = thread.credentials[kind].files;
-    const wanted = idAt(thread, 0);
-    if (wanted !== UNCHANGED) thread.credentials = setFsId(thread.credentials, kind, wanted);
+    const requested = idAt(thread, 0);
+    if (requested !== UNCHANGED) thread.credentials = setFsId(thread.credentials, kind, requested);
     return before;
   };
 
 const NGROUPS_MAX = 65_536;
 
 /** Calls that get and set user and group IDs (credentials(7)). */
-export const USER_CALLS: Answers = {
+export const USER_CALLS: HandlerTable = {
   getuid: get('user', 'real'),
   geteuid: get('user', 'effective'),
   getgid: get('group', 'real'),
   getegid: get('group', 'effective'),
-  getresuid: getAll('user'),
-  getresgid: getAll('group'),
+  getresuid: getResIdsHandler('user'),
+  getresgid: getResIdsHandler('group'),
   setuid: set('user'),
   setgid: set('group'),
-  setreuid: setTwo('user'),
-  setregid: setTwo('group'),
-  setresuid: setAll('user'),
-  setresgid: setAll('group'),
+  setreuid: setReIdsHandler('user'),
+  setregid: setReIdsHandler('group'),
+  setresuid: setResIdsHandler('user'),
+  setresgid: setResIdsHandler('group'),
   setfsuid: setFileSystemId('user'),
   setfsgid: setFileSystemId('group'),
   getgroups(thread) {
     const { groups } = thread.credentials;
-    const room = thread.int(0);
-    if (room === 0) return groups.length;
-    if (room < groups.length) return ERRNO.EINVAL;
+    const capacity = thread.int(0);
+    if (capacity === 0) return groups.length;
+    if (capacity < groups.length) return ERRNO.EINVAL;
     thread.put(thread.argument(1), new Uint8Array(Uint32Array.from(groups).buffer));
     return groups.length;
   },

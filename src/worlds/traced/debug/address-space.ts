@@ -3,7 +3,7 @@ import { detailedRegionsOf, type Region, regionsOf } from '../../../core/runtime
 
 export const PAGE_BYTES = 4096;
 
-/** The memory of a stopped process, as a debugger accesses it: regardless of page permissions. */
+/** The memory of a stopped process. Like a debugger, it ignores page permissions. */
 export class AddressSpace {
   private readonly tid: number;
   private readonly fd: number;

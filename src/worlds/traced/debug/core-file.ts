@@ -33,11 +33,11 @@ export function writeCoreFile(file: string, { notes, memory, segments, patches }
       const flags = Number.parseInt(permissions.slice(0, 3).replace(/\w/g, '1').replaceAll('-', '0'), 2);
       headers.push(header(PT_LOAD, flags, offset, start, length, end - start, PAGE_BYTES));
       for (let done = 0; done < length; done += ZEROS.length) {
-        const asked = Math.min(ZEROS.length, length - done);
-        const bytes = memory.read(start + done, asked);
+        const requested = Math.min(ZEROS.length, length - done);
+        const bytes = memory.read(start + done, requested);
         if (!bytes.equals(ZEROS.subarray(0, bytes.length))) writeAll(fd, bytes, offset + done);
-        // The mapping extends past the end of its file.
-        if (bytes.length < asked) break;
+        // A short read means that the mapping extends past the end of its file.
+        if (bytes.length < requested) break;
       }
       for (const [address, bytes] of patches)
         if (start <= address && address < start + length) writeAll(fd, bytes, offset + address - start);
@@ -60,7 +60,7 @@ function fileHeader(headers: number): Buffer {
   // 64 bits, little endian, version 1.
   bytes.write('\x7fELF\x02\x01\x01', 'latin1');
   bytes.writeUInt16LE(ET_CORE, 16);
-  bytes.writeUInt16LE(PROCESSOR.inPrograms, 18);
+  bytes.writeUInt16LE(PROCESSOR.elfMachine, 18);
   bytes.writeUInt32LE(1, 20);
   bytes.writeUInt32LE(FILE_HEADER_BYTES, 32);
   bytes.writeUInt16LE(FILE_HEADER_BYTES, 52);

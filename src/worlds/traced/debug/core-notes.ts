@@ -21,7 +21,7 @@ export interface CoreNotes {
   readonly commandLine: string;
   /** The fatal signal, or 0. */
   readonly signal: number;
-  /** A debugger selects the first thread. */
+  /** The threads. A debugger initially selects the first thread. */
   readonly threads: readonly CoreThread[];
   readonly auxiliaryVector: Buffer;
   readonly files: readonly Region[];

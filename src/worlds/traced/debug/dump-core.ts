@@ -17,40 +17,44 @@ const MAX_REGION_BYTES = 2 ** 36;
 const NAMES_AT = SHARED_AT - 2 ** 24;
 
 /**
- * Writes a core file of a thread's process, without changing the process. Returns the path of the executable to open it with. Programs and libraries
- * that are deleted with the run are copied to a directory beside the file.
+ * Writes a core file of a thread's process, without changing the process. Returns the path of the executable to open it with.
+ * Programs and libraries that will be deleted with the run are copied to a directory beside the core file.
  */
-export function dumpCore(first: Thread, signal: number, file: string): string {
-  const { process, tracee } = first;
+export function dumpCore(thread: Thread, signal: number, file: string): string {
+  const { process, tracee } = thread;
   const memory = new AddressSpace(tracee.tid);
   try {
     const regions = memory.regions().filter(({ name }) => !/^\[(vvar|vsyscall)/.test(name));
     const libraries = librariesOf(memory, regions);
     const executable = readlinkSync(`/proc/${tracee.tid}/exe`);
-    const kept = new Map(libraries.map((one) => [one.file, keep(one.file, one.file, file)]));
-    kept.set(executable, keep(executable, `/proc/${tracee.tid}/exe`, file));
+    const durablePaths = new Map(
+      libraries.map((library) => [library.file, preserveFile(library.file, library.file, file)]),
+    );
+    durablePaths.set(executable, preserveFile(executable, `/proc/${tracee.tid}/exe`, file));
     const notes = encodeNotes({
       id: process.id,
       program: process.program,
-      commandLine: commandLineOf(first),
+      commandLine: commandLineOf(thread),
       signal,
-      threads: [...new Set([first, ...process.threads])].map(({ id, tracee }) => ({
+      threads: [...new Set([thread, ...process.threads])].map(({ id, tracee }) => ({
         id,
         general: shownRegisters(tracee, memory, regions).bytes,
         floating: tracee.vectorRegisters,
       })),
       auxiliaryVector: memory.auxiliaryVector(),
-      files: regions.flatMap((one) => (kept.has(one.name) ? [{ ...one, name: kept.get(one.name)! }] : [])),
+      files: regions.flatMap((region) =>
+        durablePaths.has(region.name) ? [{ ...region, name: durablePaths.get(region.name)! }] : [],
+      ),
     });
     const changed = memory.changedRegions();
-    const segments = regions.map((one) => ({
-      ...one,
-      length: storedBytes(one, kept.has(one.name), changed.has(one.start)),
+    const segments = regions.map((region) => ({
+      ...region,
+      length: storedBytes(region, durablePaths.has(region.name), changed.has(region.start)),
     }));
-    const { patches, segment } = renamed(libraries, kept);
+    const { patches, segment } = patchLibraryNames(libraries, durablePaths);
     const all = [...segments, segment].sort((a, b) => a.start - b.start);
     writeCoreFile(file, { notes, memory, segments: all, patches });
-    return kept.get(executable)!;
+    return durablePaths.get(executable)!;
   } finally {
     memory.close();
   }
@@ -61,21 +65,24 @@ function commandLineOf({ process, tracee }: Thread): string {
   return [process.program, ...args.slice(1)].join(' ').trim();
 }
 
-/** How much of a region the core file stores. A debugger reads code and constants from the program's files, and so sees no patches. */
+/**
+ * Returns how many bytes of a region the core file stores. Code and constants are left out: a debugger reads them from the program's
+ * files, and so does not see Momus's patches.
+ */
 function storedBytes(
   { start, end, permissions, offset, name }: Region,
   isProgram: boolean,
   isChanged: boolean,
 ) {
   if (end - start > MAX_REGION_BYTES) return 0;
-  // The first page has the build ID.
+  // Keep the first page of a program, because it has the build ID.
   if (isProgram && (permissions[2] === 'x' || !isChanged)) return offset === 0 ? PAGE_BYTES : 0;
   const hasContent = isChanged || (name !== '' && permissions[0] === 'r');
   return hasContent ? end - start : 0;
 }
 
 /** Returns a path at which a mapped file can be read after the run. */
-function keep(path: string, source: string, core: string): string {
+function preserveFile(path: string, source: string, core: string): string {
   if (existsSync(path) ? !isInRunFolder(path) : !existsSync(source)) return path;
   const folder = `${core}.files`;
   const copy = join(folder, basename(path).replace(/ \(deleted\)$/, ''));
@@ -84,12 +91,12 @@ function keep(path: string, source: string, core: string): string {
   return copy;
 }
 
-/** Points the loader's list at real paths where the program sees other ones, as in an image, so that gdb needs no sysroot. */
-function renamed(libraries: readonly Library[], kept: ReadonlyMap<string, string>) {
+/** Patches the loader's library list to show real paths instead of virtual paths, as in an image, so that gdb needs no sysroot. */
+function patchLibraryNames(libraries: readonly Library[], durablePaths: ReadonlyMap<string, string>) {
   const patches = new Map<number, Buffer>();
   let end = NAMES_AT;
   for (const { entry, name, file } of libraries) {
-    const path = kept.get(file)!;
+    const path = durablePaths.get(file)!;
     if (name.startsWith('/') && existsSync(name) && realpathSync(name) === path) continue;
     const text = Buffer.from(`${path}\0`);
     patches.set(entry + LINK_MAP.name, words(end)).set(end, text);

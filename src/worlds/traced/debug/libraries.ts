@@ -24,7 +24,7 @@ const [PT_DYNAMIC, PT_PHDR] = [2, 6];
 const DT_DEBUG = 21;
 const HEADER_BYTES = 56;
 
-/** Ends the walk of a list that the program has corrupted. */
+/** A limit for walking the list, in case the program has corrupted it. */
 const MAX_LIBRARIES = 4096;
 
 /** The shared libraries that a process has loaded from files. Empty for a static program. */
@@ -43,7 +43,10 @@ export function librariesOf(memory: AddressSpace, regions: readonly Region[]): L
   return libraries;
 }
 
-/** Follows the program headers to DT_DEBUG, which points to the loader's `struct r_debug`. */
+/**
+ * Returns the address of the first `struct link_map`, or 0. DT_DEBUG in the dynamic section points to the loader's `struct r_debug`,
+ * which has it.
+ */
 export function firstEntry(memory: AddressSpace): number {
   const vector = memory.auxiliaryVector();
   const at = lookUp(vector, AT_PHDR);

@@ -1,13 +1,16 @@
 import type { Region } from '../../../core/runtime/regions.ts';
 import { regionAt } from '../../../core/runtime/regions.ts';
-import { OWN_CODE_ROOM } from '../processors/processor.ts';
+import { STUB_AREA_BYTES } from '../processors/processor.ts';
 import { Registers } from '../processors/registers.ts';
 import { RIP, RSP } from '../processors/x86-64/layout.ts';
 import { SHARED_AT } from '../trace/shared-place.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import type { AddressSpace } from './address-space.ts';
 
-/** The instructions that follow a system call in the stubs of the fast path: their first bytes, length, and change of the stack pointer. */
+/**
+ * The instructions that follow a system call in the fast path's stubs. Each entry has the first bytes, the length, and the change of
+ * the stack pointer.
+ */
 const EPILOGUE: readonly (readonly [begin: string, length: number, popped: number])[] = [
   ['483d', 6, 0], // cmp rax, imm32
   ['5e', 1, 8], // pop rsi
@@ -20,11 +23,11 @@ const [RET, JMP_8, JMP_32] = [0xc3, 0xeb, 0xe9];
 const MAX_INSTRUCTIONS = 12;
 
 /**
- * A copy of a thread's registers for a debugger. The stubs of the fast path have no unwind information, so a thread that makes a system call from
- * a stub is shown at the patched call site.
+ * Returns a copy of a thread's registers for a debugger. The fast path's stubs have no unwind information, so a thread that makes a
+ * system call from a stub is shown at the patched call site.
  */
 export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: readonly Region[]): Registers {
-  const registers = new Registers().copy(tracee.look());
+  const registers = new Registers().copy(tracee.readRegisters());
   let [counter, stack] = [registers.get(RIP), registers.get(RSP)];
   for (let i = 0; i < MAX_INSTRUCTIONS; i++) {
     const region = regionAt(regions, counter);
@@ -36,8 +39,8 @@ export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: re
     }
     const code = memory.read(counter, 8);
     if (code.length < 8) break;
-    const known = EPILOGUE.find(([begin]) => code.toString('hex').startsWith(begin));
-    if (known !== undefined) [counter, stack] = [counter + known[1], stack + known[2]];
+    const instruction = EPILOGUE.find(([begin]) => code.toString('hex').startsWith(begin));
+    if (instruction !== undefined) [counter, stack] = [counter + instruction[1], stack + instruction[2]];
     else if (code[0] === RET && region.start === SHARED_AT)
       [counter, stack] = [memory.word(stack), stack + 8];
     else if (code[0] === JMP_8) counter += 2 + code.readInt8(1);
@@ -47,9 +50,9 @@ export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: re
   return registers;
 }
 
-/** Whether a region holds stubs of the fast path. Adjacent regions of stubs are merged. */
+/** Whether a region holds stubs of the fast path. The kernel merges adjacent stub areas, so the size may be a multiple of one area. */
 export function isStub({ start, end, permissions, name }: Region): boolean {
   return (
-    start === SHARED_AT || (name === '' && permissions === 'r-xp' && (end - start) % OWN_CODE_ROOM === 0)
+    start === SHARED_AT || (name === '' && permissions === 'r-xp' && (end - start) % STUB_AREA_BYTES === 0)
   );
 }

@@ -5,33 +5,33 @@ import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 /** Interactive standard input. It requests more input whenever a program starts waiting for it. */
 export class AskedInput extends ChannelEnd {
   private readonly channel: ByteChannel;
-  private readonly ask: AskForInput;
-  private isAsked = false;
+  private readonly requestInput: AskForInput;
+  private isRequestPending = false;
 
-  constructor(ask: AskForInput, channel = new ByteChannel()) {
+  constructor(requestInput: AskForInput, channel = new ByteChannel()) {
     super(channel, null);
     this.channel = channel;
-    this.ask = ask;
+    this.requestInput = requestInput;
   }
 
   override read(limit: number): Uint8Array | number {
     const bytes = super.read(limit);
-    if (bytes === ERRNO.EAGAIN) this.want();
+    if (bytes === ERRNO.EAGAIN) this.requestIfEmpty();
     return bytes;
   }
 
   override watch(listener: () => void): void {
     super.watch(listener);
-    this.want();
+    this.requestIfEmpty();
   }
 
-  private want(): void {
+  private requestIfEmpty(): void {
     const { channel } = this;
-    if (this.isAsked || !channel.isEmpty || channel.writers === 0) return;
-    this.isAsked = true;
-    this.ask((more) => {
-      this.isAsked = false;
-      if (more !== null) channel.put(more);
+    if (this.isRequestPending || !channel.isEmpty || channel.writers === 0) return;
+    this.isRequestPending = true;
+    this.requestInput((bytesOrEof) => {
+      this.isRequestPending = false;
+      if (bytesOrEof !== null) channel.put(bytesOrEof);
       else {
         channel.writers = 0;
         channel.changed('read');

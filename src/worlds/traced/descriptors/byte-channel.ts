@@ -82,13 +82,13 @@ export class ByteChannel {
     this.listeners[end].add(changed);
   }
 
-  leave(changed: () => void): void {
+  removeListener(changed: () => void): void {
     this.listeners.read.delete(changed);
     this.listeners.write.delete(changed);
   }
 
   changed(end: 'read' | 'write'): void {
-    for (const act of [...this.listeners[end]]) act();
+    for (const listener of [...this.listeners[end]]) listener();
   }
 }
 
@@ -96,7 +96,7 @@ export class ByteChannel {
 export class ChannelEnd extends Description {
   readonly incoming: ByteChannel | null;
   readonly outgoing: ByteChannel | null;
-  private isFinished = false;
+  private isWriteShut = false;
 
   constructor(incoming: ByteChannel | null, outgoing: ByteChannel | null) {
     super();
@@ -140,16 +140,16 @@ export class ChannelEnd extends Description {
     if (outgoing === null) return ERRNO.EBADF;
     if (outgoing.readers === 0) return ERRNO.EPIPE;
     const { room } = outgoing;
-    const taken = Math.min(room, bytes.length);
-    if (taken < bytes.length && (taken === 0 || bytes.length <= PIPE_BUF)) return ERRNO.EAGAIN;
-    if (taken > 0) outgoing.put(bytes.subarray(0, taken));
-    return taken;
+    const accepted = Math.min(room, bytes.length);
+    if (accepted < bytes.length && (accepted === 0 || bytes.length <= PIPE_BUF)) return ERRNO.EAGAIN;
+    if (accepted > 0) outgoing.put(bytes.subarray(0, accepted));
+    return accepted;
   }
 
   /** Closes the writing direction. */
   finish(): void {
-    if (this.outgoing === null || this.isFinished) return;
-    this.isFinished = true;
+    if (this.outgoing === null || this.isWriteShut) return;
+    this.isWriteShut = true;
     this.outgoing.writers--;
     this.outgoing.changed('read');
   }
@@ -159,8 +159,8 @@ export class ChannelEnd extends Description {
     this.finish();
     if (incoming !== null && --incoming.readers === 0) incoming.passage.close();
     incoming?.changed('write');
-    incoming?.leave(this.changed);
-    outgoing?.leave(this.changed);
+    incoming?.removeListener(this.changed);
+    outgoing?.removeListener(this.changed);
   }
 }
 

@@ -25,7 +25,7 @@ export class DatagramDescription extends Description implements Socket {
   nextMarks: Partial<Marks> = {};
   /** Whether shutdown(2) has closed the reading direction, and the writing direction. */
   private isReadShut = false;
-  private isFinished = false;
+  private isWriteShut = false;
   private corked: { readonly bytes: Uint8Array; readonly to: SocketAddress | null } | null = null;
   private readonly network: NetworkStack;
   private socket: DatagramSocket | null = null;
@@ -99,7 +99,7 @@ export class DatagramDescription extends Description implements Socket {
   shutdown(how: number): number {
     if (this.socket?.peer == null) return ERRNO.ENOTCONN;
     if (how !== SHUT_WR) this.isReadShut = true;
-    if (how !== SHUT_RD) this.isFinished = true;
+    if (how !== SHUT_RD) this.isWriteShut = true;
     this.changed();
     return 0;
   }
@@ -112,15 +112,15 @@ export class DatagramDescription extends Description implements Socket {
   send(bytes: Uint8Array, to: SocketAddress | null): number {
     const { corked } = this;
     const socket = this.open();
-    const [whole, receiver] =
+    const [payload, destination] =
       corked === null ? [bytes, to] : [Buffer.concat([corked.bytes, bytes]), corked.to];
     this.corked = null;
-    const version = isVersion6((receiver ?? socket.peer)?.address ?? '') ? 6 : 4;
+    const version = isVersion6((destination ?? socket.peer)?.address ?? '') ? 6 : 4;
     socket.marks = { ...UNMARKED, ...this.marks[version], ...this.nextMarks };
     this.nextMarks = {};
-    if (this.isFinished) return ERRNO.EPIPE;
-    if (receiver?.port === 0) return ERRNO.EINVAL;
-    const error = receiver === null ? socket.send(whole) : socket.send(whole, receiver);
+    if (this.isWriteShut) return ERRNO.EPIPE;
+    if (destination?.port === 0) return ERRNO.EINVAL;
+    const error = destination === null ? socket.send(payload) : socket.send(payload, destination);
     return error === null ? bytes.length : errnoOf(error);
   }
 

@@ -12,13 +12,13 @@ export const POLLNVAL = 0x20;
 const POLLRDNORM = 0x40;
 const POLLWRNORM = 0x100;
 
-/** Events that are reported whether asked for or not. */
-const ALWAYS = POLLERR | POLLHUP | POLLNVAL;
+/** Events that are reported even if the program did not request them. */
+const ALWAYS_REPORTED = POLLERR | POLLHUP | POLLNVAL;
 
-/** The events to report for a descriptor: the ready events that are either wanted or always reported. */
-export function eventsFor(ready: number, wanted: number): number {
+/** Returns the events to report for a descriptor: the ready events that are either requested or always reported. */
+export function eventsFor(ready: number, requested: number): number {
   const all = ready | ((ready & POLLIN) !== 0 ? POLLRDNORM : 0) | ((ready & POLLOUT) !== 0 ? POLLWRNORM : 0);
-  return all & (wanted | ALWAYS);
+  return all & (requested | ALWAYS_REPORTED);
 }
 
 /**
@@ -35,10 +35,10 @@ export abstract class Description {
   access: number | null = null;
   /** Controls who may reopen the description through `/proc/PID/fd`. Null on a single-user machine. */
   ownership: Ownership | null = null;
-  private descriptors = 0;
-  /** Replaced on each change, so that listeners may unwatch while they are called. */
+  private refCount = 0;
+  /** The array is replaced on each change, so that a listener may call `unwatch` during a notification. */
   private watchers: readonly (() => void)[] = [];
-  private readonly exclusive = new Set<() => boolean>();
+  private readonly exclusiveListeners = new Set<() => boolean>();
 
   /** The poll events that are ready. */
   abstract readonly ready: number;
@@ -59,19 +59,19 @@ export abstract class Description {
 
   /** Adds a reference. */
   hold(): this {
-    this.descriptors++;
+    this.refCount++;
     return this;
   }
 
   release(): void {
-    if (--this.descriptors > 0) return;
+    if (--this.refCount > 0) return;
     this.close();
     this.watchers = [];
-    this.exclusive.clear();
+    this.exclusiveListeners.clear();
   }
 
   get isOpen(): boolean {
-    return this.descriptors > 0;
+    return this.refCount > 0;
   }
 
   /** Calls `listener` whenever readiness may have changed. */
@@ -81,14 +81,17 @@ export abstract class Description {
     else if (!watchers.includes(listener)) this.watchers = [...watchers, listener];
   }
 
-  /** Adds an exclusive listener (EPOLLEXCLUSIVE in epoll_ctl(2)). Notification stops at the first listener that returns true, meaning that it woke a waiter. */
+  /**
+   * Adds an exclusive listener (EPOLLEXCLUSIVE in epoll_ctl(2)). A listener returns true if it woke a waiter, which ends the
+   * notification.
+   */
   watchExclusively(listener: () => boolean): void {
-    this.exclusive.add(listener);
+    this.exclusiveListeners.add(listener);
   }
 
   unwatch(listener: () => unknown): void {
     this.watchers = this.watchers.filter((other) => other !== listener);
-    if (this.exclusive.size > 0) this.exclusive.delete(listener as () => boolean);
+    if (this.exclusiveListeners.size > 0) this.exclusiveListeners.delete(listener as () => boolean);
   }
 
   protected get isWatched(): boolean {
@@ -97,6 +100,6 @@ export abstract class Description {
 
   protected readonly changed = (): void => {
     for (const listener of this.watchers) listener();
-    if (this.exclusive.size > 0) [...this.exclusive].some((listener) => listener());
+    if (this.exclusiveListeners.size > 0) [...this.exclusiveListeners].some((listener) => listener());
   };
 }

@@ -15,7 +15,7 @@ export const EVENT_DATA = EVENT_BYTES - 8;
 const NO_EVENTS = new Uint8Array(0);
 
 /** A reusable buffer for the common case of a single event. */
-const oneEvent = Buffer.alloc(EVENT_BYTES);
+const singleEventBuffer = Buffer.alloc(EVENT_BYTES);
 
 interface Interest {
   readonly fd: number;
@@ -23,7 +23,7 @@ interface Interest {
   readonly onChange: () => boolean;
   events: number;
   /** False after an EPOLLONESHOT interest has been reported. */
-  wakes: boolean;
+  isArmed: boolean;
   /** The 8 bytes of user data that are returned with each event. */
   data: Buffer;
 }
@@ -32,11 +32,11 @@ interface Interest {
 export class Epoll extends Description {
   private readonly interests = new Map<number, Interest>();
   /** The ready list: interests that may be ready, in the order in which they became ready. */
-  private readonly active = new Set<Interest>();
+  private readonly readyList = new Set<Interest>();
 
   get ready(): number {
-    if (this.active.size === 0) return 0;
-    for (const interest of this.active) if (eventsOf(interest) !== 0) return POLLIN;
+    if (this.readyList.size === 0) return 0;
+    for (const interest of this.readyList) if (eventsOf(interest) !== 0) return POLLIN;
     return 0;
   }
 
@@ -51,7 +51,7 @@ export class Epoll extends Description {
       description,
       events,
       data,
-      wakes: true,
+      isArmed: true,
       onChange: () => this.activate(interest),
     };
     this.interests.set(fd, interest);
@@ -63,14 +63,14 @@ export class Epoll extends Description {
 
   /** The nesting depth, including this instance. */
   private get depth(): number {
-    return 1 + Math.max(0, ...this.watched.map(({ depth }) => depth));
+    return 1 + Math.max(0, ...this.nestedEpolls.map(({ depth }) => depth));
   }
 
   private watches(other: Epoll): boolean {
-    return this.watched.some((nested) => nested === other || nested.watches(other));
+    return this.nestedEpolls.some((nested) => nested === other || nested.watches(other));
   }
 
-  private get watched(): Epoll[] {
+  private get nestedEpolls(): Epoll[] {
     return [...this.interests.values()].flatMap(({ description }) =>
       description instanceof Epoll ? [description] : [],
     );
@@ -81,7 +81,7 @@ export class Epoll extends Description {
     if (interest?.description !== description) return ERRNO.ENOENT;
     interest.events = events;
     interest.data = data;
-    interest.wakes = true;
+    interest.isArmed = true;
     if (eventsOf(interest) !== 0) this.activate(interest);
     return 0;
   }
@@ -95,23 +95,23 @@ export class Epoll extends Description {
 
   /** Returns up to `maxEvents` events as an array of `struct epoll_event`. The next call may overwrite the buffer. */
   take(maxEvents: number): Uint8Array {
-    if (this.active.size === 0) return NO_EVENTS;
-    const interests = [...this.active];
+    if (this.readyList.size === 0) return NO_EVENTS;
+    const interests = [...this.readyList];
     const count = Math.min(maxEvents, interests.length);
-    const events = count === 1 ? oneEvent : Buffer.allocUnsafe(EVENT_BYTES * count).fill(0);
+    const events = count === 1 ? singleEventBuffer : Buffer.allocUnsafe(EVENT_BYTES * count).fill(0);
     let end = 0;
     for (const interest of interests) {
       if (end === events.length) break;
       if (!interest.description.isOpen) this.drop(interest);
       const ready = eventsOf(interest);
-      this.active.delete(interest);
+      this.readyList.delete(interest);
       if (ready === 0) continue;
       events.writeUInt32LE(ready, end);
       events.set(interest.data, end + EVENT_DATA);
       end += EVENT_BYTES;
-      if ((interest.events & EPOLLONESHOT) !== 0) interest.wakes = false;
+      if ((interest.events & EPOLLONESHOT) !== 0) interest.isArmed = false;
       // A level-triggered interest moves to the end of the ready list.
-      else if ((interest.events & EPOLLET) === 0) this.active.add(interest);
+      else if ((interest.events & EPOLLET) === 0) this.readyList.add(interest);
     }
     if (end === 0) return NO_EVENTS;
     return end === events.length ? events : events.subarray(0, end);
@@ -132,19 +132,19 @@ export class Epoll extends Description {
   /** Adds an interest to the ready list. Returns whether this instance had a waiter. */
   private activate(interest: Interest): boolean {
     const { isWatched } = this;
-    this.active.add(interest);
+    this.readyList.add(interest);
     this.changed();
     return isWatched;
   }
 
   private drop(interest: Interest): void {
     interest.description.unwatch(interest.onChange);
-    this.active.delete(interest);
+    this.readyList.delete(interest);
     if (this.interests.get(interest.fd) === interest) this.interests.delete(interest.fd);
   }
 }
 
-function eventsOf({ description, events, wakes }: Interest): number {
-  if (!description.isOpen || !wakes) return 0;
+function eventsOf({ description, events, isArmed }: Interest): number {
+  if (!description.isOpen || !isArmed) return 0;
   return eventsFor(description.ready, events);
 }

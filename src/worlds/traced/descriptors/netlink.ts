@@ -23,14 +23,14 @@ export class NetlinkSocket extends Description implements Socket {
   readonly remote: Buffer;
   readonly lastFrom: Buffer;
   readonly local: Buffer;
-  private readonly cards: readonly NetworkInterface[];
+  private readonly devices: readonly NetworkInterface[];
   private readonly port: number;
   private responses: Buffer[] = [];
 
   /** `port` is the netlink port ID to which responses are addressed. */
-  constructor(cards: readonly NetworkInterface[], port: number) {
+  constructor(devices: readonly NetworkInterface[], port: number) {
     super();
-    this.cards = cards;
+    this.devices = devices;
     this.port = port;
     this.local = netlinkAddress(port);
     this.remote = netlinkAddress(0);
@@ -46,9 +46,9 @@ export class NetlinkSocket extends Description implements Socket {
   }
 
   read(limit: number): Uint8Array | number {
-    const answer = this.peek(limit);
+    const response = this.peek(limit);
     this.responses.shift();
-    return answer;
+    return response;
   }
 
   peek(limit: number): Uint8Array | number {
@@ -69,15 +69,19 @@ export class NetlinkSocket extends Description implements Socket {
       content.writeUInt32LE(this.port, 12);
       return content;
     };
-    const { cards } = this;
+    const { devices } = this;
     if (type === RTM_GETLINK)
-      this.responses.push(Buffer.concat(cards.map((card) => message(RTM_NEWLINK, link(card)))));
+      this.responses.push(Buffer.concat(devices.map((device) => message(RTM_NEWLINK, linkMessage(device)))));
     else if (type === RTM_GETADDR)
-      this.responses.push(Buffer.concat(cards.map((card) => message(RTM_NEWADDR, address(card)))));
+      this.responses.push(
+        Buffer.concat(devices.map((device) => message(RTM_NEWADDR, addressMessage(device)))),
+      );
     if ([RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE].includes(type))
-      this.responses.push(message(NLMSG_DONE, numbers(0)));
+      this.responses.push(message(NLMSG_DONE, encodeInts(0)));
     else
-      this.responses.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), request.subarray(0, NLMSG_HDRLEN)));
+      this.responses.push(
+        message(NLMSG_ERROR, encodeInts(ERRNO.EOPNOTSUPP), request.subarray(0, NLMSG_HDRLEN)),
+      );
     this.changed();
     return bytes.length;
   }
@@ -111,41 +115,41 @@ const IFLA_STATS64 = 23;
 const NO_TRAFFIC = new Uint8Array(192);
 
 /** A `struct ifinfomsg` and the interface's attributes. */
-function link(card: NetworkInterface): Buffer {
-  const head = Buffer.alloc(16);
-  head.writeUInt16LE(card.kind, 2);
-  head.writeInt32LE(card.index, 4);
-  head.writeUInt32LE(card.flags, 8);
+function linkMessage(device: NetworkInterface): Buffer {
+  const fixedPart = Buffer.alloc(16);
+  fixedPart.writeUInt16LE(device.kind, 2);
+  fixedPart.writeInt32LE(device.index, 4);
+  fixedPart.writeUInt32LE(device.flags, 8);
   return Buffer.concat([
-    head,
-    attribute(1, card.hardwareAddress), // IFLA_ADDRESS
-    attribute(2, new Uint8Array(6).fill(card.name === 'lo' ? 0 : 0xff)), // IFLA_BROADCAST
-    attribute(3, Buffer.from(`${card.name}\0`)), // IFLA_IFNAME
-    attribute(4, numbers(card.mtu)), // IFLA_MTU
+    fixedPart,
+    attribute(1, device.hardwareAddress), // IFLA_ADDRESS
+    attribute(2, new Uint8Array(6).fill(device.name === 'lo' ? 0 : 0xff)), // IFLA_BROADCAST
+    attribute(3, Buffer.from(`${device.name}\0`)), // IFLA_IFNAME
+    attribute(4, encodeInts(device.mtu)), // IFLA_MTU
     attribute(IFLA_STATS, NO_TRAFFIC.subarray(0, 96)),
     attribute(IFLA_STATS64, NO_TRAFFIC),
   ]);
 }
 
 /** A `struct ifaddrmsg` and the address attributes. */
-function address(card: NetworkInterface): Buffer {
+function addressMessage(device: NetworkInterface): Buffer {
   const RT_SCOPE_HOST = 254;
-  const head = Buffer.of(
+  const fixedPart = Buffer.of(
     AF_INET,
-    card.prefix,
+    device.prefix,
     0x80,
-    card.name === 'lo' ? RT_SCOPE_HOST : 0,
-    card.index,
+    device.name === 'lo' ? RT_SCOPE_HOST : 0,
+    device.index,
     0,
     0,
     0,
   );
   return Buffer.concat([
-    head,
-    attribute(1, card.address), // IFA_ADDRESS
-    attribute(2, card.address), // IFA_LOCAL
-    ...(card.name === 'lo' ? [] : [attribute(4, broadcastOf(card))]), // IFA_BROADCAST
-    attribute(3, Buffer.from(`${card.name}\0`)), // IFA_LABEL
+    fixedPart,
+    attribute(1, device.address), // IFA_ADDRESS
+    attribute(2, device.address), // IFA_LOCAL
+    ...(device.name === 'lo' ? [] : [attribute(4, broadcastOf(device))]), // IFA_BROADCAST
+    attribute(3, Buffer.from(`${device.name}\0`)), // IFA_LABEL
   ]);
 }
 
@@ -158,7 +162,7 @@ function attribute(type: number, value: Uint8Array): Buffer {
   return bytes;
 }
 
-function numbers(...values: readonly number[]): Buffer {
+function encodeInts(...values: readonly number[]): Buffer {
   return Buffer.from(Int32Array.from(values).buffer);
 }
 

@@ -11,7 +11,7 @@ export const SOCK_STREAM = 1;
 export const SOCK_DGRAM = 2;
 export const SOCK_SEQPACKET = 5;
 
-const NO_NAME = writeSocketAddress(AF_UNIX, { address: '', port: 0 });
+const UNNAMED_ADDRESS = writeSocketAddress(AF_UNIX, { address: '', port: 0 });
 
 /** One end of a socket pair (socketpair(2)). */
 export class PairedSocket extends ChannelEnd implements Socket {
@@ -19,8 +19,8 @@ export class PairedSocket extends ChannelEnd implements Socket {
   declare readonly outgoing: ByteChannel;
   readonly family = AF_UNIX;
   readonly kind: number;
-  readonly local = NO_NAME;
-  readonly remote = NO_NAME;
+  readonly local = UNNAMED_ADDRESS;
+  readonly remote = UNNAMED_ADDRESS;
   readonly lastFrom = null;
   readonly passages: { readonly there: Passage; readonly back: Passage };
   /** The process that created the pair. */
@@ -37,12 +37,12 @@ export class PairedSocket extends ChannelEnd implements Socket {
 
   override get ready(): number {
     const { incoming, outgoing, isReadShut } = this;
-    const [isPeerGone, isOver] = [outgoing.readers === 0, isReadShut || this.isOver];
+    const [isPeerGone, isPeerDone] = [outgoing.readers === 0, isReadShut || this.isPeerDone];
     let ready = incoming.isEmpty ? 0 : POLLIN;
     if (isPeerGone || outgoing.room > 0) ready |= POLLOUT;
     if (this.isReset) ready |= POLLERR;
-    if (isOver) ready |= POLLIN | POLLRDHUP;
-    return isOver && isPeerGone ? ready | POLLHUP : ready;
+    if (isPeerDone) ready |= POLLIN | POLLRDHUP;
+    return isPeerDone && isPeerGone ? ready | POLLHUP : ready;
   }
 
   override read(limit: number): Uint8Array | number {
@@ -52,7 +52,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
       this.takeError();
       return ERRNO.ECONNRESET;
     }
-    return this.isReadShut || this.isOver || limit === 0 ? new Uint8Array(0) : ERRNO.EAGAIN;
+    return this.isReadShut || this.isPeerDone || limit === 0 ? new Uint8Array(0) : ERRNO.EAGAIN;
   }
 
   peek(limit: number): Uint8Array | number {
@@ -64,10 +64,10 @@ export class PairedSocket extends ChannelEnd implements Socket {
     if (outgoing.writers === 0) return ERRNO.EPIPE;
     if (outgoing.readers === 0) return kind === SOCK_DGRAM ? ERRNO.ECONNREFUSED : ERRNO.EPIPE;
     if (kind !== SOCK_STREAM && bytes.length > outgoing.size) return ERRNO.EMSGSIZE;
-    const taken = Math.min(outgoing.room, bytes.length);
-    if (taken < bytes.length && (taken === 0 || kind !== SOCK_STREAM)) return ERRNO.EAGAIN;
-    if (taken > 0 || kind !== SOCK_STREAM) outgoing.put(bytes.subarray(0, taken));
-    return taken;
+    const accepted = Math.min(outgoing.room, bytes.length);
+    if (accepted < bytes.length && (accepted === 0 || kind !== SOCK_STREAM)) return ERRNO.EAGAIN;
+    if (accepted > 0 || kind !== SOCK_STREAM) outgoing.put(bytes.subarray(0, accepted));
+    return accepted;
   }
 
   bind(): number {
@@ -107,7 +107,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
   }
 
   /** Whether the peer has stopped writing. Datagram sockets have no end of file. */
-  private get isOver(): boolean {
+  private get isPeerDone(): boolean {
     return this.incoming.writers === 0 && this.kind !== SOCK_DGRAM;
   }
 
@@ -116,9 +116,9 @@ export class PairedSocket extends ChannelEnd implements Socket {
   }
 }
 
-/** Creates a socket pair for the process `maker`. */
-export function newPair(kind: number, maker: Identity): [PairedSocket, PairedSocket] {
+/** Creates a socket pair for the process `creator`. */
+export function newPair(kind: number, creator: Identity): [PairedSocket, PairedSocket] {
   const hasMessages = kind !== SOCK_STREAM;
-  const [forth, back] = [new ByteChannel({ hasMessages }), new ByteChannel({ hasMessages })];
-  return [new PairedSocket(kind, back, forth, maker), new PairedSocket(kind, forth, back, maker)];
+  const [forward, back] = [new ByteChannel({ hasMessages }), new ByteChannel({ hasMessages })];
+  return [new PairedSocket(kind, back, forward, creator), new PairedSocket(kind, forward, back, creator)];
 }

@@ -6,13 +6,13 @@ export class SignalDescription extends Description {
   /** The mask of signals to read. */
   mask: bigint;
   private readonly pending: () => bigint;
-  private readonly forget: (description: SignalDescription) => void;
+  private readonly onClose: (description: SignalDescription) => void;
 
-  constructor(mask: bigint, pending: () => bigint, forget: (description: SignalDescription) => void) {
+  constructor(mask: bigint, pending: () => bigint, onClose: (description: SignalDescription) => void) {
     super();
     this.mask = mask;
     this.pending = pending;
-    this.forget = forget;
+    this.onClose = onClose;
   }
 
   get ready(): number {
@@ -34,6 +34,6 @@ export class SignalDescription extends Description {
   }
 
   protected close(): void {
-    this.forget(this);
+    this.onClose(this);
   }
 }

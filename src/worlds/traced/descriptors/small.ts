@@ -12,10 +12,10 @@ export class EventCounter extends Description {
   private count: bigint;
   private readonly isSemaphore: boolean;
 
-  constructor(count: number, oneByOne: boolean) {
+  constructor(count: number, isSemaphore: boolean) {
     super();
     this.count = BigInt(count);
-    this.isSemaphore = oneByOne;
+    this.isSemaphore = isSemaphore;
   }
 
   get ready(): number {
@@ -28,7 +28,7 @@ export class EventCounter extends Description {
     const value = this.isSemaphore ? 1n : this.count;
     this.count -= value;
     this.changed();
-    return wordOf(value);
+    return encodeUint64(value);
   }
 
   write(bytes: Uint8Array): number {
@@ -98,7 +98,7 @@ export class TimerDescription extends Description {
     const { expirations } = this;
     if (expirations === 0n) return ERRNO.EAGAIN;
     this.expirations = 0n;
-    return wordOf(expirations);
+    return encodeUint64(expirations);
   }
 
   write(): number {
@@ -167,7 +167,7 @@ export function randomBytes(random: RandomStream, length: number): Uint8Array {
   return new Uint8Array(words.buffer, 0, length);
 }
 
-function wordOf(value: bigint): Uint8Array {
+function encodeUint64(value: bigint): Uint8Array {
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64LE(value);
   return bytes;

@@ -18,7 +18,7 @@ export function readSocketAddress(bytes: Buffer): SocketAddress | null {
   const family = bytes.readUInt16LE(0);
   if (family === AF_UNIX) {
     const path = bytes.subarray(2);
-    // An abstract address starts with a zero byte and may contain more of them.
+    // An abstract address starts with a zero byte and may contain more zero bytes.
     if (path[0] === 0) return { family, address: path.toString('latin1'), port: 0 };
     const end = path.indexOf(0);
     return { family, address: path.toString('utf8', 0, end < 0 ? path.length : end), port: 0 };
@@ -47,11 +47,11 @@ export function writeSocketAddress(family: number, { address, port }: Endpoint):
 /** Encodes an IP address for a socket of this family. */
 export function bytesOfAddress(family: number, address: string): Uint8Array {
   if (family === AF_INET) return Uint8Array.from((address === ANY6 ? ANY : address).split('.').map(Number));
-  return version6(address === ANY ? ANY6 : mapped(address));
+  return encodeIpv6(address === ANY ? ANY6 : mapped(address));
 }
 
 /** The 16 bytes of an IPv6 address. */
-function version6(address: string): Uint8Array {
+function encodeIpv6(address: string): Uint8Array {
   const bytes = Buffer.alloc(16);
   const [head = '', tail] = address.split('::');
   const last = tail ?? '';
@@ -74,6 +74,6 @@ export function anyAddress(family: number): string {
 }
 
 /** Whether a socket of this family can reach the address. */
-export function isWithin(family: number, address: string): boolean {
+export function canReach(family: number, address: string): boolean {
   return family === AF_INET6 || !isVersion6(address);
 }

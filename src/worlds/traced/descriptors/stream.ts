@@ -11,12 +11,12 @@ import { Passage } from './passage.ts';
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, anyAddress, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
-/** How descriptors are passed through Unix sockets, by the directions of connections: objects that both ends have. */
+/** The descriptors in flight on Unix sockets. The key is the object for one direction of a connection, which both ends share. */
 const PASSAGES = new WeakMap<object, Passage>();
 
-/** Sockets by their listeners, for those that connect. */
+/** Maps a listener to its socket, so that a connecting socket can find the server's name and owner. */
 const LISTENERS = new WeakMap<Listener, StreamDescription>();
 
 function passageOf(direction: object): Passage {
@@ -25,41 +25,41 @@ function passageOf(direction: object): Passage {
   return passage;
 }
 
-/** A socket of TCP or a Unix socket, in whatever state it is. */
+/** A TCP socket or a Unix stream socket, in any state: unbound, listening, connecting or connected. */
 export class StreamDescription extends Description implements Socket {
   readonly family: number;
   readonly lastFrom = null;
   sharesPort = false;
-  /** Settings of keep-alive, with Linux's defaults (tcp(7)). */
+  /** The keep-alive settings, with Linux's defaults (tcp(7)). */
   readonly keeping = { on: false, idle: 7_200 * SECOND, interval: 75 * SECOND, count: 9 };
   private readonly network: NetworkStack;
   private claim: Claim<Listener> | null = null;
   private file: object | null = null;
-  /** Its path as its program gave it. */
+  /** The path of a Unix socket, as the program gave it. */
   private name = '';
   private listener: Listener | null = null;
   private socket: StreamSocket | null = null;
   private isConnecting = false;
   private wasConnected = false;
-  /** The listening Unix socket to which it has connected. */
-  private listenedTo: StreamDescription | undefined;
-  /** How long it sends what nobody acknowledges; 0: as usual (TCP_USER_TIMEOUT). */
-  private patience: Nanos = 0;
-  private keptAlive: KeepAliveOptions | null = null;
-  /** Nothing more is read, or written (shutdown(2)). */
-  private isDeaf = false;
-  private isFinished = false;
-  /** It was connected while nobody waited for that: the next connect(2) reports it. */
-  private hasNews = false;
-  /** The connection broke; the program learns why once. */
+  /** The listening Unix socket to which this socket has connected. */
+  private server: StreamDescription | undefined;
+  /** TCP_USER_TIMEOUT: how long sent data may stay unacknowledged. 0 selects the default. */
+  private userTimeout: Nanos = 0;
+  private activeKeepAlive: KeepAliveOptions | null = null;
+  /** Whether shutdown(2) has closed the reading direction, and the writing direction. */
+  private isReadShut = false;
+  private isWriteShut = false;
+  /** Whether the connection was established but not yet reported. The next connect(2) reports it. */
+  private hasUnreportedConnect = false;
+  /** Whether the connection has failed. The program gets the error once. */
   private broken = false;
-  /** Closing it resets the connection (SO_LINGER with 0). */
+  /** SO_LINGER with a timeout of 0: closing resets the connection. */
   resetsOnClose = false;
-  /** Another program may have its port, unless it listens there (SO_REUSEADDR). */
+  /** SO_REUSEADDR: the port may be shared with sockets that are not listening. */
   reusesAddress = false;
-  /** The process that has made it (SO_PEERCRED). */
+  /** The process that created the socket (SO_PEERCRED). */
   owner: Identity | null = null;
-  /** A lower bound of `room` while it has nothing to read, and otherwise 0. Whatever may change either resets it. */
+  /** Cache for `isIdleWith`: a lower bound of `room` while there is nothing to read. Reset to 0 whenever that may have changed. */
   private idleRoom = 0;
 
   constructor(network: NetworkStack, family: number, socket: StreamSocket | null = null) {
@@ -67,21 +67,21 @@ export class StreamDescription extends Description implements Socket {
     this.network = network;
     this.family = family;
     if (socket === null) return;
-    this.take(socket);
+    this.attach(socket);
     this.wasConnected = true;
   }
 
   get ready(): number {
-    const { listener, socket, isDeaf, isFinished } = this;
+    const { listener, socket, isReadShut, isWriteShut } = this;
     if (listener !== null) return listener.isReady ? POLLIN : 0;
     if (this.isConnecting) return 0;
-    const isOver = isDeaf || (socket?.isOver ?? false);
+    const isOver = isReadShut || (socket?.isOver ?? false);
     let ready = isOver ? POLLIN | POLLRDHUP : 0;
     if (socket === null) return ready | POLLOUT | POLLHUP;
     if (this.broken) return POLLIN | POLLOUT | POLLERR | POLLHUP | POLLRDHUP;
     if (socket.isReadable) ready |= POLLIN;
-    if (isFinished || socket.hasRoom) ready |= POLLOUT;
-    return isOver && isFinished ? ready | POLLHUP : ready;
+    if (isWriteShut || socket.hasRoom) ready |= POLLOUT;
+    return isOver && isWriteShut ? ready | POLLHUP : ready;
   }
 
   override get readable(): number {
@@ -137,21 +137,21 @@ export class StreamDescription extends Description implements Socket {
   connect(to: SocketAddress): number {
     if (this.listener !== null) return ERRNO.EISCONN;
     if (this.isConnecting) return ERRNO.EALREADY;
-    if (this.broken && !this.wasConnected) return this.giveUp();
-    if (this.hasNews) return this.connected;
+    if (this.broken && !this.wasConnected) return this.failConnect();
+    if (this.hasUnreportedConnect) return this.connected;
     if (this.socket !== null) return ERRNO.EISCONN;
     const socket =
       to.family === AF_UNIX ? this.network.connectUnix(to.address) : this.network.connect(to, this.claim);
     if (typeof socket === 'string') return errnoOf(socket);
     if (to.family === AF_UNIX)
-      this.listenedTo = LISTENERS.get(this.network.unix.listenerAt(to.address) as Listener);
+      this.server = LISTENERS.get(this.network.unix.listenerAt(to.address) as Listener);
     this.isConnecting = true;
-    this.take(socket);
+    this.attach(socket);
     return ERRNO.EINPROGRESS;
   }
 
-  /** Nobody has answered: the program may try again with the same socket. */
-  private giveUp(): number {
+  /** Ends a failed connection attempt and returns its errno. The program may try again with the same socket. */
+  private failConnect(): number {
     const error = this.takeError() || ERRNO.ECONNABORTED;
     this.socket = null;
     this.claim = null;
@@ -165,44 +165,44 @@ export class StreamDescription extends Description implements Socket {
     return there === null || back === null ? null : { there: passageOf(there), back: passageOf(back) };
   }
 
-  /** The process that has connected, or that listens where this one did. */
+  /** The process at the other end of a Unix socket: the client for an accepted socket, and the listener's owner for a client. */
   get peer(): Identity | null {
-    return this.passages?.back.owner ?? this.listenedTo?.owner ?? null;
+    return this.passages?.back.owner ?? this.server?.owner ?? null;
   }
 
-  /** The result of a call of `connect` that waits. */
+  /** The result of a blocking connect(2): EINPROGRESS, 0 or the errno of the failure. */
   get connected(): number {
     if (this.isConnecting) return ERRNO.EINPROGRESS;
-    this.hasNews = false;
-    return this.broken ? this.giveUp() : 0;
+    this.hasUnreportedConnect = false;
+    return this.broken ? this.failConnect() : 0;
   }
 
   read(limit: number): Uint8Array | number {
     const { socket } = this;
     if (socket === null || this.isConnecting) return ERRNO.ENOTCONN;
-    if (limit === 0) return NOTHING;
+    if (limit === 0) return NO_BYTES;
     const { passages } = this;
     const read = socket.read(passages?.back.upTo(limit) ?? limit);
     if (typeof read !== 'string') {
       if (passages !== null) passages.back.received += read.length;
       return read;
     }
-    if (read === 'EOF' || (read === 'EAGAIN' && this.isDeaf)) return NOTHING;
+    if (read === 'EOF' || (read === 'EAGAIN' && this.isReadShut)) return NO_BYTES;
     return read === 'EAGAIN' ? ERRNO.EAGAIN : errnoOf(read);
   }
 
-  /** How many bytes `write` would surely take. */
+  /** The number of bytes that `write` is certain to accept. */
   get room(): number {
     return this.isConnecting ? 0 : (this.socket?.room ?? 0);
   }
 
-  /** Whether it has nothing to read, and `write` would take so many bytes. The fast path asks this at each stop. */
+  /** Whether there is nothing to read and `write` would accept `room` bytes. The fast path checks this at each ptrace stop. */
   isIdleWith(room: number): boolean {
     if (this.idleRoom < room && this.readable === 0) this.idleRoom = this.room;
     return this.idleRoom >= room;
   }
 
-  /** All that `read` would give and behind which nothing is known to come; 0 where that is not so. */
+  /** The number of bytes that the fast path may read. It is 0 if the socket blocks, or if EOF, an error or descriptors follow the data. */
   get waiting(): number {
     const { socket } = this;
     if (this.blocks || socket === null || socket.isOver || this.broken) return 0;
@@ -239,13 +239,13 @@ export class StreamDescription extends Description implements Socket {
     this.idleRoom = 0;
     if (listener !== null && how === SHUT_WR) return 0;
     if (this.isConnecting) {
-      // The attempt ends.
+      // Abort the connection attempt.
       socket?.broken('ECONNRESET');
       return 0;
     }
-    const isOver = this.isFinished && (socket?.isOver ?? true);
-    if (how !== SHUT_WR) this.isDeaf = true;
-    if (how !== SHUT_RD) this.isFinished = true;
+    const isOver = this.isWriteShut && (socket?.isOver ?? true);
+    if (how !== SHUT_WR) this.isReadShut = true;
+    if (how !== SHUT_RD) this.isWriteShut = true;
     if (isOver && listener === null) return ERRNO.ENOTCONN;
     if (listener !== null) {
       listener.close();
@@ -266,14 +266,14 @@ export class StreamDescription extends Description implements Socket {
   }
 
   keepAlive(options: KeepAliveOptions | null): void {
-    this.keptAlive = options;
+    this.activeKeepAlive = options;
     if (!this.isConnecting) this.socket?.keepAlive(options);
   }
 
-  /** How long it sends what nobody acknowledges; 0: as usual (TCP_USER_TIMEOUT). */
-  waitForAnswers(patience: Nanos): void {
-    this.patience = patience;
-    if (this.socket !== null) this.socket.userTimeout = patience;
+  /** Sets TCP_USER_TIMEOUT. */
+  setUserTimeout(timeout: Nanos): void {
+    this.userTimeout = timeout;
+    if (this.socket !== null) this.socket.userTimeout = timeout;
   }
 
   get local(): Buffer {
@@ -287,7 +287,7 @@ export class StreamDescription extends Description implements Socket {
     if (socket === null || this.isConnecting || this.broken) return null;
     return writeSocketAddress(
       family,
-      family === AF_UNIX ? { address: this.listenedTo?.name ?? '', port: 0 } : socket.remote,
+      family === AF_UNIX ? { address: this.server?.name ?? '', port: 0 } : socket.remote,
     );
   }
 
@@ -300,13 +300,13 @@ export class StreamDescription extends Description implements Socket {
     return this.listener !== null;
   }
 
-  /** In which state of TCP it is, by the kernel's number (linux/tcp.h). */
+  /** The TCP state, as numbered in linux/tcp.h. */
   get state(): number {
     const { socket } = this;
-    if (this.isListening) return 10;
+    if (this.isListening) return 10; // LISTEN
     if (socket === null || this.broken) return 7; // CLOSE
     if (this.isConnecting) return 2; // SYN_SENT
-    if (this.isFinished) return socket.isOver ? 7 : 5; // FIN_WAIT2
+    if (this.isWriteShut) return socket.isOver ? 7 : 5; // FIN_WAIT2
     return socket.isOver ? 8 : 1; // CLOSE_WAIT, ESTABLISHED
   }
 
@@ -315,24 +315,24 @@ export class StreamDescription extends Description implements Socket {
     if (this.resetsOnClose) this.socket?.reset();
     else this.socket?.close();
     if (this.family === AF_UNIX) this.listener?.close();
-    // The port of a connection goes back with it.
+    // A connected socket releases its port when the connection ends, so only an unconnected socket is unbound here.
     else if (this.claim !== null && this.socket === null) this.network.unbind(this.claim);
   }
 
-  private take(socket: StreamSocket): void {
+  private attach(socket: StreamSocket): void {
     this.socket = socket;
     socket.notifiesAlways = true;
-    socket.userTimeout = this.patience;
-    socket.onReady = (what: Readiness) => {
+    socket.userTimeout = this.userTimeout;
+    socket.onReady = (readiness: Readiness) => {
       this.idleRoom = 0;
-      if (what === 'connected') {
+      if (readiness === 'connected') {
         this.isConnecting = false;
         this.wasConnected = true;
-        this.hasNews = true;
+        this.hasUnreportedConnect = true;
         if (this.passages !== null) this.passages.there.owner = this.owner;
-        if (this.keptAlive !== null) socket.keepAlive(this.keptAlive);
+        if (this.activeKeepAlive !== null) socket.keepAlive(this.activeKeepAlive);
       }
-      if (what === 'broken') {
+      if (readiness === 'broken') {
         this.isConnecting = false;
         this.broken = true;
       }

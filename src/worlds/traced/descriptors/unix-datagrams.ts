@@ -7,7 +7,7 @@ import { SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, AF_UNSPEC, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
 /** The maximum queue length (the default of `net.unix.max_dgram_qlen`). */
-const MAX_WAITING = 10;
+const MAX_QUEUE_LENGTH = 10;
 
 /** The maximum message size (`net.core.wmem_default` minus the kernel's overhead). */
 const MAX_MESSAGE_BYTES = 212_000;
@@ -43,7 +43,7 @@ export class UnixDatagrams extends Description implements Socket {
 
   get ready(): number {
     // A write to a closed peer fails immediately, so it counts as ready.
-    const hasRoom = !this.to?.isOpen || this.to.queue.length < MAX_WAITING;
+    const hasRoom = !this.to?.isOpen || this.to.queue.length < MAX_QUEUE_LENGTH;
     const isReadable = this.queue.length > 0 || this.isReadShut;
     return (hasRoom ? POLLOUT : 0) | (isReadable ? POLLIN : 0) | (this.isReadShut ? POLLRDHUP : 0);
   }
@@ -93,7 +93,7 @@ export class UnixDatagrams extends Description implements Socket {
     }
     if (receiver.isReadShut) return ERRNO.EPIPE;
     if (bytes.length > MAX_MESSAGE_BYTES) return ERRNO.EMSGSIZE;
-    if (receiver.queue.length >= MAX_WAITING) {
+    if (receiver.queue.length >= MAX_QUEUE_LENGTH) {
       receiver.watch(this.changed);
       return ERRNO.EAGAIN;
     }

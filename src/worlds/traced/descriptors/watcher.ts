@@ -25,7 +25,7 @@ export const IN_ONLYDIR = 0x1000000;
 export const IN_DONT_FOLLOW = 0x2000000;
 
 /** The maximum queue length (the default of fs.inotify.max_queued_events). Further events are lost. */
-const MAX_WAITING = 16_384;
+const MAX_QUEUED_EVENTS = 16_384;
 
 interface Watch {
   path: string;
@@ -44,12 +44,12 @@ export interface FileWatcher {
 export class Watcher extends Description implements FileWatcher {
   private readonly watches = new Map<number, Watch>();
   private readonly events: Buffer[] = [];
-  private readonly forget: (watcher: Watcher) => void;
-  private last = 0;
+  private readonly onClose: (watcher: Watcher) => void;
+  private lastWatchId = 0;
 
-  constructor(forget: (watcher: Watcher) => void) {
+  constructor(onClose: (watcher: Watcher) => void) {
     super();
-    this.forget = forget;
+    this.onClose = onClose;
   }
 
   get ready(): number {
@@ -64,8 +64,8 @@ export class Watcher extends Description implements FileWatcher {
     const IN_MASK_ADD = 0x20000000;
     const existing = [...this.watches].find(([, watch]) => watch.path === path);
     if (existing === undefined) {
-      this.watches.set(++this.last, { path, mask });
-      return this.last;
+      this.watches.set(++this.lastWatchId, { path, mask });
+      return this.lastWatchId;
     }
     const [id, watch] = existing;
     watch.mask = (mask & IN_MASK_ADD) === 0 ? mask : watch.mask | mask;
@@ -107,20 +107,20 @@ export class Watcher extends Description implements FileWatcher {
   }
 
   protected close(): void {
-    this.forget(this);
+    this.onClose(this);
   }
 
-  /** Queues a `struct inotify_event`, unless it repeats the last one. */
+  /** Queues a `struct inotify_event`, unless it equals the last queued event. */
   private push(id: number, eventMask: number, name: string, cookie: number): void {
-    const room = name === '' ? 0 : Math.ceil((Buffer.byteLength(name) + 1) / 16) * 16;
-    const event = Buffer.alloc(16 + room);
+    const nameBytes = name === '' ? 0 : Math.ceil((Buffer.byteLength(name) + 1) / 16) * 16;
+    const event = Buffer.alloc(16 + nameBytes);
     event.writeInt32LE(id, 0);
     event.writeUInt32LE(eventMask, 4);
     event.writeUInt32LE(cookie, 8);
-    event.writeUInt32LE(room, 12);
+    event.writeUInt32LE(nameBytes, 12);
     event.write(name, 16);
-    if (this.events.at(-1)?.equals(event) || this.events.length > MAX_WAITING) return;
-    if (this.events.length === MAX_WAITING) {
+    if (this.events.at(-1)?.equals(event) || this.events.length > MAX_QUEUED_EVENTS) return;
+    if (this.events.length === MAX_QUEUED_EVENTS) {
       const NO_WATCH = -1;
       event.writeInt32LE(NO_WATCH, 0);
       event.writeUInt32LE(IN_Q_OVERFLOW, 4);

@@ -4,13 +4,13 @@ import { mergeFiles } from '../../../core/faults/storage/disk-event.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 
 /**
- * Combines the disks of a host into one. Traced programs have one disk per container. Simulated processes have their own disk, or use the
- * first traced disk. All disks share the observers of `simulated`.
+ * Combines the disks of a host into one `MachineDisk`. Traced programs have one disk per container. Simulated processes have their
+ * own disk, or use the first traced disk. All disks share the observers of `simulated`.
  */
 export function allDisks(traced: () => readonly MachineDisk[], simulated: MachineDisk): MachineDisk {
   const all = () => [simulated, ...traced()];
   const crashStates = () => joinCrashStates(all().map((disk) => disk.crashStates()));
-  const firstOf = <Result>(damage: (disk: MachineDisk) => Result | null): Result | null =>
+  const damageFirst = <Result>(damage: (disk: MachineDisk) => Result | null): Result | null =>
     traced().reduce<Result | null>((result, disk) => result ?? damage(disk), null);
   return {
     get policy() {
@@ -33,7 +33,7 @@ export function allDisks(traced: () => readonly MachineDisk[], simulated: Machin
       return lost.length === 1 ? lost[0] : lost;
     },
     maybeEvict: () => all().flatMap((disk) => disk.maybeEvict()),
-    flipBit: (pattern) => firstOf((disk) => disk.flipBit(pattern)),
-    corrupt: (how, pattern) => firstOf((disk) => disk.corrupt(how, pattern)),
+    flipBit: (pattern) => damageFirst((disk) => disk.flipBit(pattern)),
+    corrupt: (how, pattern) => damageFirst((disk) => disk.corrupt(how, pattern)),
   };
 }

@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
-import { lookAt } from './look-at.ts';
+import { tryLstat } from './look-at.ts';
 
 /**
  * The change that is about to happen at a path:
@@ -25,7 +25,7 @@ import { lookAt } from './look-at.ts';
  * - `changed`: a file or directory is modified or unlinked;
  * - `moved`: a directory is renamed with its contents.
  */
-export type ChangeOfFile = 'made' | 'changed' | 'moved';
+export type FileChangeKind = 'made' | 'changed' | 'moved';
 
 /** The read-only lower layer, from which a machine gets copies. */
 export interface Originals {
@@ -42,7 +42,7 @@ const OWNER_ACCESS = 0o700;
  * A copy-on-write view of the real disk for one machine. A file is copied before a program changes it. The first change in a directory
  * recreates all its entries in the upper layer (`folder`), with placeholders that redirect to the unchanged originals.
  *
- * Example: writing `/etc/app/a.conf` copies that file, makes `/etc/app` an owned directory with a placeholder for `b.conf`, and creates `/etc`
+ * Example: writing `/etc/app/a.conf` copies that file, makes `/etc/app` a materialized directory with a placeholder for `b.conf`, and creates `/etc`
  * only as an ancestor. All paths passed to this class must be resolved virtual paths.
  */
 export class Copies {
@@ -54,9 +54,9 @@ export class Copies {
   /** Directories of the upper layer that exist only to hold copies below them. */
   private readonly ancestors = new Set<string>();
   /** Directories whose entries are defined by the upper layer. */
-  private readonly owned = new Set<string>();
+  private readonly materialized = new Set<string>();
   /** Whether anything was copied. */
-  areAny = false;
+  hasCopies = false;
 
   /** Without `originals`, the originals are at their virtual paths on the real disk, and copies do not keep their permissions and times. */
   constructor(folder: string, originals?: Originals) {
@@ -66,22 +66,22 @@ export class Copies {
 
   /** The real path of a file: its copy if there is one, and otherwise its original. */
   real(path: string): string {
-    return this.areAny ? this.locate(path) : this.original(path);
+    return this.hasCopies ? this.locate(path) : this.original(path);
   }
 
   /** Copies what is necessary before a change at this path. */
-  change(path: string, how: ChangeOfFile): void {
-    if (how === 'made' && lookAt(this.locate(path)) !== null) return;
+  change(path: string, how: FileChangeKind): void {
+    if (how === 'made' && tryLstat(this.locate(path)) !== null) return;
     if (!existsSync(this.locate(dirname(path)))) return;
-    this.own(dirname(path));
+    this.materialize(dirname(path));
     const copy = this.copyOf(path);
     if (this.placeholders.has(path) || this.ancestors.has(path)) this.copy(path, copy);
-    if (how === 'moved' && lookAt(copy)?.isDirectory()) this.copyAllIn(path);
+    if (how === 'moved' && tryLstat(copy)?.isDirectory()) this.copyAllIn(path);
   }
 
   /** Removes the entry at a path, so that something else can be created there. */
   clear(path: string): void {
-    this.own(dirname(path));
+    this.materialize(dirname(path));
     this.placeholders.delete(path);
     this.ancestors.delete(path);
     removeTree(this.copyOf(path));
@@ -94,9 +94,9 @@ export class Copies {
 
   private copy(path: string, copy: string): void {
     const original = this.original(path);
-    const stats = lookAt(original);
+    const stats = tryLstat(original);
     if (stats?.isDirectory()) {
-      this.own(path);
+      this.materialize(path);
       return;
     }
     // Check first, so that the entry still redirects to the original if it is unreadable.
@@ -112,8 +112,10 @@ export class Copies {
 
   /** Copies the whole content of a directory that is about to be renamed. */
   private copyAllIn(folder: string): void {
-    const below = [...this.placeholders, ...this.ancestors].filter((path) => path.startsWith(`${folder}/`));
-    for (const path of below) this.change(path, 'moved');
+    const descendants = [...this.placeholders, ...this.ancestors].filter((path) =>
+      path.startsWith(`${folder}/`),
+    );
+    for (const path of descendants) this.change(path, 'moved');
   }
 
   private original(path: string): string {
@@ -128,7 +130,7 @@ export class Copies {
   private isInUpperLayer(path: string): boolean {
     for (let at = path; ; at = dirname(at)) {
       if (this.placeholders.has(at) || this.ancestors.has(at)) return false;
-      if (this.owned.has(at)) return true;
+      if (this.materialized.has(at)) return true;
       if (at === '/') return false;
     }
   }
@@ -138,13 +140,13 @@ export class Copies {
   }
 
   /** Recreates all entries of a directory in the upper layer, which defines them from now on. */
-  private own(folder: string): void {
+  private materialize(folder: string): void {
     if (this.isInUpperLayer(folder)) return;
-    this.areAny = true;
+    this.hasCopies = true;
     const copy = this.copyOf(folder);
-    for (let above = folder; !existsSync(this.copyOf(above)); above = dirname(above)) {
-      this.ancestors.add(above);
-      if (above === '/') break;
+    for (let ancestor = folder; !existsSync(this.copyOf(ancestor)); ancestor = dirname(ancestor)) {
+      this.ancestors.add(ancestor);
+      if (ancestor === '/') break;
     }
     mkdirSync(copy, { recursive: true });
     const original = this.original(folder);
@@ -156,7 +158,7 @@ export class Copies {
     }
     this.ancestors.delete(folder);
     this.placeholders.delete(folder);
-    this.owned.add(folder);
+    this.materialized.add(folder);
     this.copyAttributes(folder, lstatSync(original));
   }
 

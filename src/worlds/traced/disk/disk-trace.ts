@@ -2,7 +2,7 @@ import type { DiskEvent } from '../../../core/faults/storage/disk-event.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { contentOf, type FileTraceEvent } from '../../node/files/file-trace.ts';
 
-/** An event of a traced disk as the trace of a run shows it; null if the trace omits it. */
+/** Converts an event of a traced disk to an event of the run's trace. Returns null if the trace omits the event. */
 export function traceEventOf(event: DiskEvent): FileTraceEvent | null {
   const { file } = event;
   const call = { what: 'disk', file, isTraced: true } as const;

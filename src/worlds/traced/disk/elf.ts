@@ -11,7 +11,7 @@ const SECTION_HEADER_BYTES = 64;
 const SHF_EXECINSTR = 4;
 
 /** Architecture names by `e_machine`. */
-const PROCESSORS: Readonly<Record<number, string>> = {
+const ARCHITECTURES: Readonly<Record<number, string>> = {
   3: '32-bit x86',
   8: 'MIPS',
   21: 'ppc64',
@@ -33,8 +33,8 @@ export interface Elf {
 
 type Read = (at: number, length: number) => Buffer;
 
-/** Calls `act` with the ELF header and a function that reads the file. Returns null if it is not an ELF file. */
-function withElf<T>(path: string, act: (header: Buffer, read: Read) => T): T | null {
+/** Calls `use` with the ELF header and a function that reads the file. Returns null if it is not an ELF file. */
+function withElf<T>(path: string, use: (header: Buffer, read: Read) => T): T | null {
   const file = openSync(path, 'r');
   try {
     const { size } = fstatSync(file);
@@ -45,7 +45,7 @@ function withElf<T>(path: string, act: (header: Buffer, read: Read) => T): T | n
     };
     const header = read(0, ELF_HEADER_BYTES);
     return header.length === ELF_HEADER_BYTES && header.toString('latin1', 0, 4) === '\x7fELF'
-      ? act(header, read)
+      ? use(header, read)
       : null;
   } finally {
     closeSync(file);
@@ -58,9 +58,9 @@ export function readElf(path: string): Elf | null {
     const isLittle = header[5] === 1;
     const processor = isLittle ? header.readUInt16LE(18) : header.readUInt16BE(18);
     const is64 = header[4] === 2;
-    if (processor !== PROCESSOR.inPrograms || !is64) {
-      const known = processor === PROCESSOR.inPrograms ? undefined : PROCESSORS[processor];
-      const name = known ?? (is64 ? `processor ${processor}` : 'a 32-bit processor');
+    if (processor !== PROCESSOR.elfMachine || !is64) {
+      const knownName = processor === PROCESSOR.elfMachine ? undefined : ARCHITECTURES[processor];
+      const name = knownName ?? (is64 ? `processor ${processor}` : 'a 32-bit processor');
       return { foreign: name, interpreter: null };
     }
     const at = Number(header.readBigUInt64LE(32));
@@ -108,16 +108,16 @@ export interface ElfTables {
   read(part: { readonly at: number; readonly length: number }): Buffer;
 }
 
-/** Calls `act` with the tables of an ELF file, while the file is open. Returns null if it is not an ELF file. */
-export function withElfTables<T>(path: string, act: (tables: ElfTables) => T): T | null {
+/** Calls `use` with the tables of an ELF file, while the file is open. Returns null if it is not an ELF file. */
+export function withElfTables<T>(path: string, use: (tables: ElfTables) => T): T | null {
   return withElf(path, (header, read) => {
     const entries = (at: number, size: number, expected: number, count: number): Buffer[] => {
       const table = size === expected ? read(at, size * count) : Buffer.alloc(0);
       return Array.from({ length: Math.floor(table.length / expected) }, (_, i) => table.subarray(i * size));
     };
-    const half = (at: number): number => header.readUInt16LE(at);
-    const headers = entries(wordAt(header, 40), half(58), SECTION_HEADER_BYTES, half(60));
-    const strings = headers[half(62)];
+    const uint16At = (at: number): number => header.readUInt16LE(at);
+    const headers = entries(wordAt(header, 40), uint16At(58), SECTION_HEADER_BYTES, uint16At(60));
+    const strings = headers[uint16At(62)];
     const names = strings === undefined ? Buffer.alloc(0) : read(wordAt(strings, 24), wordAt(strings, 32));
     const sections = headers.map((entry) => ({
       name: stringAt(names, entry.readUInt32LE(0)),
@@ -128,17 +128,19 @@ export function withElfTables<T>(path: string, act: (tables: ElfTables) => T): T
       length: wordAt(entry, 32),
       link: entry.readUInt32LE(40),
     }));
-    const segments = entries(wordAt(header, 32), half(54), PROGRAM_HEADER_BYTES, half(56)).map((entry) => ({
-      type: entry.readUInt32LE(0),
-      at: wordAt(entry, 8),
-      address: wordAt(entry, 16),
-      length: wordAt(entry, 32),
-    }));
-    return act({ sections, segments, read: ({ at, length }) => read(at, length) });
+    const segments = entries(wordAt(header, 32), uint16At(54), PROGRAM_HEADER_BYTES, uint16At(56)).map(
+      (entry) => ({
+        type: entry.readUInt32LE(0),
+        at: wordAt(entry, 8),
+        address: wordAt(entry, 16),
+        length: wordAt(entry, 32),
+      }),
+    );
+    return use({ sections, segments, read: ({ at, length }) => read(at, length) });
   });
 }
 
-/** The sections of a program file that hold code, in file order; none if it has no section table. */
+/** Returns the executable sections of an ELF file, in file order. The list is empty if the file has no section table. */
 export function codeSections(path: string): { readonly at: number; readonly length: number }[] {
   return (withElfTables(path, ({ sections }) => sections) ?? [])
     .filter(({ flags }) => (flags & SHF_EXECINSTR) !== 0)

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { lookAt } from './look-at.ts';
+import { tryLstat } from './look-at.ts';
 import { idOf } from './volatile-names.ts';
 
 export interface FoundFile {
@@ -12,20 +12,22 @@ export interface FoundFile {
 }
 
 /** The non-empty regular files below a directory, sorted by name. With `followsLinks`, symlinks may lead off the simulated disk. */
-export function filesIn(folder: string, { followsLinks = false } = {}): FoundFile[] {
-  if (lookAt(folder) === null) return [];
-  const names = followsLinks ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : namesIn(folder);
+export function filesIn(directory: string, { followsLinks = false } = {}): FoundFile[] {
+  if (tryLstat(directory) === null) return [];
+  const names = followsLinks
+    ? readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    : namesIn(directory);
   return names.sort().flatMap((name) => {
-    const path = join(folder, name);
+    const path = join(directory, name);
     const stats = lstatSync(path);
     return stats.isFile() && stats.size > 0 ? [{ name, path, id: idOf(stats), size: stats.size }] : [];
   });
 }
 
-function namesIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+function namesIn(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) =>
     entry.isDirectory()
-      ? namesIn(join(folder, entry.name)).map((name) => join(entry.name, name))
+      ? namesIn(join(directory, entry.name)).map((name) => join(entry.name, name))
       : entry.name,
   );
 }

@@ -4,7 +4,7 @@ import { accessSync, constants, lstatSync, readlinkSync, realpathSync, type Stat
 const NO_THROW = { throwIfNoEntry: false } as const;
 
 /** lstat(2) of a real path. Returns null on any error. */
-export function lookAt(path: string): Stats | null {
+export function tryLstat(path: string): Stats | null {
   try {
     return lstatSync(path, NO_THROW) ?? null;
   } catch {
@@ -13,7 +13,7 @@ export function lookAt(path: string): Stats | null {
 }
 
 /** stat(2) of a real path, which follows symlinks. Returns null on any error. */
-export function lookBehind(path: string): Stats | null {
+export function tryStat(path: string): Stats | null {
   try {
     return statSync(path, NO_THROW) ?? null;
   } catch {

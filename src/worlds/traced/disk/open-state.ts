@@ -8,45 +8,46 @@ export interface OpenState {
 }
 
 /** The maximum number of `/proc/TID/fdinfo` files that stay open. */
-const MAX_KEPT = 16;
+const MAX_OPEN_FDINFO = 16;
 
 /**
- * Descriptors of recently used fdinfo files, by path. Every file write reads one, and opening it takes several times as long as reading it. The
- * kernel looks up the descriptor number at each read, so an entry stays correct when the program closes or replaces that descriptor.
+ * Caches Momus's descriptors of recently used fdinfo files, by path. Every file write reads such a file, and opening it takes
+ * several times as long as reading it. The kernel looks up the descriptor number at each read, so an entry stays correct when the
+ * program closes or replaces that descriptor.
  */
-const kept = new Map<string, number>();
+const openFdinfo = new Map<string, number>();
 
 /** A buffer for the first two lines of an fdinfo file. */
-const lines = Buffer.allocUnsafeSlow(64);
+const lineBuffer = Buffer.allocUnsafeSlow(64);
 
 /** Reads the state of a thread's descriptor from the real kernel. Throws if it is not open. */
 export function openState({ tracee }: { readonly tracee: Pick<Tracee, 'tid'> }, fd: number): OpenState {
   const path = `/proc/${tracee.tid}/fdinfo/${fd}`;
-  const known = kept.get(path);
+  const cached = openFdinfo.get(path);
   try {
-    if (known !== undefined) return stateIn(known);
+    if (cached !== undefined) return readFdinfo(cached);
   } catch {
     // The descriptor is closed, or the thread has exited and its ID was reused.
-    forget(path);
+    evict(path);
   }
   const file = openSync(path, 'r');
-  kept.set(path, file);
-  if (kept.size > MAX_KEPT) forget(kept.keys().next().value!);
-  return stateIn(file);
+  openFdinfo.set(path, file);
+  if (openFdinfo.size > MAX_OPEN_FDINFO) evict(openFdinfo.keys().next().value!);
+  return readFdinfo(file);
 }
 
 /** Closes the files that `openState` has kept open. */
 export function forgetOpenStates(): void {
-  for (const path of kept.keys()) forget(path);
+  for (const path of openFdinfo.keys()) evict(path);
 }
 
-function forget(path: string): void {
-  closeSync(kept.get(path)!);
-  kept.delete(path);
+function evict(path: string): void {
+  closeSync(openFdinfo.get(path)!);
+  openFdinfo.delete(path);
 }
 
-function stateIn(file: number): OpenState {
-  const text = lines.toString('latin1', 0, readSync(file, lines, 0, lines.length, 0));
+function readFdinfo(file: number): OpenState {
+  const text = lineBuffer.toString('latin1', 0, readSync(file, lineBuffer, 0, lineBuffer.length, 0));
   const [, position, flags] = /^pos:\s*(\d+)\nflags:\s*(\d+)/.exec(text)!;
   return { position: Number(position), flags: Number.parseInt(flags!, 8) };
 }

@@ -25,13 +25,13 @@ export interface VolatileFilesOptions extends VolatileNamesOptions {
   readonly folder: string;
   /** Other directories whose changes a power loss can undo. */
   readonly others?: readonly string[] | undefined;
-  /** The directory that corruption hits; default: `folder`. */
+  /** The directory whose files corruption faults damage. Default: `folder`. */
   readonly data?: string | undefined;
-  /** The directory for files in memory, which a power loss removes. */
+  /** The directory for in-memory files, which a power loss removes. */
   readonly memory: string;
-  /** Null under `Semantics.forgivingDisk`, which had one model for traced programs. */
+  /** The file system to model. Null for older stored runs (`Semantics.forgivingDisk`), which use one fixed model. */
   readonly fileSystem: FileSystemKind | null;
-  /** `Semantics.coarseDisk`. */
+  /** True for older stored runs with a less detailed disk model (`Semantics.coarseDisk`). */
   readonly isCoarse?: boolean;
   readonly random: RandomStream;
   readonly links: ProcLinks;
@@ -55,7 +55,7 @@ export abstract class TrackedDisk implements MachineDisk {
   readonly space: DiskSpace<string>;
   protected readonly options: VolatileFilesOptions;
   protected readonly unsynced: UnsyncedChanges<string>;
-  /** Files that are dirty or mapped. They are open, so no other file gets their inodes. */
+  /** The files that are dirty or mapped. Momus keeps them open, so that their inodes are not reused. */
   protected readonly tracked = new Map<string, TrackedFile>();
   /** Files that were truncated to zero and not closed since. */
   protected readonly rewritten = new Set<string>();
@@ -96,9 +96,9 @@ export abstract class TrackedDisk implements MachineDisk {
 
   syncAll(): void {
     outside(() => {
-      for (const id of this.tracked.keys()) this.collect(id);
+      for (const id of this.tracked.keys()) this.collectMappedWrites(id);
       this.unsynced.syncAll();
-      this.closeClean();
+      this.closeCleanFiles();
     });
   }
 
@@ -118,22 +118,22 @@ export abstract class TrackedDisk implements MachineDisk {
 
   crashStates(): CrashStates {
     return outside(() => {
-      const unseen = [...this.tracked].flatMap(([id, file]) =>
+      const mappedChanges = [...this.tracked].flatMap(([id, file]) =>
         file.mappedWrites(0, Infinity, true).map((change) => [id, change] as const),
       );
-      return this.unsynced.crashStates(this.options.now(), unseen);
+      return this.unsynced.crashStates(this.options.now(), mappedChanges);
     });
   }
 
   losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem?: FileSystemKind } {
     const { memory, random, fileSystem, now, onPowerLoss } = this.options;
     return outside(() => {
-      // The directory keeps its inode, which snapshots need.
+      // Empty the directory instead of recreating it, because snapshots need its inode to stay the same.
       mkdirSync(memory, { recursive: true });
       for (const name of readdirSync(memory)) removeTree(`${memory}/${name}`);
       for (const id of this.tracked.keys()) this.unmap(id);
       const loss = this.unsynced.losePower(fate, random, { now: now(), state });
-      this.closeClean();
+      this.closeCleanFiles();
       onPowerLoss();
       return fileSystem === null ? loss : { fileSystem, ...loss };
     });
@@ -142,7 +142,7 @@ export abstract class TrackedDisk implements MachineDisk {
   maybeEvict(): FileRanges[] {
     return outside(() => {
       if (!this.isForgiving) this.unsynced.writeBack(this.options.now());
-      for (const [id, { dropped }] of this.unsynced.files) if (dropped.size > 0) this.collect(id);
+      for (const [id, { dropped }] of this.unsynced.files) if (dropped.size > 0) this.collectMappedWrites(id);
       return this.unsynced.maybeEvict(this.options.random);
     });
   }
@@ -156,7 +156,7 @@ export abstract class TrackedDisk implements MachineDisk {
       if (drawn === null) return null;
       const { name, id, path, size } = drawn.in;
       flipBitOf(this.track(id, path, size), drawn.at, drawn.bit);
-      this.closeClean();
+      this.closeCleanFiles();
       return { file: name, at: drawn.at };
     });
   }
@@ -167,7 +167,7 @@ export abstract class TrackedDisk implements MachineDisk {
       this.unsynced.writeBack(this.options.now());
       const files = filesIn(data).map(({ id, path, size }) => {
         const open = () => {
-          this.collect(id);
+          this.collectMappedWrites(id);
           return this.track(id, path, size);
         };
         return { id, file: shown(path), open };
@@ -178,7 +178,7 @@ export abstract class TrackedDisk implements MachineDisk {
         random,
       );
       this.hasBadBlocks ||= how === 'unreadable';
-      this.closeClean();
+      this.closeCleanFiles();
       return damage;
     });
   }
@@ -194,18 +194,18 @@ export abstract class TrackedDisk implements MachineDisk {
   }
 
   /** Records the writes through mappings in a range of a file. */
-  protected collect(id: string, [from, to]: ByteRange = [0, Infinity]): void {
+  protected collectMappedWrites(id: string, [from, to]: ByteRange = [0, Infinity]): void {
     const file = this.tracked.get(id);
     if (file?.isMapped)
       for (const change of file.mappedWrites(from, to)) this.unsynced.addData(this.stamp(), id, change);
   }
 
   protected unmap(id: string): void {
-    this.collect(id);
+    this.collectMappedWrites(id);
     this.tracked.get(id)?.unmap();
   }
 
-  protected closeClean(): void {
+  protected closeCleanFiles(): void {
     for (const [id, file] of this.tracked) {
       if (file.isMapped || this.unsynced.hasData(id)) continue;
       // The real file system may reuse the inode of a removed file.

@@ -4,7 +4,7 @@ import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import type { NameChange } from '../../../core/faults/storage/journal.ts';
 import type { UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
-import { lookAt } from './look-at.ts';
+import { tryLstat } from './look-at.ts';
 
 /** A directory, which keeps its identity when it is moved, or removed and restored. */
 interface Directory {
@@ -29,8 +29,8 @@ export interface VolatileNamesOptions {
   readonly onRemoval?: ((removed: Stats) => (restored: Stats) => void) | undefined;
 }
 
-/** Errors that are expected from an undo if a later change to the directory has become durable. */
-const OVERTAKEN = new Set(['ENOENT', 'ENOTDIR', 'EEXIST', 'ENOTEMPTY', 'EISDIR', 'EINVAL']);
+/** Errors that an undo may get if a later change to the directory has already become durable. */
+const EXPECTED_UNDO_ERRORS = new Set(['ENOENT', 'ENOTDIR', 'EEXIST', 'ENOTEMPTY', 'EISDIR', 'EINVAL']);
 
 /** Journals changes to directory entries, each with a function that undoes it on the real disk. */
 export class VolatileNames {
@@ -39,7 +39,7 @@ export class VolatileNames {
   /** Keyed by virtual path. */
   private readonly directories = new Map<string, Directory>();
   /** For each file, the number of removed names that a power loss may restore. */
-  private readonly removedOf = new Map<string, number>();
+  private readonly removedNameCounts = new Map<string, number>();
   private count = 0;
 
   constructor(unsynced: UnsyncedChanges<string>, options: VolatileNamesOptions) {
@@ -48,7 +48,7 @@ export class VolatileNames {
   }
 
   removedNames(id: string): number {
-    return this.removedOf.get(id) ?? 0;
+    return this.removedNameCounts.get(id) ?? 0;
   }
 
   /** The journal key of a directory's entries. */
@@ -58,22 +58,22 @@ export class VolatileNames {
 
   /** Whether a rename moves a non-directory to another directory, and the target is not already a link to it. */
   movesFile(from: string, to: string): boolean {
-    const stats = lookAt(from);
+    const stats = tryLstat(from);
     const isSameDirectory = this.options.seen(dirname(from)) === this.options.seen(dirname(to));
-    return stats !== null && !stats.isDirectory() && !isSameDirectory && stats.ino !== lookAt(to)?.ino;
+    return stats !== null && !stats.isDirectory() && !isSameDirectory && stats.ino !== tryLstat(to)?.ino;
   }
 
   /** Journals a new entry. `creates` is false for a hard link to an existing file. */
   created(stamp: Stamp, path: string, stats: Stats, creates: boolean): void {
     const entry = this.entryOf(path);
-    const made = stats.isDirectory() ? this.directoryAt(path) : null;
+    const newDirectory = stats.isDirectory() ? this.directoryAt(path) : null;
     const undo = () => {
-      if (made === null) return removeFile(pathOf(entry));
+      if (newDirectory === null) return removeFile(pathOf(entry));
       this.directories.delete(this.options.seen(pathOf(entry)));
       // Without a journal, the directory may still contain durable entries, which become unreachable.
       return this.isOrdered ? rmdirSync(pathOf(entry)) : removeTree(pathOf(entry));
     };
-    this.add(stamp, entry, { files: [idOf(stats)], movedFolder: made?.key ?? null, creates, undo });
+    this.add(stamp, entry, { files: [idOf(stats)], movedFolder: newDirectory?.key ?? null, creates, undo });
   }
 
   renamed(stamp: Stamp, from: string, to: string): void {
@@ -95,53 +95,56 @@ export class VolatileNames {
   /** Journals a `RENAME_EXCHANGE`. */
   exchanged(stamp: Stamp, first: string, second: string): void {
     const entries = [this.entryOf(first), this.entryOf(second)] as const;
-    const spare = join(this.options.removed, String(++this.count));
+    const temporary = join(this.options.removed, String(++this.count));
     const swap = (move: (from: string, to: string) => void): void => {
       const [a, b] = [pathOf(entries[0]), pathOf(entries[1])];
-      move(a, spare);
+      move(a, temporary);
       move(b, a);
-      move(spare, b);
+      move(temporary, b);
     };
-    const follow = () => swap((from, to) => this.move(from, to));
-    follow();
+    const swapDirectories = () => swap((from, to) => this.move(from, to));
+    swapDirectories();
     const files = [idOf(lstatSync(first)), idOf(lstatSync(second))];
     const undo = () => {
       swap(renameSync);
-      follow();
+      swapDirectories();
     };
     this.add(stamp, entries[0], { files, undo() {} });
     this.add(stamp, entries[1], { files, undo });
   }
 
-  /** Preserves a file before it is unlinked. Call the returned function with the change's stamp, or null if the call failed, and optionally `NameChange.follows`. */
+  /**
+   * Keeps a hard link to a file that is about to be unlinked, so that a power loss can restore it. Call the returned function with
+   * the change's stamp, or with null if the unlink failed. For `follows`, see `NameChange.follows`.
+   */
   keep(path: string): ((stamp: Stamp | null, follows?: number) => void) | null {
-    const stats = lookAt(path);
+    const stats = tryLstat(path);
     if (stats === null) return null;
     const id = idOf(stats);
     const entry = this.entryOf(path);
     if (stats.isDirectory()) return this.keepDirectory(entry, stats);
-    const kept = join(this.options.removed, String(++this.count));
-    linkSync(path, kept);
-    const count = (more: number) => {
-      const names = this.removedNames(id) + more;
-      if (names === 0) this.removedOf.delete(id);
-      else this.removedOf.set(id, names);
+    const backup = join(this.options.removed, String(++this.count));
+    linkSync(path, backup);
+    const count = (delta: number) => {
+      const names = this.removedNames(id) + delta;
+      if (names === 0) this.removedNameCounts.delete(id);
+      else this.removedNameCounts.set(id, names);
     };
-    const forget = () => {
+    const dropBackup = () => {
       count(-1);
-      removeFile(kept);
+      removeFile(backup);
     };
     return (stamp, follows) => {
       count(1);
-      if (stamp === null) return forget();
+      if (stamp === null) return dropBackup();
       const undo = () => {
         try {
-          renameSync(kept, pathOf(entry));
+          renameSync(backup, pathOf(entry));
         } finally {
-          forget();
+          dropBackup();
         }
       };
-      this.add(stamp, entry, { files: [id], follows, undo, committed: forget });
+      this.add(stamp, entry, { files: [id], follows, undo, committed: dropBackup });
     };
   }
 
@@ -158,7 +161,7 @@ export class VolatileNames {
     return (stamp) => {
       if (stamp === null) return;
       this.directories.delete(this.options.seen(directory.real));
-      // The real file system may reuse the inode at once.
+      // Without a journal, identify the directory by its key, because the real file system may reuse its inode at once.
       const files = this.isOrdered ? [idOf(stats)] : [directory.key];
       this.add(stamp, entry, { files, movedFolder: directory.key, removesFolder: true, undo });
     };
@@ -173,7 +176,8 @@ export class VolatileNames {
       try {
         change.undo();
       } catch (error) {
-        if (this.isOrdered || !OVERTAKEN.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+        if (this.isOrdered || !EXPECTED_UNDO_ERRORS.has((error as NodeJS.ErrnoException).code ?? ''))
+          throw error;
       }
     };
     const path = () => this.options.shown(pathOf(entry));

@@ -2,7 +2,7 @@ import { cpuVariables } from '../../../core/runtime/cpu-model.ts';
 import { FinalOutput } from '../../servers/unsupported-features.ts';
 import { firstCommand } from '../calls/processes/scripts.ts';
 import { Output } from '../descriptors/small.ts';
-import { type Command, launch, type SourceOfChance } from '../trace/launch.ts';
+import { type Command, launch, type NondeterminismSource } from '../trace/launch.ts';
 import type { MachineFiles } from './files/machine-files.ts';
 import { isBelow } from './files/paths.ts';
 import type { Job } from './job.ts';
@@ -12,15 +12,18 @@ import { accountOn } from './users/accounts.ts';
 import { credentialsOf } from './users/credentials.ts';
 import { ownershipBy } from './users/permissions.ts';
 
-/** Creates the first process of a command, stopped before its first instruction. Returns an error message if the command cannot run. For `open`, see `launch`. */
+/**
+ * Creates the first process of a command, stopped before its first instruction. Returns an error message if the command cannot run.
+ * `open` lists sources of nondeterminism to leave open (see `launch`).
+ */
 export function firstProcess(
   machine: ProcessKernel,
-  given: Command,
+  original: Command,
   job: Job,
-  open: ReadonlySet<SourceOfChance>,
+  open: ReadonlySet<NondeterminismSource>,
 ): LinuxProcess | string {
   const { files } = machine;
-  const command = withoutHost(given, files);
+  const command = hideHostDetails(original, files);
   const account = files.owners === null ? null : accountOn(files, command.user);
   if (typeof account === 'string') return `${account}\n`;
   const resolved = firstCommand(command, files);
@@ -53,11 +56,11 @@ export function firstProcess(
 }
 
 /** Replaces the paths of the real machine in a command's arguments and variables, and hides CPU features if necessary. */
-function withoutHost(command: Command, files: MachineFiles): Command {
+function hideHostDetails(command: Command, files: MachineFiles): Command {
   if (files.host === null) return command;
   const env = { ...cpuVariables(), ...command.env };
   if (files.hasRoot) return { ...command, env };
   const { view } = files.host;
-  if (!isBelow(command.path, files.folder) && files.isOfHost(command.path)) view.addProgram(command.path);
+  if (!isBelow(command.path, files.folder) && files.isHostFile(command.path)) view.addProgram(command.path);
   return { ...command, args: view.seenInData(command.args), env: view.seenInData(env) };
 }

@@ -1,11 +1,11 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { invariant } from '../../../core/faults/invariant.ts';
 import { regionAt, regionsOf } from '../../../core/runtime/regions.ts';
-import type { FutexCalls, FutexPlace, Process, Thread } from './kernel.ts';
+import type { FutexCalls, FutexKey, Process, Thread } from './kernel.ts';
 
 interface Waiter {
   readonly thread: Thread;
-  place: FutexPlace;
+  place: FutexKey;
   readonly bits: number;
   readonly result: number;
 }
@@ -30,7 +30,7 @@ export class Futexes implements FutexCalls {
     if (this.waiting.delete(thread)) this.waiters = this.waiters.filter((waiter) => waiter.thread !== thread);
   }
 
-  placeOf(thread: Thread, address: number): FutexPlace {
+  placeOf(thread: Thread, address: number): FutexKey {
     const found = outside(() => sharedMappingAt(thread.tracee.tid, address));
     if (found === null) return { memory: thread.process, at: address };
     const memory = this.shared.get(found.name) ?? {};
@@ -40,9 +40,9 @@ export class Futexes implements FutexCalls {
 
   wake(thread: Thread, address: number, limit: number, { isPrivate = false, bits = -1 } = {}): number {
     let woken = 0;
-    for (const waiter of this.at(thread, address, isPrivate)) {
+    for (const waiter of this.waitersAt(thread, address, isPrivate)) {
       if ((waiter.bits & bits) === 0) continue;
-      this.end(waiter);
+      this.wakeWaiter(waiter);
       // Like Linux, wake one waiter even if the limit is 0.
       if (++woken >= limit) break;
     }
@@ -50,11 +50,11 @@ export class Futexes implements FutexCalls {
   }
 
   waitingAt(thread: Thread, address: number, isPrivate: boolean): readonly Thread[] {
-    return this.at(thread, address, isPrivate).map((waiter) => waiter.thread);
+    return this.waitersAt(thread, address, isPrivate).map((waiter) => waiter.thread);
   }
 
   move(thread: Thread, from: number, to: number, limit: number, isPrivate: boolean): number {
-    const moved = this.at(thread, from, isPrivate).slice(0, limit);
+    const moved = this.waitersAt(thread, from, isPrivate).slice(0, limit);
     if (moved.length === 0) return 0;
     const place = isPrivate ? { memory: thread.process, at: to } : this.placeOf(thread, to);
     for (const waiter of moved) waiter.place = place;
@@ -67,12 +67,12 @@ export class Futexes implements FutexCalls {
     this.waiters = this.waiters.filter(({ thread }) => thread.process !== process);
   }
 
-  private end({ thread, result }: Waiter): void {
+  private wakeWaiter({ thread, result }: Waiter): void {
     this.remove(thread);
     thread.finish(result);
   }
 
-  private at(thread: Thread, address: number, isPrivate: boolean): Waiter[] {
+  private waitersAt(thread: Thread, address: number, isPrivate: boolean): Waiter[] {
     invariant(this.waiters.length >= this.waiting.size, 'every thread that waits for a futex is queued');
     if (this.waiters.length === 0) return [];
     const { memory, at } = isPrivate

@@ -46,7 +46,7 @@ export function maskOf({ prefix }: NetworkInterface): Uint8Array {
 }
 
 /** The broadcast address of an interface. */
-export function broadcastOf(card: NetworkInterface): Uint8Array {
-  const mask = maskOf(card);
-  return card.address.map((byte, i) => byte | ~mask[i]!);
+export function broadcastOf(device: NetworkInterface): Uint8Array {
+  const mask = maskOf(device);
+  return device.address.map((byte, i) => byte | ~mask[i]!);
 }

@@ -11,9 +11,9 @@ import type { Thread } from './kernel.ts';
  */
 export type Interruption = 'fails' | 'continues' | 'restartable' | 'restarts';
 
-const FAILING = numbersOf('epoll_wait', 'epoll_pwait', 'epoll_pwait2', 'rt_sigtimedwait');
+const NEVER_RESTARTED = numbersOf('epoll_wait', 'epoll_pwait', 'epoll_pwait2', 'rt_sigtimedwait');
 
-/** Restartable, except on a socket with SO_RCVTIMEO or SO_SNDTIMEO. */
+/** These calls are restartable, except on a socket with SO_RCVTIMEO or SO_SNDTIMEO. */
 const TRANSFERS = numbersOf(
   'read',
   'readv',
@@ -38,8 +38,8 @@ const TRANSFERS = numbersOf(
 const RESTARTABLE = numbersOf('wait4', 'waitid', 'open', 'openat', 'creat', 'flock', 'fcntl', 'futex_waitv');
 
 /** FUTEX_LOCK_PI and FUTEX_LOCK_PI2. */
-const PRIORITY_LOCKS: ReadonlySet<number> = new Set([6, 13]);
-const FUTEX_OPERATION = 0x7f;
+const PI_LOCK_OPERATIONS: ReadonlySet<number> = new Set([6, 13]);
+const FUTEX_CMD_MASK = 0x7f;
 
 /** Classifies the call in which a thread is blocked. */
 export function interruptionOf(
@@ -47,12 +47,12 @@ export function interruptionOf(
   hasTimeout: boolean,
 ): Interruption {
   const { call } = thread;
-  if (FAILING.has(call)) return 'fails';
+  if (NEVER_RESTARTED.has(call)) return 'fails';
   if (TRANSFERS.has(call)) return hasTimeout ? 'fails' : 'restartable';
   // The timeout argument of recvmmsg(2) does not limit the wait.
   if (call === CALL.recvmmsg) return thread.description?.readTimeout ? 'fails' : 'restartable';
   if (call !== CALL.futex) return RESTARTABLE.has(call) ? 'restartable' : 'continues';
-  if (PRIORITY_LOCKS.has(thread.int(1) & FUTEX_OPERATION)) return 'restarts';
+  if (PI_LOCK_OPERATIONS.has(thread.int(1) & FUTEX_CMD_MASK)) return 'restarts';
   return hasTimeout ? 'continues' : 'restartable';
 }
 
@@ -71,7 +71,7 @@ export const PARTIAL_RESULT_CALLS = numbersOf(
   'recvmmsg',
 );
 
-/** Calls that restart with the remaining timeout after SIGCONT, so the time during which the process was stopped does not count. */
+/** Calls that restart with the remaining timeout after SIGCONT. The time during which the process was stopped does not count. */
 export const TIMED_FROM_RESTART = numbersOf('select', 'pselect6', 'ppoll');
 
 export const WAITING_FOR_CHILDREN = numbersOf('wait4', 'waitid');

@@ -25,7 +25,7 @@ import type { RunState } from './run-state.ts';
 import type { Attachments, SharedSegments } from './shared-memory.ts';
 import type { PendingSignals, Signal, SignalActions } from './signals.ts';
 import type { Deadline } from './time/clock.ts';
-import type { ProcessorTime } from './time/processor-time.ts';
+import type { CpuTime } from './time/processor-time.ts';
 import type { TimeSlice } from './time-slice.ts';
 import type { Credentials, Identity } from './users/credentials.ts';
 
@@ -34,9 +34,9 @@ export const PASS_THROUGH = Symbol('answered by the real kernel');
 /** Handler outcome: the thread blocks, and the handler runs again when the thread is woken. */
 export const WAITS = Symbol('waits');
 /** Handler outcome: the handler has already resumed or terminated the thread. */
-export const TAKEN = Symbol('done');
+export const HANDLED = Symbol('done');
 
-export type Outcome = number | typeof PASS_THROUGH | typeof WAITS | typeof TAKEN;
+export type Outcome = number | typeof PASS_THROUGH | typeof WAITS | typeof HANDLED;
 
 /** A traced thread, as system call handlers see it. */
 export interface Thread {
@@ -52,15 +52,15 @@ export interface Thread {
   /** Whether the thread is blocked in a system call. */
   readonly isWaiting: boolean;
   /** Whether the blocked call's deadline has expired. */
-  readonly isLate: boolean;
+  readonly hasTimedOut: boolean;
   /** Progress of a call that blocked halfway, such as the number of bytes written. */
   done: number;
   /** The journal position up to which changes are durable once the current sync completes. */
   mark: number;
   /** Address at which an interrupted call stores its remaining time, or 0. */
-  restAt: number;
+  remainingAddress: number;
   /** Resolution of the remaining time in ns: 1 for a `timespec`, 1,000 for a `timeval`. */
-  restUnit: 1 | 1_000;
+  remainingUnit: 1 | 1_000;
   /** Whether the call waits for the disk. Signals do not interrupt such a wait. */
   isSyncing: boolean;
   /** Whether a fault makes the current call fail with EIO. */
@@ -70,7 +70,7 @@ export interface Thread {
   /** Mask of the signals that the thread waits for in sigtimedwait(2). */
   wanted: bigint;
   /** Address that the kernel zeroes when the thread exits (set_tid_address(2)), or 0. */
-  clearAddress: number;
+  clearChildTid: number;
   /** The emulated file description that the first argument refers to, if any. A blocked call keeps it even if another thread closes the descriptor. */
   readonly description: Description | undefined;
   /** Reads an argument as an unsigned number, such as an address or a size. */
@@ -99,7 +99,7 @@ export interface Thread {
    */
   native(changed?: Readonly<Record<number, number>>, call?: number): number;
   /** Whether the real kernel has already executed the current call. */
-  readonly isMade: boolean;
+  readonly wasExecuted: boolean;
   /** Whether the call site restores its path argument afterwards, so that the tracer may substitute another path. */
   readonly restoresPath: boolean;
   /** Passes the call to the real kernel with some arguments replaced, without a syscall-exit stop. */
@@ -107,9 +107,9 @@ export interface Thread {
   /** Runs execve(2) in the real kernel. The new program gets `credentials`. A numeric outcome is an errno. */
   execute(changed: Readonly<Record<number, number>>, credentials: Credentials): Outcome;
   /** Restarts the call after `delay`, although the real kernel has already executed it. */
-  again(delay: Nanos): typeof TAKEN;
+  again(delay: Nanos): typeof HANDLED;
   /** Replaces the signal mask while the thread waits, as ppoll(2) does. `mask` is the new mask's address, or 0 to keep the current mask. */
-  blockMeanwhile(mask: number): void;
+  setTemporaryMask(mask: number): void;
   /** Whether a pending signal would interrupt a wait. */
   readonly isInterrupted: boolean;
   /** Pending signals that are directed at this thread. */
@@ -122,10 +122,10 @@ export interface Thread {
   attend(signal: number): void;
   /** Interrupts the thread's wait because a stop signal has stopped its process. */
   halt(): void;
-  /** The deadline that its short sleep asked for, if it oversleeps (`short-sleeps.ts`). */
+  /** The deadline that the thread requested, if Momus has extended its short sleep (`short-sleeps.ts`). */
   requested: Deadline | null;
   /** Ends an overslept sleep at the requested deadline. */
-  hasten(): void;
+  wakeOnTime(): void;
   /** Resumes the thread until its next system call, and schedules that call. */
   go(): void;
   /** Blocks the thread. The handler runs again when one of the descriptions may have changed or the deadline expires. */
@@ -138,11 +138,11 @@ export interface Thread {
 
 /** Attempts of a process to use features that Momus does not support. */
 export interface UnsupportedLog {
-  /** Notes an attempt, and returns `errno`. `isEssential`: false if programs usually probe for the feature and have a fallback. */
+  /** Records an attempt and returns `errno`. `isEssential` is false if programs usually probe for the feature and have a fallback. */
   add(thread: Thread, what: string, errno: number, isEssential: boolean): number;
   /** Called before each system call. */
   onCall(thread: Thread): void;
-  /** `cause`: the unsupported feature of which the child died, or null. */
+  /** Records that a child has failed. `cause` is the unsupported feature that killed it, or null. */
   onChildFailed(cause: string | null): void;
 }
 
@@ -178,17 +178,17 @@ export interface Process {
   readonly zombies: Map<number, Zombie>;
   readonly signals: Signals;
   /** The process that holds the file lock for which this process waits. */
-  waitsFor: Process | null;
+  blockedByLockOf: Process | null;
   /** The parent-death signal, or 0 (PR_SET_PDEATHSIG in prctl(2)). */
-  orphanSignal: number;
+  parentDeathSignal: number;
   /** Whether the process adopts its orphaned descendants (PR_SET_CHILD_SUBREAPER in prctl(2)). */
-  adopts: boolean;
+  isSubreaper: boolean;
   /** The process's signalfd(2) descriptions. */
   readonly signalReaders: Set<SignalDescription>;
-  readonly processor: ProcessorTime;
+  readonly processor: CpuTime;
   readonly limits: ResourceLimits;
   /** Whether reading the timestamp counter raises SIGSEGV (PR_SET_TSC). */
-  refusesTicks: boolean;
+  isTscDisabled: boolean;
   /** Whether execve(2) can no longer grant privileges to the process or its children (PR_SET_NO_NEW_PRIVS). */
   hasNoNewPrivileges: boolean;
   readonly attached: Attachments;
@@ -206,16 +206,16 @@ export interface Process {
   newThread(tracee: Tracee): Thread;
   /** Registers a child process, which starts after a short delay. With `isSibling` (CLONE_PARENT), it gets this process's parent. */
   fork(tracee: Tracee, isSibling?: boolean): Thread;
-  readonly stretch: TimeSlice;
+  readonly timeSlice: TimeSlice;
   readonly job: { readonly isStopping?: boolean };
   /** The number of upcoming short sleeps that end on time (`short-sleeps.ts`). */
   punctualSleeps: number;
-  /** Starts a time slice before a thread resumes: publishes the system calls that it may answer without a stop (`TimeSlice`). */
+  /** Starts a time slice before a thread resumes, by publishing the results that the fast path may use (`TimeSlice`). */
   begin(thread: Thread): void;
   /** Patches newly mapped code so that instructions that read time or randomness trap. `map` allocates memory for injected code. */
   onCode(mapping: CodeMapping, map: MapCode): void;
   /** Records that the pause instruction at this address is part of a spin loop. From now on, threads trap there. */
-  stopAt(pause: number): void;
+  trapPauseAt(pause: number): void;
   /** Reports that the process has started listening for remote connections. */
   listens(): void;
   /** Forwards a line that the process has written to its test. */
@@ -229,7 +229,7 @@ export interface Process {
   /** Resets the process after a successful execve(2). Only the main thread remains. */
   onExec(equipment: Equipment): void;
   /** Wakes the threads that are blocked in wait(2), because a child has changed state. */
-  askAgain(): void;
+  wakeChildWaiters(): void;
   readonly hasEnded: boolean;
   /** Terminates one thread (exit(2)). The other threads keep running. */
   leave(thread: Thread): void;
@@ -297,7 +297,7 @@ export interface Kernel {
   readonly disk: VolatileFiles;
   readonly page: SharedPage;
   readonly processes: ReadonlyMap<number, Process>;
-  /** The PID that programs see for a process outside the machine: the PID of a fake init, or 0 if a program is PID 1, as in a container. */
+  /** The PID that programs see for a process outside the machine: 1 for the fake init, or 0 if a program is PID 1, as in a container. */
   readonly outerId: number;
   /** RNG for scheduling jitter. */
   readonly schedule: RandomStream;
@@ -312,8 +312,8 @@ export interface Kernel {
   readonly calls: number;
   at(time: Nanos, act: () => void): Alarm;
   answer(thread: Thread): Outcome;
-  /** Handles the thread's call if it is free, meaning that it takes no virtual time and changes no state, as with logging. Returns null for any other call. */
-  answerLook(thread: Thread): Outcome | null;
+  /** Handles a free call, such as logging, which takes no virtual time and changes no state. Returns null for any other call. */
+  answerFreeCall(thread: Thread): Outcome | null;
   /** Returns seeded random bytes for programs. */
   chance(length: number): Uint8Array;
   /** Returns the data needed to set up a new program before its first instruction. */
@@ -354,12 +354,12 @@ export interface Kernel {
   /** The machine's inotify instances. */
   readonly watchers: Set<FileWatcher>;
   /** The inotify(7) cookie of the most recent rename. */
-  lastMove: number;
+  lastRenameCookie: number;
   readonly sharedMemory: SharedSegments;
 }
 
 /** The key of a futex: a process and an address, or a shared memory object and an offset. */
-export interface FutexPlace {
+export interface FutexKey {
   readonly memory: object;
   readonly at: number;
 }
@@ -368,7 +368,7 @@ export interface FutexPlace {
 export interface FutexCalls {
   add(waiter: {
     readonly thread: Thread;
-    readonly place: FutexPlace;
+    readonly place: FutexKey;
     readonly bits: number;
     /** The result of the waiter's call when it is woken. */
     readonly result: number;
@@ -376,7 +376,7 @@ export interface FutexCalls {
   isWaiting(thread: Thread): boolean;
   remove(thread: Pick<Thread, 'id'>): void;
   /** Returns the key of a futex that may be in shared memory. */
-  placeOf(thread: Thread, address: number): FutexPlace;
+  placeOf(thread: Thread, address: number): FutexKey;
   /** Wakes up to `limit` waiters in FIFO order, and returns how many it woke. */
   wake(
     thread: Thread,

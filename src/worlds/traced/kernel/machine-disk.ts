@@ -5,12 +5,12 @@ import { traceEventOf } from '../disk/disk-trace.ts';
 import { sharedMappings } from '../disk/mappings.ts';
 import { VolatileFiles } from '../disk/volatile-files.ts';
 import type { MachineFiles } from './files/machine-files.ts';
-import type { MachineOptions, Surroundings } from './machine-options.ts';
+import type { MachineOptions, SimulationContext } from './machine-options.ts';
 import type { LinuxProcess } from './process.ts';
 
 /** Creates the disk of a machine. */
 export function diskOf(
-  sim: Surroundings,
+  sim: SimulationContext,
   options: MachineOptions,
   files: MachineFiles,
   processes: () => Iterable<LinuxProcess>,
@@ -19,7 +19,7 @@ export function diskOf(
   const seen = (real: string) => files.seen(real);
   return new VolatileFiles({
     folder: join(folder, 'node'),
-    // Simulated programs lose unsynced data there too.
+    // Simulated programs can lose unsynced data in the temporary directories, so programs that share their files can too.
     others: sharesFiles ? [join(folder, 'tmp'), join(folder, 'var/tmp')] : [],
     data: dataDirectory && join(folder, dataDirectory),
     removed: join(folder, 'removed'),
@@ -41,8 +41,11 @@ export function diskOf(
   });
 }
 
-/** The observers of the host, which record the events of its simulated disk elsewhere, and the trace. */
-function observersOf({ tracer }: Surroundings, { name, host }: MachineOptions): DiskObservers | undefined {
+/** Returns the disk's observers: the host's observers and, if the run records a trace, a function that adds disk events to it. */
+function observersOf(
+  { tracer }: SimulationContext,
+  { name, host }: MachineOptions,
+): DiskObservers | undefined {
   if (!tracer) return host?.observers;
   const record = (event: DiskEvent): void => {
     const traced = traceEventOf(event);

@@ -9,7 +9,7 @@ import type { SiteHub } from '../../sim/faults/site-hub.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Tracer } from '../../sim/trace/tracer.ts';
 import type { Scheduling } from '../schedule/scheduling.ts';
-import type { SourceOfChance } from '../trace/launch.ts';
+import type { NondeterminismSource } from '../trace/launch.ts';
 import type { MachineRoot } from './files/machine-root.ts';
 
 /** The virtual time that programs consume. */
@@ -23,7 +23,7 @@ export interface Pace {
 }
 
 /** The part of the simulation that a machine needs. */
-export interface Surroundings {
+export interface SimulationContext {
   readonly now: Nanos;
   /** The wall-clock time at true time 0. */
   readonly epoch: Nanos;
@@ -52,7 +52,7 @@ export interface MachineOptions extends Scheduling {
   readonly root?: MachineRoot | undefined;
   /** The simulated file system of the same host. The disk shares its kind and observers. */
   readonly host?: Pick<FileSystem, 'kind' | 'observers' | 'shown'>;
-  /** The only directory that corruption hits, as programs see it. */
+  /** The virtual path of the only directory whose files corruption faults damage. */
   readonly dataDirectory?: string;
   /** Restarts the machine's programs. */
   readonly restart: () => void;
@@ -62,7 +62,7 @@ export interface MachineOptions extends Scheduling {
   readonly onSpin?: (process: string) => void;
   /** Called when a process uses an unsupported feature that it may depend on. */
   readonly onRefusal?: (process: string, what: string) => void;
-  /** Called with the real path of each file that a process tries to execute, unless the machine has a root of its own. */
+  /** Called with the real path of each file that a process tries to execute, unless the machine's root is an image. */
   readonly onExecute?: (path: string) => void;
   readonly pace?: Pace;
   /** Enables the fast path for files. It is always enabled if `root` is set. */
@@ -74,5 +74,5 @@ export interface MachineOptions extends Scheduling {
   /** Sends signals to processes that are not traced. */
   readonly signalOthers?: (to: number, signal: number) => boolean;
   /** Sources of nondeterminism to leave open, for tests. Default: none. */
-  readonly open?: ReadonlySet<SourceOfChance>;
+  readonly open?: ReadonlySet<NondeterminismSource>;
 }

@@ -16,7 +16,7 @@ import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Traffic } from '../../sim/traffic.ts';
 import { answerCall } from '../calls/answer.ts';
 import { coverCall } from '../calls/coverage.ts';
-import { answerLook } from '../calls/looks.ts';
+import { answerFreeCall } from '../calls/looks.ts';
 import { Mailboxes } from '../descriptors/mailboxes.ts';
 import type { NamedPipe } from '../descriptors/named-pipe.ts';
 import { randomBytes } from '../descriptors/small.ts';
@@ -27,7 +27,7 @@ import { forgetOpenStates } from '../disk/open-state.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
-import { ALL_CLOSED, type Command, type Provision, type SourceOfChance } from '../trace/launch.ts';
+import { ALL_CLOSED, type Command, type NondeterminismSource, type Provision } from '../trace/launch.ts';
 import { SHARED_BYTES } from '../trace/shared-place.ts';
 import { CpuidWindow } from './cpuid-window.ts';
 import { MachineFiles } from './files/machine-files.ts';
@@ -38,9 +38,9 @@ import { Futexes } from './futexes.ts';
 import type { Job } from './job.ts';
 import type { Outcome, Thread } from './kernel.ts';
 import { diskOf } from './machine-disk.ts';
-import type { MachineOptions, Pace, Surroundings } from './machine-options.ts';
+import type { MachineOptions, Pace, SimulationContext } from './machine-options.ts';
 import { endAll } from './orphans.ts';
-import { CODE_OF_NOT_RUN, type LinuxProcess, type ProcessKernel } from './process.ts';
+import { EXIT_CANNOT_RUN, type LinuxProcess, type ProcessKernel } from './process.ts';
 import type { Limits } from './resource-limits.ts';
 import { type RunState, runStateOf } from './run-state.ts';
 import { SharedSegments } from './shared-memory.ts';
@@ -51,7 +51,7 @@ import type { Credentials } from './users/credentials.ts';
 /** Delay between starting a command and its first instruction. */
 const START_LATENCY: Latency = { base: 1_000_000, tail: 2_000_000 };
 
-const PACE: Pace = { look: 100, call: 400, jitter: 800 };
+const DEFAULT_PACE: Pace = { look: 100, call: 400, jitter: 800 };
 
 /** One time slice in `HICCUP_ODDS` takes up to `MAX_HICCUP` ns longer, as if the CPU had other work. */
 const HICCUP_ODDS = 64;
@@ -60,7 +60,10 @@ const MAX_HICCUP = 100_000;
 /** Traced calls are slow, so the simulation yields to Node.js's event loop at this interval to let the run report progress. */
 const CALLS_PER_YIELD = 1_000;
 
-/** The virtual kernel of one host. It runs unmodified Linux programs on real files in a private directory, and emulates every system call whose result could differ between runs. */
+/**
+ * The virtual kernel of one host. It runs unmodified Linux programs on real files in a private directory, and emulates every system
+ * call whose result could differ between runs.
+ */
 export class VirtualKernel implements Machine, ProcessKernel {
   readonly id: string;
   readonly hostname: string;
@@ -76,7 +79,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
   readonly pipes = new Map<string, NamedPipe>();
   readonly watchers = new Set<FileWatcher>();
-  lastMove = 0;
+  lastRenameCookie = 0;
   readonly sharedMemory: SharedSegments;
   readonly schedule: RandomStream;
   readonly scheduler: Scheduler;
@@ -90,21 +93,21 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly files: MachineFiles;
   calls = 0;
   private readonly repetition = new Repetition();
-  private awaited: { readonly calls: number; readonly act: () => void } | null = null;
-  private readonly sim: Surroundings;
+  private callTrigger: { readonly calls: number; readonly action: () => void } | null = null;
+  private readonly sim: SimulationContext;
   private readonly clocks: MachineClock;
   private readonly restart: () => void;
   private readonly onKill: () => void;
   readonly onSpin: (process: string) => void;
   readonly onRefusal: (process: string, what: string) => void;
   readonly onExecute: MachineOptions['onExecute'];
-  private readonly open: ReadonlySet<SourceOfChance>;
+  private readonly open: ReadonlySet<NondeterminismSource>;
   private readonly pace: Pace;
   private readonly newNumber: () => number;
   readonly signalOthers: (to: number, signal: number) => boolean;
-  private readonly ids = new Map<number, number>();
+  private readonly virtualIds = new Map<number, number>();
 
-  constructor(sim: Surroundings, options: MachineOptions) {
+  constructor(sim: SimulationContext, options: MachineOptions) {
     const { name, network, random, date, folder, root, restart, onKill, onSpin } = options;
     this.sim = sim;
     this.runState = runStateOf(sim);
@@ -114,9 +117,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.onRefusal = options.onRefusal ?? (() => {});
     this.onExecute = options.onExecute;
     this.open = options.open ?? ALL_CLOSED;
-    this.pace = options.pace ?? PACE;
-    let last = 100;
-    this.newNumber = options.newNumber ?? (() => ++last);
+    this.pace = options.pace ?? DEFAULT_PACE;
+    let lastId = 100;
+    this.newNumber = options.newNumber ?? (() => ++lastId);
     this.signalOthers = options.signalOthers ?? (() => false);
     this.id = name;
     this.hostname = root?.hostname ?? name;
@@ -139,7 +142,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.network.unix.files = socketFiles(this.files);
     this.sharedMemory = new SharedSegments(join(folder, 'segments'), () => this.processes.values());
     this.files.sharedMemory = () => this.sharedMemory.table;
-    this.files.newName = () => uuidOf(Buffer.from(this.chance(16)));
+    this.files.newUuid = () => uuidOf(Buffer.from(this.chance(16)));
     this.restart = restart;
     this.onKill = onKill ?? (() => {});
     this.schedule = random.fork('schedule');
@@ -147,14 +150,14 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.random = random.fork('chance');
     const page = join(folder, '.shared');
     outside(() => writeFileSync(page, new Uint8Array(SHARED_BYTES), { mode: 0o700 }));
-    // That fast path runs code in the shared page, which a `noexec` mount forbids.
+    // The fast path for files runs code in the shared page, which is impossible on a `noexec` mount.
     this.coversFiles =
       this.files.hasRoot || (options.coversFiles === true && outside(() => isExecutable(page)));
     this.page = new SharedPage(page);
     this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
   }
 
-  get semantics(): Surroundings['semantics'] {
+  get semantics(): SimulationContext['semantics'] {
     return this.sim.semantics;
   }
 
@@ -175,26 +178,26 @@ export class VirtualKernel implements Machine, ProcessKernel {
     for (const { threads } of this.processes.values()) for (const thread of threads) thread.retime();
   }
 
-  at(time: Nanos, act: () => void): Alarm {
-    return this.sim.at(time, act);
+  at(time: Nanos, action: () => void): Alarm {
+    return this.sim.at(time, action);
   }
 
   newId(real: number, isFirst = false): number {
     if (isFirst) this.files.processes.init = null;
     const id = isFirst ? INIT : this.newNumber();
-    this.ids.set(real, id);
+    this.virtualIds.set(real, id);
     return id;
   }
 
   /** Rebuilds the map of real thread IDs after a snapshot has replaced the threads with copies. */
   renumber(): void {
-    this.ids.clear();
+    this.virtualIds.clear();
     for (const { threadIds } of this.processes.values())
-      for (const [id, real] of threadIds) this.ids.set(real, id);
+      for (const [id, real] of threadIds) this.virtualIds.set(real, id);
   }
 
   idOf(real: number): number {
-    return this.ids.get(real) ?? this.outerId;
+    return this.virtualIds.get(real) ?? this.outerId;
   }
 
   get outerId(): number {
@@ -236,7 +239,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const process = firstProcess(this, command, job, this.open);
     if (typeof process === 'string') {
       job.onOutput('stderr', process);
-      this.jobEnded(job, CODE_OF_NOT_RUN, null);
+      this.jobEnded(job, EXIT_CANNOT_RUN, null);
       return;
     }
     job.process = process;
@@ -257,9 +260,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     job.onEnd(code);
   }
 
-  /** Calls `act` after `more` further system calls. */
-  afterCalls(more: number, act: () => void): void {
-    this.awaited = { calls: this.calls + more, act };
+  /** Calls `action` after `count` more system calls. */
+  afterCalls(count: number, action: () => void): void {
+    this.callTrigger = { calls: this.calls + count, action };
   }
 
   answer(thread: Thread): Outcome {
@@ -273,18 +276,18 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return outcome;
   }
 
-  answerLook(thread: Thread): Outcome | null {
-    return this.sim.semantics.timedLogging ? null : answerLook(thread);
+  answerFreeCall(thread: Thread): Outcome | null {
+    return this.sim.semantics.timedLogging ? null : answerFreeCall(thread);
   }
 
   /** Counts a system call. Returns the `afterCalls` callback if it is now due. */
   countCall(): (() => void) | null {
     this.calls++;
-    return this.calls === this.awaited?.calls ? this.awaited.act : null;
+    return this.calls === this.callTrigger?.calls ? this.callTrigger.action : null;
   }
 
   showClock(): Nanos {
-    this.page.freeLooks = this.sim.semantics.timedLogging ? 0 : FREE_LOOKS;
+    this.page.freeClockReads = this.sim.semantics.timedLogging ? 0 : FREE_LOOKS;
     return this.clocks.show(this.now);
   }
 
@@ -330,12 +333,12 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.paused = false;
     this.postponed = [];
     for (const job of this.jobs) job.isOver = true;
-    const hadAny = this.jobs.size > 0 || all.length > 0;
+    const wasRunning = this.jobs.size > 0 || all.length > 0;
     this.jobs.clear();
     endAll(all);
     if (!resets) this.sharedMemory.clear();
-    if (hadAny) this.onKill();
-    return hadAny;
+    if (wasRunning) this.onKill();
+    return wasRunning;
   }
 
   pause(): boolean {
@@ -347,7 +350,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   resume(): boolean {
     if (!this.paused) return false;
     this.paused = false;
-    for (const act of this.postponed.splice(0)) this.at(this.now, act);
+    for (const action of this.postponed.splice(0)) this.at(this.now, action);
     return true;
   }
 
@@ -370,7 +373,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.disk.close();
     outside(() => {
       forgetOpenStates();
-      for (const act of this.files.atEnd.splice(0)) act();
+      for (const action of this.files.atEnd.splice(0)) action();
     });
   }
 }

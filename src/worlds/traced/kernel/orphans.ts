@@ -20,7 +20,7 @@ export function notifyParent(parent: Process, id: number, zombie: Zombie): void 
   if (!parent.signals.actions.leavesNoZombies) parent.zombies.set(id, zombie);
   const { code, value } = endOf(zombie.status);
   parent.signals.receive(signalOfChild(zombie.identity, code, value));
-  parent.askAgain();
+  parent.wakeChildWaiters();
 }
 
 /** Reparents the children of an exited process to the nearest subreaper, or else to PID 1 if there is one. */
@@ -28,12 +28,13 @@ export function reparentChildren(process: Process): void {
   const { processes } = process.machine;
   const init = processes.get(INIT) ?? null;
   let reaper = process.parent;
-  while (reaper !== null && !reaper.adopts) reaper = reaper.parent;
+  while (reaper !== null && !reaper.isSubreaper) reaper = reaper.parent;
   reaper ??= init;
   for (const child of processes.values()) {
     if (child.parent !== process) continue;
     child.parent = reaper;
-    if (child.orphanSignal !== 0) child.signals.receive(signalFrom(identityOf(process), child.orphanSignal));
+    if (child.parentDeathSignal !== 0)
+      child.signals.receive(signalFrom(identityOf(process), child.parentDeathSignal));
   }
   // Without a PID 1, no traced process reaps the zombies.
   if (reaper !== null && init !== null)

@@ -13,7 +13,10 @@ import {
 } from './signals.ts';
 import { identityOf } from './users/credentials.ts';
 
-/** Queues the signals of a process and chooses the thread that takes each. The real kernel invokes the handlers, and is given one signal at a time. */
+/**
+ * Queues the signals of a process and chooses the thread that takes each signal. The real kernel gets one signal at a time, and
+ * invokes the handler.
+ */
 export class ProcessSignals implements Signals {
   readonly actions: SignalActions;
   readonly pending = new PendingSignals();
@@ -38,12 +41,12 @@ export class ProcessSignals implements Signals {
       process.end(128 + SIGKILL);
       return false;
     }
-    if (number === SIGCONT) this.goOn();
+    if (number === SIGCONT) this.continueProcess();
     else if ((bit & STOP_SIGNALS) !== 0n) this.drop(bitOf(SIGCONT));
     const threads = to === null ? [...this.process.threads] : [to];
     const recipient = threads.find(({ blocked }) => (blocked & bit) === 0n);
     const effect = this.actions.effectOf(number);
-    // A blocked signal is kept even if it is ignored now: its action may have changed when a thread takes it (sigtimedwait(2), too).
+    // Keep a blocked signal even if it is ignored now: its action may change before it is unblocked, or sigtimedwait(2) may take it.
     if (recipient !== undefined && effect === 'nothing' && (recipient.awaited & bit) === 0n) return false;
     const isQueued = (to ?? this).pending.add(signal);
     for (const reader of process.signalReaders) reader.notify();
@@ -55,7 +58,8 @@ export class ProcessSignals implements Signals {
   next(thread: Thread, blocked?: bigint): Signal | null {
     while (!(thread.pending.isEmpty && this.pending.isEmpty)) {
       const unblocked = ~(blocked ?? thread.blocked);
-      const signal = thread.pending.first(unblocked) ?? this.pending.first(unblocked & this.shareOf(thread));
+      const signal =
+        thread.pending.first(unblocked) ?? this.pending.first(unblocked & this.eligibleSignals(thread));
       if (signal === null) return null;
       const effect =
         (thread.wanted & bitOf(signal.number)) !== 0n ? 'handler' : this.actions.effectOf(signal.number);
@@ -73,13 +77,13 @@ export class ProcessSignals implements Signals {
   }
 
   /** The mask of process-directed signals that `thread` may take. Each signal goes to the first thread that does not block it. */
-  private shareOf(thread: Thread): bigint {
-    let share = -1n;
-    for (const before of this.process.threads) {
-      if (before === thread) break;
-      share &= before.blocked;
+  private eligibleSignals(thread: Thread): bigint {
+    let eligible = -1n;
+    for (const earlier of this.process.threads) {
+      if (earlier === thread) break;
+      eligible &= earlier.blocked;
     }
-    return share;
+    return eligible;
   }
 
   private remove(thread: Thread, signal: Signal): void {
@@ -100,12 +104,12 @@ export class ProcessSignals implements Signals {
   }
 
   /** Handles SIGCONT. */
-  private goOn(): void {
+  private continueProcess(): void {
     this.drop(STOP_SIGNALS);
     if (this.stoppedBy === 0) return;
     this.stoppedBy = 0;
     const { machine } = this.process;
-    for (const act of this.postponed.splice(0)) machine.at(machine.now, act);
+    for (const event of this.postponed.splice(0)) machine.at(machine.now, event);
     this.report('continued', CODE.CLD_CONTINUED, SIGCONT);
   }
 
@@ -115,6 +119,6 @@ export class ProcessSignals implements Signals {
     if (parent === null) return;
     if (parent.signals.actions.reportsStops)
       parent.signals.receive(signalOfChild(identityOf(this.process), code, status));
-    parent.askAgain();
+    parent.wakeChildWaiters();
   }
 }

@@ -6,8 +6,8 @@ import { DescriptorTable } from '../descriptors/table.ts';
 import type { Instruction } from '../processors/processor.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import { startCpuTicks } from '../trace/cpu-ticks.ts';
-import { answerOwnCalls, type MapCode } from '../trace/fast-path-code.ts';
-import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
+import { installFastPath, type MapCode } from '../trace/fast-path-code.ts';
+import { type CodeMapping, recordSpinLoop, replaceInstructions } from '../trace/instructions.ts';
 import type { Equipment } from '../trace/launch.ts';
 import { kill as sendSignal, yieldCpu } from '../trace/libc.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
@@ -17,11 +17,11 @@ import type { Futexes } from './futexes.ts';
 import { WAITING_FOR_CHILDREN } from './interruptions.ts';
 import type { Job } from './job.ts';
 import {
+  HANDLED,
   type Kernel,
   type Outcome,
   type Process,
   type ProcessTimer,
-  TAKEN,
   type Thread,
   type Zombie,
 } from './kernel.ts';
@@ -33,8 +33,8 @@ import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
 import { SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions, WCOREFLAG } from './signals.ts';
 import { LinuxThread } from './thread.ts';
-import { enforceProcessorLimit } from './time/processor-limit.ts';
-import { ProcessorTime } from './time/processor-time.ts';
+import { enforceCpuLimit } from './time/processor-limit.ts';
+import { CpuTime } from './time/processor-time.ts';
 import { IntervalTimer } from './time/timers.ts';
 import { SLOW_PATH_ODDS, TimeSlice } from './time-slice.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
@@ -50,7 +50,7 @@ const EXEC_ERRORS: Readonly<Record<number, string>> = {
   [ERRNO.EACCES]: 'it is not an executable file',
 };
 /** The exit code that shells use for a command that cannot run. */
-export const CODE_OF_NOT_RUN = 127;
+export const EXIT_CANNOT_RUN = 127;
 
 /** The kernel, with the parts that processes need only when they start and exit. */
 export interface ProcessKernel extends Kernel {
@@ -62,7 +62,7 @@ export interface ProcessKernel extends Kernel {
   readonly limits: Limits;
   /** Extra supplementary groups of each job's first process. */
   readonly groups: readonly number[];
-  /** The first process of a job has ended. `cause`: the unsupported feature of which it died. */
+  /** Called when the first process of a job has ended. `cause` is the unsupported feature that killed it, or null. */
   jobEnded(job: Job, code: number, cause: string | null): void;
 }
 
@@ -80,17 +80,17 @@ export class LinuxProcess implements Process {
   readonly threads = new Set<LinuxThread>();
   readonly zombies = new Map<number, Zombie>();
   readonly signals: ProcessSignals;
-  waitsFor: LinuxProcess | null = null;
-  orphanSignal = 0;
-  adopts = false;
+  blockedByLockOf: LinuxProcess | null = null;
+  parentDeathSignal = 0;
+  isSubreaper = false;
   readonly signalReaders = new Set<SignalDescription>();
   readonly only6 = new Set<number>();
   /** Patched instructions that read time or randomness, by address. */
   instructions: Map<number, Instruction>;
-  readonly stretch: TimeSlice;
+  readonly timeSlice: TimeSlice;
   punctualSleeps = 0;
-  private answersCalls: boolean;
-  readonly processor = new ProcessorTime();
+  private hasFastPath: boolean;
+  readonly processor = new CpuTime();
   readonly limits: ResourceLimits;
   readonly attached: Attachments;
   readonly intervalTimers: readonly IntervalTimer[] = [
@@ -103,7 +103,7 @@ export class LinuxProcess implements Process {
   hasEnded = false;
   hasExecuted = false;
   isNew: boolean;
-  refusesTicks: boolean;
+  isTscDisabled: boolean;
   hasNoNewPrivileges: boolean;
   released: (() => void) | null = null;
   private stopTicks: (() => void) | null = null;
@@ -131,22 +131,22 @@ export class LinuxProcess implements Process {
     this.table = table;
     this.limits = parent?.limits.fork() ?? new ResourceLimits(enforcedBy('momus', machine.limits));
     this.attached = new Map(parent?.attached);
-    this.refusesTicks = parent?.refusesTicks ?? false;
+    this.isTscDisabled = parent?.isTscDisabled ?? false;
     this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;
     this.instructions = new Map(parent?.instructions);
-    this.answersCalls = parent?.answersCalls ?? false;
-    this.stretch = new TimeSlice(machine.page, table, machine.coversFiles);
+    this.hasFastPath = parent?.hasFastPath ?? false;
+    this.timeSlice = new TimeSlice(machine.page, table, machine.coversFiles);
     this.leader = new LinuxThread(this, this.id, tracee);
     this.threads.add(this.leader);
     machine.processes.set(this.id, this);
-    enforceProcessorLimit(this);
+    enforceCpuLimit(this);
   }
 
   get parentId(): number {
     return this.parent?.id ?? this.machine.outerId;
   }
 
-  /** The state of its first thread, as /proc shows it. */
+  /** The state of the main thread, as /proc shows it. */
   get state(): 'R' | 'S' | 'T' {
     if (this.signals.stoppedBy !== 0) return 'T';
     return this.leader.isWaiting || this.leader.hasEnded ? 'S' : 'R';
@@ -163,9 +163,9 @@ export class LinuxProcess implements Process {
 
   get masks(): Readonly<Record<string, bigint>> {
     const { actions, pending } = this.signals;
-    const { pending: own, blocked } = this.leader;
+    const { pending: threadPending, blocked } = this.leader;
     const { ignored: SigIgn, caught: SigCgt } = actions.masks;
-    const signals = { SigPnd: own.mask, ShdPnd: pending.mask, SigBlk: blocked, SigIgn, SigCgt };
+    const signals = { SigPnd: threadPending.mask, ShdPnd: pending.mask, SigBlk: blocked, SigIgn, SigCgt };
     if (this.machine.files.owners === null) return signals;
     const { inheritable, permitted, effective, bounding, ambient } = this.credentials.capabilities;
     return {
@@ -191,14 +191,14 @@ export class LinuxProcess implements Process {
     const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
     for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.runState.waits))
       this.instructions.set(at, instruction);
-    if (map !== undefined && answerOwnCalls(mapping, map, write, this.machine.coversFiles))
-      this.answersCalls = true;
+    if (map !== undefined && installFastPath(mapping, map, write, this.machine.coversFiles))
+      this.hasFastPath = true;
     memory.close();
   }
 
-  stopAt(pause: number): void {
+  trapPauseAt(pause: number): void {
     outside(() => {
-      const mapping = noteWait(this.realId, pause, this.machine.runState.waits);
+      const mapping = recordSpinLoop(this.realId, pause, this.machine.runState.waits);
       if (mapping !== null) this.onCode(mapping);
     });
   }
@@ -243,12 +243,12 @@ export class LinuxProcess implements Process {
 
   begin(thread: Thread): void {
     const { machine } = this;
-    if (!this.answersCalls) return;
+    if (!this.hasFastPath) return;
     const stops = machine.scheduler.betweenInstructions || machine.schedule.int(SLOW_PATH_ODDS) === 0;
-    this.stretch.begin(thread.id, stops, machine.watchers.size > 0 || this.isWatchedByDisk);
+    this.timeSlice.begin(thread.id, stops, machine.watchers.size > 0 || this.isWatchedByDisk);
   }
 
-  /** Whether the disk model must see its reads and closes of real files. */
+  /** Whether the disk model must see this process's reads and closes of real files. */
   private get isWatchedByDisk(): boolean {
     const { disk, semantics } = this.machine;
     return !semantics.stopsForFiles && (disk.needsStops || hasSyncErrors(this));
@@ -273,27 +273,27 @@ export class LinuxProcess implements Process {
     const path = machine.files.seen(leader.text(leader.argument(0)));
     job.onOutput('stderr', `${path} can't be run: ${EXEC_ERRORS[error] ?? `errno ${-error}`}\n`);
     sendSignal(this.realId, SIGKILL);
-    this.end(CODE_OF_NOT_RUN);
-    return TAKEN;
+    this.end(EXIT_CANNOT_RUN);
+    return HANDLED;
   }
 
-  onExec({ instructions, answersCalls }: Equipment): void {
-    const { leader: only } = this;
+  onExec({ instructions, hasFastPath }: Equipment): void {
+    const { leader } = this;
     for (const thread of this.threads) {
       thread.settle();
-      thread.hasEnded = thread !== only;
-      if (thread !== only) this.machine.futexes.remove(thread);
+      thread.hasEnded = thread !== leader;
+      if (thread !== leader) this.machine.futexes.remove(thread);
     }
     this.threads.clear();
-    this.threads.add(only);
-    only.hasEnded = false;
+    this.threads.add(leader);
+    leader.hasEnded = false;
     this.hasExecuted = true;
     this.program = startedAs(this.realId);
     this.isNew = false;
     this.machine.runState.afterExec?.();
     this.detachAll();
     this.instructions = instructions;
-    this.answersCalls = answersCalls;
+    this.hasFastPath = hasFastPath;
     this.table.onExec();
     this.signals.actions.onExec();
     this.stopTimers();
@@ -314,7 +314,7 @@ export class LinuxProcess implements Process {
     this.machine.onRefusal(this.name, what);
   }
 
-  askAgain(): void {
+  wakeChildWaiters(): void {
     for (const thread of this.threads) if (WAITING_FOR_CHILDREN.has(thread.call)) thread.wake();
   }
 
@@ -325,7 +325,7 @@ export class LinuxProcess implements Process {
   leave(thread: LinuxThread): void {
     const code = thread.int(0) & 0xff;
     releaseLocks(thread);
-    thread.tracee.letGo();
+    thread.tracee.resumeWithoutWaiting();
     // The real kernel reports the main thread's exit only after all other threads have exited.
     if (thread !== this.leader) thread.tracee.waitForEnd();
     this.forget(thread);
@@ -375,8 +375,8 @@ export class LinuxProcess implements Process {
     thread.hasEnded = true;
     this.threads.delete(thread);
     const [other] = this.threads;
-    if (thread.clearAddress !== 0 && other !== undefined)
-      this.machine.futexes.wake(other, thread.clearAddress, 1);
+    if (thread.clearChildTid !== 0 && other !== undefined)
+      this.machine.futexes.wake(other, thread.clearChildTid, 1);
   }
 
   /** Detaches all shared memory segments. */

@@ -7,7 +7,10 @@ export function executableOf(tid: number): string {
   return basename(outside(() => readlinkSync(`/proc/${tid}/exe`))).replace(/ \(deleted\)$/, '');
 }
 
-/** The name by which a program was started: `redis-server`, which is a link to `redis-check-rdb`. Read it right after execve, since servers overwrite their arguments. */
+/**
+ * Returns the name by which a program was started, such as `redis-server`, although that is a link to `redis-check-rdb`. Call this
+ * right after execve(2), because servers overwrite their arguments.
+ */
 export function startedAs(tid: number): string {
   const [first = ''] = outside(() => readFileSync(`/proc/${tid}/cmdline`, 'utf8')).split('\0', 1);
   // Login shells get a leading dash.

@@ -45,37 +45,40 @@ export type Limits = ReadonlyMap<number, ResourceLimit>;
 
 /** Parses limits that are given by resource name. -1 means unlimited. Unknown names are ignored. */
 export function limitsBy(all: readonly (readonly [name: string, soft: string, hard: string])[]): Limits {
-  const known = all.filter(([name]) => (NAMES as readonly string[]).includes(name));
+  const valid = all.filter(([name]) => (NAMES as readonly string[]).includes(name));
   return new Map(
-    known.map(([name, soft, hard]) => [
+    valid.map(([name, soft, hard]) => [
       (NAMES as readonly string[]).indexOf(name),
       { soft: BigInt.asUintN(64, BigInt(soft)), hard: BigInt.asUintN(64, BigInt(hard)) },
     ]),
   );
 }
 
-/** The highest limit of open files that every real machine permits. */
-const PORTABLE_FILES = 1n << 14n;
+/** The highest RLIMIT_NOFILE that every real machine permits. */
+const PORTABLE_NOFILE = 1n << 14n;
 
-/** Lets programs see a limit of open files that may exceed the real machine's. Some servers do not start with a lower limit. */
+/** Lets programs see an RLIMIT_NOFILE that may exceed the real machine's, because some servers do not start with a lower limit. */
 export function withEmulatedFileLimit(limits: Limits): Limits {
   const resource = NAMES.indexOf('nofile');
   const files = limits.get(resource);
-  if (files === undefined || files.hard <= PORTABLE_FILES) return limits;
-  return new Map([...limits, [resource, { ...files, real: PORTABLE_FILES }]]);
+  if (files === undefined || files.hard <= PORTABLE_NOFILE) return limits;
+  return new Map([...limits, [resource, { ...files, real: PORTABLE_NOFILE }]]);
 }
 
 /** Selects the limits that the real kernel enforces, or the limits that Momus emulates. */
-export function enforcedBy(who: 'kernel' | 'momus', limits: Limits = new Map()): Limits {
-  if (who === 'momus')
+export function enforcedBy(enforcer: 'kernel' | 'momus', limits: Limits = new Map()): Limits {
+  if (enforcer === 'momus')
     return new Map([...limits].filter(([resource, { real }]) => !KERNEL_ENFORCED.has(resource) || real));
-  const own = [...limits].filter(([resource]) => KERNEL_ENFORCED.has(resource));
+  const enforced = [...limits].filter(([resource]) => KERNEL_ENFORCED.has(resource));
   return new Map(
-    own.map(([resource, limit]) => [resource, limit.real ? { soft: limit.real, hard: limit.real } : limit]),
+    enforced.map(([resource, limit]) => [
+      resource,
+      limit.real ? { soft: limit.real, hard: limit.real } : limit,
+    ]),
   );
 }
 
-/** Characters before the limits in a line of `/proc/ID/limits`. */
+/** The width of the name column in `/proc/PID/limits`. */
 const NAME_WIDTH = 26;
 
 /** The minimum size of a core file. */
@@ -90,7 +93,7 @@ export const CORE_SIGNALS = [3, 4, 5, 6, 7, 8, 11, 24, 25, 31].reduce(
   0n,
 );
 
-/** The emulated resource limits of a process. Momus needs the real limits to interrupt programs and to prevent core files. */
+/** The emulated resource limits of a process. Momus uses the real limits itself, to interrupt programs and to prevent core files. */
 export class ResourceLimits {
   private readonly limits: Map<number, ResourceLimit>;
 
@@ -128,10 +131,10 @@ export class ResourceLimits {
       .split('\n')
       .map((line, i) => {
         const limit = this.limits.get(i - 1);
-        const shown = (value: bigint) => (value === RLIM_INFINITY ? 'unlimited' : String(value)).padEnd(21);
+        const column = (value: bigint) => (value === RLIM_INFINITY ? 'unlimited' : String(value)).padEnd(21);
         return limit === undefined
           ? line
-          : `${line.slice(0, NAME_WIDTH)}${shown(limit.soft)}${shown(limit.hard)}${line.slice(NAME_WIDTH + 42)}`;
+          : `${line.slice(0, NAME_WIDTH)}${column(limit.soft)}${column(limit.hard)}${line.slice(NAME_WIDTH + 42)}`;
       })
       .join('\n');
   }

@@ -1,21 +1,24 @@
 import { unsupportedUseText } from '../../../../histories/recorded-texts.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import { inputsOf, RunInputs } from '../../servers/run-inputs.ts';
-import type { KnownWaits } from '../trace/instructions.ts';
+import type { SpinLoopPauses } from '../trace/instructions.ts';
 import { CallBudget } from './time/call-budget.ts';
 import { type BusyProcess, StallNotice } from './time/stall-notice.ts';
 
 /** The part of a process that a blind spot mentions. */
-interface Named {
+interface NamedProcess {
   readonly program: string;
 }
 
 /** How a process fails. */
 export type Death = { readonly signal: number } | { readonly exitCode: number };
 
-/** State that the machines of one run share. Anything that can influence a run belongs here and not in a module, where the next run in the same process would see it. */
+/**
+ * State that the machines of one run share. Anything that can influence a run belongs here: in a module variable, it would leak into
+ * the next run in the same process.
+ */
 export class RunState {
-  readonly waits: KnownWaits = new Map();
+  readonly waits: SpinLoopPauses = new Map();
   private readonly budget: CallBudget;
   readonly stall = new StallNotice();
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
@@ -47,13 +50,13 @@ export class RunState {
     if (this.budget.count(process, this.isBooting)) this.stall.sample(process);
   }
 
-  /** A process has started a second thread. */
-  noteThreads({ program }: Named): void {
+  /** Records that a process has started a second thread. */
+  noteThreads({ program }: NamedProcess): void {
     this.count(`threads: ${program}`);
   }
 
-  /** A process has used an unsupported feature for which the history has no event. */
-  noteUnsupported({ program }: Named, what: string): void {
+  /** Records that a process has used an unsupported feature for which the history has no event. */
+  noteUnsupported({ program }: NamedProcess, what: string): void {
     this.count(`unsupported: ${unsupportedUseText(what, program)}`);
   }
 
@@ -64,7 +67,7 @@ export class RunState {
 
 const STATES = new WeakMap<object, RunState>();
 
-/** The state of the run that this simulation performs. */
+/** Returns the run state of a simulation, and creates it on first use. */
 export function runStateOf(sim: { readonly semantics: Semantics }): RunState {
   const state = STATES.get(sim) ?? new RunState(sim.semantics, inputsOf(sim));
   STATES.set(sim, state);

@@ -32,7 +32,7 @@ export class SharedSegments {
   private readonly segments = new Map<number, SharedSegment>();
   private readonly folder: string;
   private readonly processes: () => Iterable<{ readonly attached: Attachments }>;
-  private last = 0;
+  private nextId = 0;
 
   constructor(folder: string, processes: () => Iterable<{ readonly attached: Attachments }>) {
     this.folder = folder;
@@ -58,7 +58,7 @@ export class SharedSegments {
   }
 
   make(attributes: Omit<SharedSegment, 'path' | 'lastUser'>): number {
-    const id = this.last++;
+    const id = this.nextId++;
     const path = join(this.folder, String(id));
     outside(() => {
       mkdirSync(this.folder, { recursive: true });

@@ -154,7 +154,10 @@ export type Effect = 'nothing' | 'handler' | 'stop' | 'end';
 /** The signal actions of a process (sigaction(2)). The real kernel calls the handlers. */
 export class SignalActions {
   private readonly actions = new Map<number, Action>();
-  /** Whether the process is PID 1 of a container, which ignores signals without a handler, except SIGKILL and SIGSTOP from outside (pid_namespaces(7)). */
+  /**
+   * Whether the process is PID 1 of a container. It ignores signals without a handler, except SIGKILL and SIGSTOP from outside
+   * (pid_namespaces(7)).
+   */
   private readonly isInit: boolean;
 
   constructor(isInit = false) {

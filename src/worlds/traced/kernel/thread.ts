@@ -13,18 +13,21 @@ import { FEW_STEPS, followLoop, ROUNDS, stepsAfter } from '../trace/spin-loop.ts
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
-import { type Outcome, TAKEN, type Thread, WAITS } from './kernel.ts';
+import { HANDLED, type Outcome, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal } from './signals.ts';
 import { BusyTime } from './time/busy-time.ts';
 import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
 
-/** A thread that computes without system calls is preempted for this long (ns), so that others can run. Each further pause is `SPIN_GROWTH` times longer, up to 1 s. */
+/**
+ * A thread that computes without system calls is preempted for `SPIN_PAUSE` ns, so that other threads can run. Each further pause is
+ * `SPIN_GROWTH` times longer, up to 1 s.
+ */
 const SPIN_PAUSE = 1_000_000;
 const SPIN_GROWTH = 32;
 
-/** The pause of a thread in a spin loop doubles each time, at most this often. */
+/** The pause of a thread in a spin loop doubles each time, up to this many times. */
 const MAX_DOUBLINGS = 10;
 
 /** The first pause in a spin loop with a pause instruction (ns). It is short because such a loop is cheap to detect. */
@@ -32,28 +35,28 @@ const LOOP_PAUSE = 5_000;
 
 /** A traced thread. It runs only within `go`, from one system call to the next, and is stopped at all other times. */
 export class LinuxThread extends WaitingThread implements Thread {
-  clearAddress = 0;
+  clearChildTid = 0;
   /** The signal that the real kernel is about to deliver, and the signal mask before delivery. */
   private delivery: { readonly signal: Signal; readonly blocked: bigint } | null = null;
   /** The number of signal handlers that have not returned. */
-  private handlers = 0;
-  /** Preemptions for using CPU time, since the last system call. */
-  private spins = 0;
+  private activeHandlers = 0;
+  /** The number of preemptions for using CPU time since the last system call. */
+  private cpuPreemptions = 0;
   /** Consecutive preemptions in a detected spin loop. */
-  private waits = 0;
+  private loopPreemptions = 0;
   /** The registers at the last trapped pause instruction. */
-  private paused: Registers | null = null;
+  private registersAtPause: Registers | null = null;
   /** Whether the thread was preempted in a spin loop that has no pause instruction. */
   private isInLoop = false;
   /** Whether the thread was in a spin loop before its signal handlers ran, and may return to that loop. */
-  private looped = false;
+  private wasInLoop = false;
   /** The alarm that resumes the thread after a preemption. */
   private pause: Alarm | null = null;
   /** The start and the maximum length of the current preemption. */
-  private computing: { readonly since: Nanos; readonly most: Nanos } = { since: 0, most: 0 };
+  private preemption: { readonly since: Nanos; readonly maxLength: Nanos } = { since: 0, maxLength: 0 };
   private readonly busy = new BusyTime();
   /** Consecutive free calls, such as logging (see `FREE_LOOKS`). */
-  private looks = 0;
+  private freeCalls = 0;
 
   /** Schedules the start of a new thread. */
   begin(): void {
@@ -68,10 +71,10 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.isInCall = false;
     this.isWaiting = false;
     this.stopWaking();
-    this.call = this.askedCall;
+    this.call = this.callInRegisters;
     const outcome = process.machine.answer(this);
     this.busy.count(this.call, outcome);
-    if (outcome === TAKEN) return;
+    if (outcome === HANDLED) return;
     if (outcome === WAITS) {
       this.isInCall = true;
       this.isWaiting = true;
@@ -80,8 +83,8 @@ export class LinuxThread extends WaitingThread implements Thread {
       return;
     }
     this.answer(outcome);
-    this.meanwhile = null;
-    if (typeof outcome === 'number') this.goOnInTurn();
+    this.temporaryMask = null;
+    if (typeof outcome === 'number') this.resumeInTurn();
     else this.go();
   }
 
@@ -92,18 +95,18 @@ export class LinuxThread extends WaitingThread implements Thread {
     // A pending stop signal takes effect before any handler.
     process.signals.next(this);
     if (process.signals.stoppedBy !== 0) {
-      process.stretch.forget();
+      process.timeSlice.forget();
       this.after(0, this.goStep);
       return;
     }
     const isSignalled = this.raise();
     // Another thread has taken the signal that interrupted the wait.
-    if (this.meanwhile !== null && !isSignalled) this.result(ERRNO.EINTR);
+    if (this.temporaryMask !== null && !isSignalled) this.result(ERRNO.EINTR);
     this.settle();
     const began = machine.showClock();
     process.begin(this);
     if (this.isInLoop && !isSignalled) {
-      this.goRound(began);
+      this.recheckLoop(began);
       return;
     }
     this.isInLoop = false;
@@ -115,7 +118,7 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   native(changed: Readonly<Record<number, number>> = {}, call = this.call): number {
     this.process.machine.showClock();
-    return this.ask(changed, call);
+    return this.runNatively(changed, call);
   }
 
   execute(changed: Readonly<Record<number, number>>, credentials: Credentials): Outcome {
@@ -123,21 +126,22 @@ export class LinuxThread extends WaitingThread implements Thread {
     const { machine } = process;
     const before = new Registers().copy(this.tracee.registers);
     this.prepare(changed, this.call);
-    this.tracee.letGo('syscall');
+    this.tracee.resumeWithoutWaiting('syscall');
     const { thread, stop: first } = process.awaitExecution(this);
     const { tracee } = thread;
-    let isNew = false;
+    let didExec = false;
     let stop = first;
-    for (; stop !== 'syscall' && stop !== 'ended'; stop = tracee.resume('syscall')) isNew ||= stop === 'exec';
+    for (; stop !== 'syscall' && stop !== 'ended'; stop = tracee.resume('syscall'))
+      didExec ||= stop === 'exec';
     if (stop === 'ended') {
       process.end(tracee.exitCode);
-      return TAKEN;
+      return HANDLED;
     }
-    if (!isNew) return process.onFailedExec(this.endCall(before));
+    if (!didExec) return process.onFailedExec(this.endCall(before));
     process.onExec(outside(() => equip(tracee, machine.provision(credentials))));
     thread.credentials = credentials;
     thread.go();
-    return TAKEN;
+    return HANDLED;
   }
 
   get isInterrupted(): boolean {
@@ -158,13 +162,13 @@ export class LinuxThread extends WaitingThread implements Thread {
     return `${this.process.name} ${this.id} ${CALL_NAMES.get(this.call) ?? this.call}`;
   }
 
-  /** Handles the current call if it is free (`Kernel.answerLook`), so that the time slice continues. Returns whether it was free. */
-  private look(): boolean {
+  /** Handles the current call if it is free (`Kernel.answerFreeCall`), so that the time slice continues. Returns whether it was free. */
+  private handleFreeCall(): boolean {
     this.process.machine.runState.countCall(this.process);
-    this.isMade = false;
-    this.call = this.askedCall;
-    const outcome = this.looks < FREE_LOOKS ? this.process.machine.answerLook(this) : null;
-    this.looks = outcome === null ? 0 : this.looks + 1;
+    this.wasExecuted = false;
+    this.call = this.callInRegisters;
+    const outcome = this.freeCalls < FREE_LOOKS ? this.process.machine.answerFreeCall(this) : null;
+    this.freeCalls = outcome === null ? 0 : this.freeCalls + 1;
     if (outcome === null) return false;
     this.answer(outcome);
     this.done = 0;
@@ -178,29 +182,29 @@ export class LinuxThread extends WaitingThread implements Thread {
     /** Consecutive pause instructions with identical registers. */
     let rounds = 0;
     for (let stop = stopped; ; ) {
-      if (stop === 'call' && this.look()) {
+      if (stop === 'call' && this.handleFreeCall()) {
         stop = tracee.run();
         continue;
       }
-      // Interruptions come at real times, so they must not flush the writes of the fast path.
+      // CPU-time interruptions come at real times, so they must not flush the writes of the fast path.
       const isCpuSecond = stop === 'signal' && tracee.signal === SIGXCPU;
-      if (stop !== 'stop' && !isCpuSecond) process.stretch.end();
+      if (stop !== 'stop' && !isCpuSecond) process.timeSlice.end();
       if (stop === 'call') {
-        if (this.handlers > 0 && this.askedCall === CALL.rt_sigreturn) {
-          this.handlers--;
+        if (this.activeHandlers > 0 && this.callInRegisters === CALL.rt_sigreturn) {
+          this.activeHandlers--;
           stop = tracee.resume('syscall');
           if (stop !== 'syscall') continue;
-          this.waits = 0;
-          const mayLoop = this.looped && this.handlers === 0 && !this.isInterrupted;
-          const found = mayLoop ? this.lookForLoop(began) : 'computes';
+          this.loopPreemptions = 0;
+          const mayLoop = this.wasInLoop && this.activeHandlers === 0 && !this.isInterrupted;
+          const found = mayLoop ? this.parkIfSpinning(began) : 'computes';
           if (found === 'waits') return;
           stop = found === 'computes' ? this.resume() : found;
           continue;
         }
         invariant(!this.isWaiting, 'a blocked thread makes no new system call');
-        this.spins = 0;
-        this.waits = 0;
-        this.looped &&= this.handlers > 0;
+        this.cpuPreemptions = 0;
+        this.loopPreemptions = 0;
+        this.wasInLoop &&= this.activeHandlers > 0;
         this.isInCall = true;
         const { page, semantics } = process.machine;
         const busy = this.busy.atCall(page.isInClockLoop && !semantics.unbrokenClockLoops);
@@ -212,16 +216,16 @@ export class LinuxThread extends WaitingThread implements Thread {
         return;
       }
       if (stop === 'signal' && skipPause(tracee, process)) {
-        const isSame = this.paused?.bytes.equals(tracee.registers.bytes) ?? false;
+        const isSame = this.registersAtPause?.bytes.equals(tracee.registers.bytes) ?? false;
         rounds = isSame ? rounds + 1 : 0;
         if (rounds === ROUNDS) {
-          this.waitInLoop(began, LOOP_PAUSE);
+          this.parkInLoop(began, LOOP_PAUSE);
           return;
         }
         if (!isSame) {
           // The thread has made progress since it last waited.
-          this.waits = 0;
-          this.paused = new Registers().copy(tracee.registers);
+          this.loopPreemptions = 0;
+          this.registersAtPause = new Registers().copy(tracee.registers);
         }
         stop = tracee.run();
         continue;
@@ -233,17 +237,17 @@ export class LinuxThread extends WaitingThread implements Thread {
         continue;
       }
       if (stop === 'stop') {
-        const found = this.lookForLoop(began, stepsAfter(tracee.ticks));
+        const found = this.parkIfSpinning(began, stepsAfter(tracee.ticks));
         if (found === 'waits') return;
         stop = found === 'computes' ? tracee.run() : found;
         continue;
       }
       if (isCpuSecond) {
-        process.machine.runState.stall.sample(process, this.spins > 0);
-        // The signal comes after each second of the whole process, so the first one may hit a thread that has only just resumed.
-        const found = this.lookForLoop(
+        process.machine.runState.stall.sample(process, this.cpuPreemptions > 0);
+        // SIGXCPU counts the whole process's CPU time, so the first signal may hit a thread that has only just resumed.
+        const found = this.parkIfSpinning(
           began,
-          watch === undefined && this.spins === 0 ? FEW_STEPS : undefined,
+          watch === undefined && this.cpuPreemptions === 0 ? FEW_STEPS : undefined,
         );
         if (found === 'waits') return;
         if (found !== 'computes') {
@@ -251,8 +255,8 @@ export class LinuxThread extends WaitingThread implements Thread {
           continue;
         }
         watch ??= new SpinWatch();
-        if (watch.onSecond(process.machine.clockReadsSince(began)) || this.spins > 0) {
-          this.spin(began);
+        if (watch.onSecond(process.machine.clockReadsSince(began)) || this.cpuPreemptions > 0) {
+          this.preempt(began);
           return;
         }
         stop = tracee.run();
@@ -262,14 +266,14 @@ export class LinuxThread extends WaitingThread implements Thread {
         stop = this.resume();
         continue;
       }
-      const isAnswered = stop === 'signal' && answerInstruction(tracee, process);
-      if (isAnswered && this.yieldsAtTrap(began)) return;
-      const isOurs = stop !== 'signal' || isAnswered || endStepping(tracee);
+      const isEmulated = stop === 'signal' && answerInstruction(tracee, process);
+      if (isEmulated && this.yieldsAtTrap(began)) return;
+      const isOurs = stop !== 'signal' || isEmulated || endStepping(tracee);
       // Only synchronous faults come from the real kernel. The virtual kernel sends all other signals.
       const signal = isOurs || (bitOf(tracee.signal) & FAULTS) === 0n ? 0 : tracee.signal;
       // A blocked fault signal kills the process.
-      const handles = (bitOf(signal || 1) & blockedBy(tracee)) === 0n;
-      if (signal !== 0 && !this.survives(signal, handles)) return;
+      const isCatchable = (bitOf(signal || 1) & blockedBy(tracee)) === 0n;
+      if (signal !== 0 && !this.survives(signal, isCatchable)) return;
       stop = tracee.run(signal);
     }
   }
@@ -282,12 +286,12 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** Makes the real kernel deliver the next signal when the thread resumes. Returns false if none is pending. */
   private raise(blocked?: bigint): boolean {
-    const { process, tracee, meanwhile } = this;
+    const { process, tracee, temporaryMask } = this;
     const signal = process.signals.take(this, blocked);
     if (signal === null) return false;
     this.delivery = { signal, blocked: blocked ?? this.blocked };
     // rt_sigsuspend admits the signal under the temporary mask, and then restores the original mask.
-    if (meanwhile !== null) this.prepare({ 0: meanwhile.at, 1: MASK_BYTES }, CALL.rt_sigsuspend);
+    if (temporaryMask !== null) this.prepare({ 0: temporaryMask.at, 1: MASK_BYTES }, CALL.rt_sigsuspend);
     signalThread(process.realId, tracee.tid, signal.number);
     return true;
   }
@@ -305,28 +309,28 @@ export class LinuxThread extends WaitingThread implements Thread {
   }
 
   /** Returns true if a handler catches the signal. Otherwise terminates the process. */
-  private survives(signal: number, handles = true): boolean {
+  private survives(signal: number, isCatchable = true): boolean {
     const { process, tracee } = this;
-    if (handles && process.signals.actions.effectOf(signal) === 'handler') {
+    if (isCatchable && process.signals.actions.effectOf(signal) === 'handler') {
       process.signals.actions.handled(signal);
-      this.handlers++;
+      this.activeHandlers++;
       return true;
     }
     process.machine.runState.beforeDeath?.(this, { signal });
     // The real kernel kills all threads, and reports this thread's exit only after the others have been reaped.
     process.releaseLocks();
-    tracee.letGo('call', signal);
+    tracee.resumeWithoutWaiting('call', signal);
     process.end(128 + signal);
     return false;
   }
 
   /** Preempts a thread that makes no system calls, since it may be waiting for another thread. The preemption point is not reproducible. */
-  private spin(began: Nanos): void {
+  private preempt(began: Nanos): void {
     const { process } = this;
     const { machine } = process;
-    if (this.spins === 0) machine.onSpin(process.name);
-    if (this.spins === MAX_SPINS) throw endlessLoop(process);
-    this.pauseFor(began, Math.min(SECOND, SPIN_PAUSE * SPIN_GROWTH ** this.spins++));
+    if (this.cpuPreemptions === 0) machine.onSpin(process.name);
+    if (this.cpuPreemptions === MAX_SPINS) throw endlessLoop(process);
+    this.pauseFor(began, Math.min(SECOND, SPIN_PAUSE * SPIN_GROWTH ** this.cpuPreemptions++));
   }
 
   /** Preempts a thread that loops over `rdtsc`, so that time passes and other threads run. Returns whether it did. */
@@ -337,34 +341,34 @@ export class LinuxThread extends WaitingThread implements Thread {
   }
 
   /** Parks a thread at a reproducible point of a spin loop, with exponential backoff. */
-  private waitInLoop(began: Nanos, first: Nanos): void {
-    if (this.isInLoop && this.waits === MAX_SPINS) throw endlessLoop(this.process);
-    this.pauseFor(began, first * 2 ** Math.min(this.waits++, MAX_DOUBLINGS));
+  private parkInLoop(began: Nanos, first: Nanos): void {
+    if (this.isInLoop && this.loopPreemptions === MAX_SPINS) throw endlessLoop(this.process);
+    this.pauseFor(began, first * 2 ** Math.min(this.loopPreemptions++, MAX_DOUBLINGS));
   }
 
   /** Checks whether the thread is still in its spin loop, which is cheaper than waiting for a second of CPU time. */
-  private goRound(began: Nanos): void {
-    const found = this.lookForLoop(began);
+  private recheckLoop(began: Nanos): void {
+    const found = this.parkIfSpinning(began);
     if (found !== 'waits') this.follow(found === 'computes' ? this.tracee.run() : found, began);
   }
 
   /** Parks the thread if it is in a spin loop. Returns a `Stop` if something else stopped it during the check. */
-  private lookForLoop(began: Nanos, maxSteps?: number): Stop | 'waits' | 'computes' {
+  private parkIfSpinning(began: Nanos, maxSteps?: number): Stop | 'waits' | 'computes' {
     const found = followLoop(this.tracee, maxSteps);
     this.isInLoop = found !== null && typeof found !== 'string' && found.pause === null;
     if (found === null) return 'computes';
     if (typeof found === 'string') return found;
-    this.looped = true;
-    if (found.pause !== null) this.process.stopAt(found.pause);
-    this.waitInLoop(began, this.isInLoop ? SPIN_PAUSE : LOOP_PAUSE);
+    this.wasInLoop = true;
+    if (found.pause !== null) this.process.trapPauseAt(found.pause);
+    this.parkInLoop(began, this.isInLoop ? SPIN_PAUSE : LOOP_PAUSE);
     return 'waits';
   }
 
   /** Ends the time slice, and resumes the thread after a pause. */
   private pauseFor(began: Nanos, pause: Nanos): void {
-    this.process.stretch.end();
+    this.process.timeSlice.end();
     const ran = this.ranFor(began);
-    this.computing = { since: this.process.machine.now + ran, most: pause };
+    this.preemption = { since: this.process.machine.now + ran, maxLength: pause };
     this.endPauseAfter(ran + pause, true);
   }
 
@@ -377,15 +381,15 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** Resumes the thread and charges the pause as CPU time. Charging afterwards keeps CPU timers from cutting every pause short. */
   private endPause(): void {
     const { processor, machine } = this.process;
-    const { since, most } = this.computing;
+    const { since, maxLength } = this.preemption;
     this.pause = null;
-    processor.spend(Math.min(most, Math.max(0, machine.now - since)));
+    processor.spend(Math.min(maxLength, Math.max(0, machine.now - since)));
     if (!this.hasEnded) this.go();
   }
 
-  /** Charges and returns the duration of the time slice that started at `began`, plus `more`. */
-  private ranFor(began: Nanos, more: Nanos = 0): Nanos {
-    const time = this.process.machine.ranFor(began) + more;
+  /** Charges and returns the duration of the time slice that started at `began`, plus `extra`. */
+  private ranFor(began: Nanos, extra: Nanos = 0): Nanos {
+    const time = this.process.machine.ranFor(began) + extra;
     this.process.processor.spend(time);
     return time;
   }

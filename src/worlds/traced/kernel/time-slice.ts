@@ -3,7 +3,7 @@ import { type Description, POLLOUT } from '../descriptors/description.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import type { DescriptorTable } from '../descriptors/table.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
-import type { PathQuestion } from '../trace/stat-cache.ts';
+import type { PathQuery } from '../trace/stat-cache.ts';
 import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
 
 /** One time slice in this many disables the fast path for data transfers. Otherwise some interleavings could never occur. */
@@ -21,19 +21,19 @@ export class TimeSlice {
   private readonly table: DescriptorTable;
   private readonly coversFiles: boolean;
   /** Descriptors of recently used connections, in a ring buffer. */
-  private readonly used = new Int32Array(MOST).fill(-1);
-  /** The descriptions of `used`, valid for `generation` of the table. */
+  private readonly recentFds = new Int32Array(MOST).fill(-1);
+  /** The descriptions of `recentFds`, valid for `generation` of the table. */
   private readonly connections: (Description | undefined)[] = Array(MOST).fill(undefined);
   private generation = -1;
-  private next = 0;
+  private nextSlot = 0;
   /** The descriptor whose pending bytes are in the shared page, or -1. */
   private prefetchedFd = -1;
-  /** Whether calls on real files pass without a stop in this time slice. */
-  private passes = false;
+  /** Whether calls on real files take the fast path in this time slice. */
+  private isFileFastPathOn = false;
   /** The path query that the process has just made. */
-  private cachedQuery: PathQuestion | null = null;
+  private cachedQuery: PathQuery | null = null;
 
-  /** Without `coversFiles`, programs also stop when they use a real file, write to a pipe, or repeat a question about a path. */
+  /** Without `coversFiles`, the fast path does not cover real files, writes to pipes or repeated path queries. */
   constructor(page: SharedPage, table: DescriptorTable, coversFiles: boolean) {
     this.page = page;
     this.table = table;
@@ -48,18 +48,18 @@ export class TimeSlice {
 
   /** Records a read or write, which makes a connection eligible for the fast path. */
   use(fd: number): void {
-    if (this.used.includes(fd)) return;
+    if (this.recentFds.includes(fd)) return;
     const description = this.table.get(fd);
     const isPipe = this.coversFiles && description instanceof ChannelEnd;
     if (!isPipe && !(description instanceof StreamDescription)) return;
-    this.used[this.next] = fd;
-    this.connections[this.next] = description;
-    this.next = (this.next + 1) % MOST;
+    this.recentFds[this.nextSlot] = fd;
+    this.connections[this.nextSlot] = description;
+    this.nextSlot = (this.nextSlot + 1) % MOST;
   }
 
   /** Caches a path query, such as `stat`, for the next time slice. */
-  ask(question: PathQuestion): void {
-    if (this.coversFiles) this.cachedQuery = question;
+  ask(query: PathQuery): void {
+    if (this.coversFiles) this.cachedQuery = query;
   }
 
   /** Drops the cached path query, because other threads will run first and may change its result. */
@@ -67,41 +67,41 @@ export class TimeSlice {
     this.cachedQuery = null;
   }
 
-  /** Updates the fast path after a descriptor was duplicated within the time slice, so that calls on the duplicate also stop. */
+  /** Updates the fast path after a descriptor was duplicated within the time slice, so that calls on the duplicate are traced too. */
   copied(): void {
-    if (this.passes) this.page.plainCalls.begin(this.table.first);
+    if (this.isFileFastPathOn) this.page.plainCalls.begin(this.table.first);
   }
 
-  /** Starts a time slice of the thread with this ID. With `plain`, only idle descriptors are published. With `isWatched`, calls on files must stop. */
-  begin(thread: number, plain: boolean, isWatched: boolean): void {
-    const { page, table, used, connections } = this;
+  /** Starts a time slice of the thread with this ID. `isSlow` publishes only idle descriptors. `isWatched` makes calls on files stop. */
+  begin(thread: number, isSlow: boolean, isWatched: boolean): void {
+    const { page, table, recentFds, connections } = this;
     const calls = page.fastPath;
     const lastRead = table.get(this.read);
     const reads = lastRead?.blocks === false && isIdle(lastRead);
     calls.begin(thread, reads ? this.read : NONE, isIdle(table.get(this.poll)) ? this.poll : NONE);
     this.prefetchedFd = -1;
     if (this.coversFiles) {
-      page.statCache.show(plain ? null : this.cachedQuery);
-      this.passes = !plain && !isWatched;
-      page.plainCalls.begin(this.passes ? table.first : null);
+      page.statCache.show(isSlow ? null : this.cachedQuery);
+      this.isFileFastPathOn = !isSlow && !isWatched;
+      page.plainCalls.begin(this.isFileFastPathOn ? table.first : null);
     }
     this.cachedQuery = null;
-    if (plain) return;
+    if (isSlow) return;
     if (this.generation !== table.generation)
-      for (let i = 0; i < MOST; i++) connections[i] = table.get(used[i]!);
+      for (let i = 0; i < MOST; i++) connections[i] = table.get(recentFds[i]!);
     this.generation = table.generation;
     for (let i = 0; i < MOST; i++) {
       const connection = connections[i];
       if (connection === undefined) continue;
-      if (connection instanceof StreamDescription) this.offer(i, connection);
+      if (connection instanceof StreamDescription) this.publishConnection(i, connection);
       else if (connection instanceof ChannelEnd && connection.room >= OUTGOING_BYTES)
-        calls.allow(i, used[i]!);
+        calls.allow(i, recentFds[i]!);
     }
   }
 
-  private offer(i: number, connection: StreamDescription): void {
+  private publishConnection(i: number, connection: StreamDescription): void {
     const calls = this.page.fastPath;
-    const fd = this.used[i]!;
+    const fd = this.recentFds[i]!;
     const isIdle = connection.isIdleWith(OUTGOING_BYTES);
     if (isIdle || connection.room >= OUTGOING_BYTES) calls.allow(i, fd);
     if (!isIdle && this.prefetchedFd < 0 && connection.waiting > 0 && calls.publishInput(fd, connection))

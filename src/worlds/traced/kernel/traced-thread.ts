@@ -14,27 +14,27 @@ const FIRST_RESTART = -516;
 const LAST_RESTART = -512;
 
 const PAGE_SIZE = 4096;
-const NOTHING = Buffer.alloc(0);
+const NO_BYTES = Buffer.alloc(0);
 
 const REGISTERS = PROCESSOR.registers;
 const ARGUMENTS = REGISTERS.arguments;
 
 /** Holds a thread's registers during a native call. One buffer suffices, because nothing else runs meanwhile. */
-const saved = new Registers();
+const savedRegisters = new Registers();
 
 /** Low-level access to a thread that is stopped at a system call: its arguments, its memory, and calls into the real kernel. */
 export class TracedThread {
   readonly tracee: Tracee;
   call = -1;
-  isMade = false;
+  wasExecuted = false;
 
   constructor(tracee: Tracee) {
     this.tracee = tracee;
   }
 
   /** The system call number in the thread's registers. */
-  protected get askedCall(): number {
-    return this.tracee.look().int(REGISTERS.call);
+  protected get callInRegisters(): number {
+    return this.tracee.readRegisters().int(REGISTERS.call);
   }
 
   argument(i: number): number {
@@ -90,7 +90,7 @@ export class TracedThread {
   text(address: number): string {
     const short = readShortText(this.tracee.tid, address);
     if (short !== null) return short;
-    let text = NOTHING;
+    let text = NO_BYTES;
     for (let at = address; text.length < PAGE_SIZE; ) {
       const bytes = this.read(at, PAGE_SIZE - (at % PAGE_SIZE));
       const end = bytes.indexOf(0);
@@ -109,10 +109,10 @@ export class TracedThread {
   }
 
   /** Runs a call to completion in the real kernel, and restores the registers. */
-  protected ask(changed: Readonly<Record<number, number>>, call: number): number {
+  protected runNatively(changed: Readonly<Record<number, number>>, call: number): number {
     const { tracee } = this;
-    const before = saved.copy(tracee.registers);
-    if (this.isMade) return this.injectCall(before, changed, call);
+    const before = savedRegisters.copy(tracee.registers);
+    if (this.wasExecuted) return this.injectCall(before, changed, call);
     this.prepare(changed, call);
     tracee.runToSyscall();
     return this.endCall(before);
@@ -130,7 +130,7 @@ export class TracedThread {
 
   /** See `Thread.restoresPath` and `x86-64/stat-cache-code.ts`. */
   get restoresPath(): boolean {
-    return !this.isMade && this.tracee.registers.get(REGISTERS.counter) === PLAIN_STUB_RETURN;
+    return !this.wasExecuted && this.tracee.registers.get(REGISTERS.counter) === PLAIN_STUB_RETURN;
   }
 
   passWith(changed: Readonly<Record<number, number>>): typeof PASS_THROUGH {
@@ -151,8 +151,8 @@ export class TracedThread {
   /** At a syscall-exit stop, restores the registers and returns the call's result. */
   protected endCall(before: Registers): number {
     const { tracee } = this;
-    this.isMade = true;
-    const result = tracee.look().long(REGISTERS.result);
+    this.wasExecuted = true;
+    const result = tracee.readRegisters().long(REGISTERS.result);
     tracee.change().copy(before);
     return result;
   }

@@ -5,7 +5,7 @@ import type { Process, Thread, UnsupportedLog } from './kernel.ts';
 import { bitOf, FAULTS, SIGRTMAX } from './signals.ts';
 
 /** Names and messages by which runtimes report the errors of unsupported calls, in lower case. */
-const WORDS: Readonly<Record<number, readonly string[]>> = {
+const ERROR_PHRASES: Readonly<Record<number, readonly string[]>> = {
   [ERRNO.ENOSYS]: ['enosys', 'function not implemented'],
   [ERRNO.EPERM]: ['eperm', 'operation not permitted'],
   [ERRNO.EOPNOTSUPP]: ['eopnotsupp', 'enotsup', 'operation not supported'],
@@ -16,14 +16,14 @@ const WORDS: Readonly<Record<number, readonly string[]>> = {
 };
 
 /** Calls that show that a thread has continued with its work. */
-const PROGRESS = numbersOf('listen', 'accept', 'accept4');
+const PROGRESS_CALLS = numbersOf('listen', 'accept', 'accept4');
 
-/** Calls that only belong to an error message or to abort(3). */
-const PRINTS = numbersOf('write', 'writev');
-const IDENTITY = numbersOf('getpid', 'gettid');
+/** Calls that a dying process makes to print an error message or in abort(3). They do not count as further work. */
+const PRINT_CALLS = numbersOf('write', 'writev');
+const IDENTITY_CALLS = numbersOf('getpid', 'gettid');
 
 const SIGABRT = 6;
-const CRASHES = FAULTS | bitOf(SIGABRT);
+const CRASH_SIGNALS = FAULTS | bitOf(SIGABRT);
 
 /** Records the unsupported system calls of a traced process, to decide at its exit whether it died of one. */
 export class UnsupportedCalls implements UnsupportedLog {
@@ -32,7 +32,7 @@ export class UnsupportedCalls implements UnsupportedLog {
   /** The number of calls since the first unsupported call. */
   private calls = 0;
   /** The cause of death of the child that failed last. A shell or a supervisor may fail in turn. */
-  private ofChild = new UnsupportedUses();
+  private childFailure = new UnsupportedUses();
 
   constructor(process: Pick<Process, 'machine'>) {
     this.process = process;
@@ -45,7 +45,7 @@ export class UnsupportedCalls implements UnsupportedLog {
       return (
         number.test(text) ||
         text.split(/\W+/).includes(what) ||
-        (WORDS[errno] ?? []).some((word) => text.includes(word))
+        (ERROR_PHRASES[errno] ?? []).some((word) => text.includes(word))
       );
     };
     this.uses.add({ what, isEssential, isReportedIn, thread: thread.id }, this.now);
@@ -55,25 +55,25 @@ export class UnsupportedCalls implements UnsupportedLog {
   onCall(thread: Thread): void {
     if (this.uses.isEmpty) return;
     const { call } = thread;
-    if (PROGRESS.has(call)) this.uses.tolerate(thread.id);
-    if (!IDENTITY.has(call) && !(PRINTS.has(call) && thread.int(0) <= 2)) this.calls++;
+    if (PROGRESS_CALLS.has(call)) this.uses.tolerate(thread.id);
+    if (!IDENTITY_CALLS.has(call) && !(PRINT_CALLS.has(call) && thread.int(0) <= 2)) this.calls++;
   }
 
   onChildFailed(cause: string | null): void {
-    this.ofChild = new UnsupportedUses();
+    this.childFailure = new UnsupportedUses();
     if (cause !== null)
-      this.ofChild.add(
+      this.childFailure.add(
         { what: cause, isEssential: true, isReportedIn: () => false },
         { time: this.now.time },
       );
   }
 
-  /** The unsupported feature of which the process died with this exit code, or null. */
+  /** Returns the unsupported feature that caused the process to exit with this code, or null. */
   causeOfDeath(code: number, output: FinalOutput = new FinalOutput()): string | null {
     const signal = code > 128 && code <= 128 + SIGRTMAX ? code - 128 : 0;
-    if (code === 0 || (signal !== 0 && (bitOf(signal) & CRASHES) === 0n)) return null;
+    if (code === 0 || (signal !== 0 && (bitOf(signal) & CRASH_SIGNALS) === 0n)) return null;
     return (
-      this.ofChild.causeOfDeath({ time: this.now.time }, output, signal === 0) ??
+      this.childFailure.causeOfDeath({ time: this.now.time }, output, signal === 0) ??
       this.uses.causeOfDeath(this.now, output, signal === 0)
     );
   }

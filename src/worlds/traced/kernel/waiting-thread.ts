@@ -9,7 +9,7 @@ import { blockedBy } from '../trace/signal-mask.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
 import { interruptionOf, PARTIAL_RESULT_CALLS, TIMED_FROM_RESTART } from './interruptions.ts';
-import { type Outcome, type Process, TAKEN, WAITS } from './kernel.ts';
+import { HANDLED, type Outcome, type Process, WAITS } from './kernel.ts';
 import { PendingSignals } from './signals.ts';
 import { type Deadline, timespecOf } from './time/clock.ts';
 import { endOversleeping } from './time/short-sleeps.ts';
@@ -17,14 +17,14 @@ import { TracedThread } from './traced-thread.ts';
 import { SINGLE_USER } from './users/credentials.ts';
 
 /** The minimum latency of waking a blocked thread, and the maximum random addition (ns). */
-const WAKE = 2_000;
+const WAKE_LATENCY = 2_000;
 const WAKE_JITTER = 6_000;
 
 /** Timers expire this much late (ns), as with Linux's default timer slack (PR_SET_TIMERSLACK in prctl(2)). */
 const TIMER_SLACK = 50_000;
 
-/** These calls stop only for the sake of stalls. The real kernel completes them without another stop, so they always stall first. */
-const PASSING = numbersOf('lseek', 'munmap');
+/** These calls are traced only so that threads can stall at them. They have no syscall-exit stop, so the stall always precedes the call. */
+const STALL_ONLY_CALLS = numbersOf('lseek', 'munmap');
 
 /** The size of a signal mask. */
 export const MASK_BYTES = 8;
@@ -45,34 +45,34 @@ export abstract class WaitingThread extends TracedThread {
   hasEnded = false;
   done = 0;
   mark = 0;
-  restAt = 0;
-  restUnit: 1 | 1_000 = 1;
+  remainingAddress = 0;
+  remainingUnit: 1 | 1_000 = 1;
   isSyncing = false;
   mustFail = false;
   onInterrupt: (() => number | null) | null = null;
   wanted = 0n;
-  isLate = false;
+  hasTimedOut = false;
   isWaiting = false;
   requested: Deadline | null = null;
   /** Whether the thread is stopped at a system call that has no result yet. */
   protected isInCall = true;
   protected deadline: Deadline | null = null;
   /** The temporary signal mask of the current wait, and its address in the program. */
-  protected meanwhile: { readonly mask: bigint; readonly at: number } | null = null;
+  protected temporaryMask: { readonly mask: bigint; readonly at: number } | null = null;
   private alarm: Alarm | null = null;
-  private waking: Alarm | null = null;
+  private wakeAlarm: Alarm | null = null;
   private watched: readonly Description[] = [];
   /** The descriptions that the call holds open while it waits. `target` is the description of its first argument. */
-  private kept: readonly Description[] = [];
+  private held: readonly Description[] = [];
   private target: Description | undefined;
   /** The stall to apply after the current call. */
   private stall: Nanos = 0;
   protected readonly goStep = this.stepOf(() => this.go());
   protected readonly performStep = this.stepOf(() => this.perform());
 
-  /** The first attempt at a call, which may be a fault site. */
+  /** Runs the handler for the first time, unless a fault holds the thread at this call site. */
   protected readonly callStep = this.stepOf(() => {
-    if (!this.isInCall || !holdAtSite(this, this.askedCall, this.endHold)) this.perform();
+    if (!this.isInCall || !holdAtSite(this, this.callInRegisters, this.endHold)) this.perform();
   });
   private readonly endHold = (): void => {
     if (!this.hasEnded) this.after(0, this.performStep);
@@ -93,11 +93,11 @@ export abstract class WaitingThread extends TracedThread {
   abstract go(): void;
 
   /** Resumes the thread after a call, unless it must stall or yield to a higher-priority thread, such as one that the call woke. */
-  protected goOnInTurn(): void {
-    const { machine, stretch } = this.process;
+  protected resumeInTurn(): void {
+    const { machine, timeSlice } = this.process;
     if (this.stall > 0 || machine.scheduler.priorities?.isOutranked(this)) {
       this.settle();
-      stretch.forget();
+      timeSlice.forget();
       this.after(this.takeStall(), this.goStep);
     } else this.go();
   }
@@ -106,10 +106,11 @@ export abstract class WaitingThread extends TracedThread {
   protected drawStall(): Nanos {
     const { scheduler, runState } = this.process.machine;
     if (scheduler.stalls === null || runState.isBooting) return 0;
-    const stall = scheduler.stalls.at(this.askedCall);
+    const stall = scheduler.stalls.at(this.callInRegisters);
     this.stall = stall;
     return (
-      scheduler.stalls.perCall + (stall < 0 || PASSING.has(this.askedCall) ? Math.abs(this.takeStall()) : 0)
+      scheduler.stalls.perCall +
+      (stall < 0 || STALL_ONLY_CALLS.has(this.callInRegisters) ? Math.abs(this.takeStall()) : 0)
     );
   }
 
@@ -124,7 +125,7 @@ export abstract class WaitingThread extends TracedThread {
   protected answer(outcome: Outcome): void {
     if (this.process.job.isStopping) this.stall = Math.max(this.stall, pauseInShutdown(this.call, outcome));
     if (typeof outcome === 'number') this.result(outcome);
-    else if (this.isMade) this.result(this.native());
+    else if (this.wasExecuted) this.result(this.native());
   }
 
   finish(result: number): void {
@@ -133,10 +134,10 @@ export abstract class WaitingThread extends TracedThread {
     this.after(this.wakeTime() + this.takeStall(), this.goStep);
   }
 
-  again(delay: Nanos): typeof TAKEN {
+  again(delay: Nanos): typeof HANDLED {
     this.tracee.rewind(this.call);
     this.sleep(delay, this.goStep);
-    return TAKEN;
+    return HANDLED;
   }
 
   halt(): void {
@@ -147,7 +148,7 @@ export abstract class WaitingThread extends TracedThread {
       // The call starts over after SIGCONT. Until then it is in no wait queue.
       this.process.machine.futexes.remove(this);
       this.writeRemaining();
-      this.restAt = 0;
+      this.remainingAddress = 0;
       if (TIMED_FROM_RESTART.has(this.call)) {
         this.deadline = null;
         this.setAlarm(null);
@@ -158,32 +159,35 @@ export abstract class WaitingThread extends TracedThread {
 
   /** Interrupts the blocked call with a signal. `restarts` means that the handler has SA_RESTART. */
   protected interrupt(restarts: boolean): void {
-    const { call, deadline, done, meanwhile } = this;
+    const { call, deadline, done, temporaryMask } = this;
     this.process.machine.futexes.remove(this);
     const kind = interruptionOf(this, deadline !== null);
-    const isRestWritten = this.writeRemaining();
+    const wroteRemaining = this.writeRemaining();
     const partial = this.onInterrupt?.() ?? (PARTIAL_RESULT_CALLS.has(call) && done > 0 ? done : null);
     this.settle();
-    if (meanwhile !== null) {
-      this.meanwhile = meanwhile;
+    if (temporaryMask !== null) {
+      this.temporaryMask = temporaryMask;
       this.after(this.wakeTime(), this.goStep);
     } else if (partial !== null) this.finish(partial);
-    else if (kind === 'restarts' || (restarts && kind === 'restartable')) this.again(WAKE);
-    else this.finish(isRestWritten ? ERRNO.EINTR : ERRNO.EFAULT);
+    else if (kind === 'restarts' || (restarts && kind === 'restartable')) this.again(WAKE_LATENCY);
+    else this.finish(wroteRemaining ? ERRNO.EINTR : ERRNO.EFAULT);
   }
 
-  /** Stores the remaining timeout at `restAt`. Returns false if that address is invalid. */
+  /** Stores the remaining timeout at `remainingAddress`. Returns false if that address is invalid. */
   private writeRemaining(): boolean {
-    const { deadline, restAt, restUnit } = this;
-    if (restAt === 0 || deadline === null) return true;
-    return this.write(restAt, timespecOf(this.process.machine.trueTimeUntil(deadline), restUnit));
+    const { deadline, remainingAddress, remainingUnit } = this;
+    if (remainingAddress === 0 || deadline === null) return true;
+    return this.write(
+      remainingAddress,
+      timespecOf(this.process.machine.trueTimeUntil(deadline), remainingUnit),
+    );
   }
 
   waitFor(descriptions: readonly Description[], deadline: Deadline | null = null): typeof WAITS {
     this.unwatch();
     const description = descriptions.length === 0 ? undefined : this.description;
     if (description !== undefined && descriptions.includes(description)) this.target = description;
-    this.keep(descriptions);
+    this.holdOpen(descriptions);
     this.watched = descriptions;
     for (const description of descriptions) description.watch(this.wake);
     this.setAlarm(deadline);
@@ -204,7 +208,7 @@ export abstract class WaitingThread extends TracedThread {
     if (this.isWaiting && this.deadline !== null) this.setAlarm(this.deadline);
   }
 
-  hasten(): void {
+  wakeOnTime(): void {
     if (this.requested === null) return;
     this.deadline = this.requested;
     this.requested = null;
@@ -213,19 +217,19 @@ export abstract class WaitingThread extends TracedThread {
 
   /** Schedules the blocked call's handler to run again, because something that it waits for may have changed. */
   readonly wake = (): void => {
-    if (!this.isWaiting || this.waking !== null) return;
+    if (!this.isWaiting || this.wakeAlarm !== null) return;
     invariant(this.isInCall, 'a blocked thread is stopped in a system call');
     // Stop watching now, so that the next exclusive event (EPOLLEXCLUSIVE) wakes another thread.
     this.unwatch();
-    this.waking = this.after(this.wakeTime(), this.performStep);
+    this.wakeAlarm = this.after(this.wakeTime(), this.performStep);
   };
 
-  blockMeanwhile(mask: number): void {
-    if (mask !== 0) this.meanwhile ??= { mask: this.copy(mask, MASK_BYTES).readBigUInt64LE(0), at: mask };
+  setTemporaryMask(mask: number): void {
+    if (mask !== 0) this.temporaryMask ??= { mask: this.copy(mask, MASK_BYTES).readBigUInt64LE(0), at: mask };
   }
 
   get blocked(): bigint {
-    return (this.meanwhile?.mask ?? blockedBy(this.tracee)) & ~this.wanted;
+    return (this.temporaryMask?.mask ?? blockedBy(this.tracee)) & ~this.wanted;
   }
 
   get awaited(): bigint {
@@ -240,19 +244,19 @@ export abstract class WaitingThread extends TracedThread {
     this.stopWaking();
     this.deadline = null;
     this.requested = null;
-    this.meanwhile = null;
-    this.isLate = false;
+    this.temporaryMask = null;
+    this.hasTimedOut = false;
     this.isWaiting = false;
     this.done = 0;
-    this.restAt = 0;
-    this.restUnit = 1;
+    this.remainingAddress = 0;
+    this.remainingUnit = 1;
     this.isInCall = false;
     this.isSyncing = false;
     this.mustFail = false;
     this.onInterrupt = null;
     this.wanted = 0n;
     this.target = undefined;
-    if (this.kept.length > 0) this.keep(NO_DESCRIPTIONS);
+    if (this.held.length > 0) this.holdOpen(NO_DESCRIPTIONS);
   }
 
   /** Schedules a step after `delay`, during which the thread gives up the CPU. */
@@ -265,20 +269,20 @@ export abstract class WaitingThread extends TracedThread {
     return this.process.machine.scheduler.after(this, delay, sleeps, run);
   }
 
-  /** Wraps `act` so that it is deferred until the machine is resumed and the process is continued. */
-  protected stepOf(act: () => void): Step {
+  /** Wraps `action` so that it is deferred until the machine is resumed and the process is continued. */
+  protected stepOf(action: () => void): Step {
     const run = (): void => {
       if (this.hasEnded) return;
       const { machine, signals } = this.process;
       if (machine.paused) machine.postponed.push(run);
       else if (signals.stoppedBy !== 0) signals.postponed.push(run);
-      else act();
+      else action();
     };
     return { run };
   }
 
   protected wakeTime(): Nanos {
-    return WAKE + this.process.machine.schedule.int(WAKE_JITTER);
+    return WAKE_LATENCY + this.process.machine.schedule.int(WAKE_JITTER);
   }
 
   private setAlarm(deadline: Deadline | null): void {
@@ -291,7 +295,7 @@ export abstract class WaitingThread extends TracedThread {
       this.stepOf(() => {
         if (this.alarm !== alarm) return;
         this.alarm = null;
-        this.isLate = true;
+        this.hasTimedOut = true;
         this.perform();
       }),
     );
@@ -299,15 +303,15 @@ export abstract class WaitingThread extends TracedThread {
   }
 
   protected stopWaking(): void {
-    if (this.waking !== null) this.waking.wake = null;
-    this.waking = null;
+    if (this.wakeAlarm !== null) this.wakeAlarm.wake = null;
+    this.wakeAlarm = null;
   }
 
-  private keep(descriptions: readonly Description[]): void {
-    const { kept } = this;
+  private holdOpen(descriptions: readonly Description[]): void {
+    const { held } = this;
     for (const description of descriptions) description.hold();
-    this.kept = descriptions;
-    for (const description of kept) description.release();
+    this.held = descriptions;
+    for (const description of held) description.release();
   }
 
   private unwatch(): void {

@@ -9,9 +9,9 @@ export interface Processor {
   /** The name for messages. */
   readonly name: string;
   /** The `e_machine` value in ELF files (elf(5)). */
-  readonly inPrograms: number;
+  readonly elfMachine: number;
   /** The architecture ID in seccomp filters (AUDIT_ARCH in linux/audit.h). */
-  readonly inFilters: number;
+  readonly auditArch: number;
   /** The text of /proc/cpuinfo on simulated machines. */
   readonly description: string;
   /** The start of the synthetic /proc/PID/smaps, which shows a single mapping. */
@@ -21,7 +21,7 @@ export interface Processor {
   /** System calls, with their arguments, that disable sources of randomness in a new program. They may fail if the CPU lacks the feature. */
   readonly firstCalls: readonly (readonly [call: number, ...args: number[]])[];
   readonly layout: Layout;
-  readonly registers: RegisterPlaces;
+  readonly registers: RegisterIndexes;
   readonly instructions: Instructions;
   readonly stepping: Stepping;
   /** Replacements for the vDSO's functions, labelled with their names, and a system call instruction labelled `gadget`. */
@@ -31,7 +31,7 @@ export interface Processor {
   /** Encodes a jump from the start of a function, whose first bytes are `head`, to `distance` bytes from that start. */
   jump(head: Uint8Array, distance: number): Uint8Array;
   /** Finds the call sites that can use the fast path, or returns null if there are none. `coversFiles` includes calls on real files. */
-  ownCalls(code: Buffer, coversFiles: boolean): OwnCallPatcher | null;
+  fastPathPatcher(code: Buffer, coversFiles: boolean): FastPathPatcher | null;
   /** The routine that performs a `CallBatch` in the tracer. */
   readonly batchCode?: () => Uint8Array;
 }
@@ -49,7 +49,7 @@ export interface Layout {
 }
 
 /** The indexes of particular registers in `Registers`. */
-export interface RegisterPlaces {
+export interface RegisterIndexes {
   /** The register sets of PTRACE_GETREGSET, with their word offsets and sizes. */
   readonly sets: readonly { readonly kind: number; readonly at: number; readonly bytes: number }[];
   /** The program counter. */
@@ -67,7 +67,10 @@ export interface RegisterPlaces {
   goTo(registers: Registers, address: number): void;
 }
 
-/** An emulated instruction: a read of the timestamp counter (`ticks`), a hardware random number (`chance`), or a spin-wait hint (`pause`). */
+/**
+ * An emulated instruction: a read of the timestamp counter (`ticks`), a hardware random number (`chance`), `cpuid` (`identity`), or
+ * a spin-wait hint (`pause`).
+ */
 export type Instruction = { readonly length: number } & (
   | { readonly kind: 'ticks'; answer(registers: Registers, time: Nanos): void }
   | { readonly kind: 'chance'; answer(registers: Registers, draw: () => number): void }
@@ -88,7 +91,7 @@ export interface Instructions {
   /** Decodes the instruction at the start of `bytes`, if it is one that PR_SET_TSC traps. */
   refused(bytes: Buffer): Instruction | undefined;
   /** Whether every kernel supports PR_SET_TSC. On arm64 it requires Linux 6.12. */
-  readonly isRefusedEverywhere: boolean;
+  readonly hasTscTrap: boolean;
   /** The spin-wait hint, and a test for its encodings. */
   readonly pause: Instruction;
   isPause(bytes: Buffer): boolean;
@@ -119,12 +122,12 @@ export interface Exclusives {
 }
 
 /** The space for the fast path's stubs in each program or library, in bytes. */
-export const OWN_CODE_ROOM = 1 << 14;
+export const STUB_AREA_BYTES = 1 << 14;
 
 /** Computes the fast-path patch for stubs that start `distance` bytes from the patched code. Returns null if that is out of jump range. */
-export type OwnCallPatcher = (distance: number) => OwnCallPatch | null;
+export type FastPathPatcher = (distance: number) => FastPathPatch | null;
 
-export interface OwnCallPatch {
+export interface FastPathPatch {
   readonly code: Uint8Array;
   /** The jumps to the stubs, by offset in the patched code. */
   readonly jumps: ReadonlyMap<number, Uint8Array>;

@@ -3,14 +3,17 @@ import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 
-/** The longest time that a runnable thread is starved, about one Linux time slice. It then gets the top priority, since the others may be spinning on it. */
-const MAX_HELD: Nanos = 4 * MILLISECOND;
+/**
+ * The longest time that a runnable thread is starved, about one Linux time slice. It then gets the top priority, because other
+ * threads may be spinning while they wait for it.
+ */
+const MAX_STARVATION: Nanos = 4 * MILLISECOND;
 
 /** Priority changes are up to 2^n steps apart, where n is drawn from this range each time. */
 const MIN_EXPONENT = 2;
 const MAX_EXPONENT = 12;
 
-/** Virtual time. */
+/** A source of virtual time and alarms. */
 export interface Timeline {
   readonly now: Nanos;
   at(time: Nanos, act: () => void): Alarm;
@@ -26,7 +29,7 @@ export interface Step extends Alarm {
   readonly thread: Scheduled;
   /** The earliest time at which the step may run. */
   readonly due: Nanos;
-  /** Whether threads of a lower priority may run until then. */
+  /** Whether threads of a lower priority may run until the step is due. */
   readonly sleeps: boolean;
 }
 
@@ -108,7 +111,7 @@ export class Priorities {
   private choose(): Step | undefined {
     const { now } = this.time;
     const runnable = this.runnable();
-    const starved = runnable.find(({ due }) => due + MAX_HELD <= now);
+    const starved = runnable.find(({ due }) => due + MAX_STARVATION <= now);
     if (starved !== undefined) {
       this.raise(starved.thread);
       return starved;
@@ -133,7 +136,7 @@ export class Priorities {
     const { now } = this.time;
     let soonest = this.firstOf(this.runnable())?.due ?? Number.POSITIVE_INFINITY;
     for (const { sleeps, due } of this.steps)
-      soonest = Math.min(soonest, sleeps && due > now ? due : due + MAX_HELD);
+      soonest = Math.min(soonest, sleeps && due > now ? due : due + MAX_STARVATION);
     if (this.steps.length > 0) this.wakeBy(soonest);
   };
 

@@ -11,7 +11,7 @@ export interface SharedDisk {
   readonly opened: Set<{ end(): void }>;
   real(path: string): string;
   /** Whether simulated programs should still use their in-memory inode for a path. */
-  isUnchanged(path: string, own: Inode): boolean;
+  isUnchanged(path: string, inMemory: Inode): boolean;
   /** The inode for the real file at a virtual path. */
   at(path: string, parent: Inode, name: string): Inode | undefined;
   /** Reports a change by a simulated program. `event` is an inotify mask. */

@@ -34,9 +34,9 @@ import type { OuterFiles } from '../../node/files/outer-files.ts';
 import { socketFiles } from '../../node/machine/socket-files.ts';
 import { noteTimes } from '../calls/files/file-names.ts';
 import { IN_ATTRIB, IN_CREATE, IN_DELETE } from '../descriptors/watcher.ts';
-import type { ChangeOfFile } from '../disk/copies.ts';
-import { lookAt, lookBehind } from '../disk/look-at.ts';
-import type { Made } from '../disk/volatile-files.ts';
+import type { FileChangeKind } from '../disk/copies.ts';
+import { tryLstat, tryStat } from '../disk/look-at.ts';
+import type { FinishChange } from '../disk/volatile-files.ts';
 import type { FileTime } from '../kernel/files/file-times.ts';
 import type { VirtualKernel } from '../kernel/machine.ts';
 import { makeSocket } from '../trace/libc.ts';
@@ -58,7 +58,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   private readonly inodes = new Map<string, Inode>();
   private readonly shared = new WeakSet<Inode>();
   private readonly watching: SharedWatching;
-  private ownChanges = 0;
+  private simulatedChanges = 0;
 
   constructor(simulated: FileSystem, machine: VirtualKernel) {
     this.simulated = simulated;
@@ -80,11 +80,11 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   }
 
   get changes(): number {
-    return this.machine.calls + this.ownChanges;
+    return this.machine.calls + this.simulatedChanges;
   }
 
   noteChange(path: string, event: number): void {
-    this.ownChanges++;
+    this.simulatedChanges++;
     this.watching.notify(path, event);
   }
 
@@ -92,17 +92,17 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     return this.machine.files.place(path);
   }
 
-  isUnchanged(path: string, own: Inode): boolean {
+  isUnchanged(path: string, memoryInode: Inode): boolean {
     return (
-      this.inMemory.has(own) ||
-      own.device !== null ||
-      (this.isOfProject(own) && this.real(path) === this.simulated.paths.real(path))
+      this.inMemory.has(memoryInode) ||
+      memoryInode.device !== null ||
+      (this.isInProject(memoryInode) && this.real(path) === this.simulated.paths.real(path))
     );
   }
 
   at(path: string, parent: Inode, name: string): Inode | undefined {
     const real = this.real(path);
-    const stats = outside(() => lookAt(real));
+    const stats = outside(() => tryLstat(real));
     // Simulated programs have their own devices.
     if (stats === null || stats.isCharacterDevice() || stats.isBlockDevice()) return undefined;
     const target = stats.isSymbolicLink() ? this.machine.files.seen(outside(() => readlinkSync(real))) : null;
@@ -134,7 +134,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     if (inode !== null) this.make(path, inode);
     else if (second === undefined)
       this.change([path], 'changed', disk.removing.bind(disk), (real) =>
-        lookAt(real)?.isDirectory() ? rmdirSync(real) : unlinkSync(real),
+        tryLstat(real)?.isDirectory() ? rmdirSync(real) : unlinkSync(real),
       );
     else
       this.change([path, second.path], 'moved', disk.renaming.bind(disk), (from, to) =>
@@ -149,7 +149,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
       files.change(path);
       const real = files.real(path);
       if (mode !== undefined) chmodSync(real, mode & 0o7777);
-      const stats = lookAt(real);
+      const stats = tryLstat(real);
       if (stats === null) return;
       if (accessed === undefined) files.times.changed(stats);
       else files.times.set(stats, timeOf(accessed), timeOf(modified ?? accessed));
@@ -189,7 +189,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     const { fd } = (inode.data as SharedContent | null) ?? {};
     const path = fd == null ? this.real(pathOf(inode)) : `/proc/self/fd/${fd}`;
     return outside(() => {
-      const stats = lookBehind(path);
+      const stats = tryStat(path);
       return stats === null ? null : use(path, stats);
     });
   }
@@ -214,45 +214,45 @@ export class SharedFiles implements OuterFiles, SharedDisk {
 
   private change(
     paths: readonly string[],
-    how: ChangeOfFile,
-    begin: (...real: [string, string]) => Made,
-    act: (...real: [string, string?]) => void,
+    how: FileChangeKind,
+    begin: (...real: [string, string]) => FinishChange,
+    perform: (...real: [string, string?]) => void,
   ): void {
     const { files } = this.machine;
     outside(() => {
       for (const path of paths) files.change(path, how);
       const real = paths.map((path) => files.real(path)) as [string, string];
-      const made = begin(...real);
+      const result = begin(...real);
       try {
-        act(...real);
+        perform(...real);
       } catch (error) {
-        made(false);
+        result(false);
         throw new FileError((error as NodeJS.ErrnoException).code as FileErrorCode);
       }
-      made(true);
+      result(true);
       files.renamed(...paths);
       noteTimes(files, real, how === 'made');
     });
     const [path = '', to] = paths;
-    if (to !== undefined) this.watching.moved(path, to, ++this.machine.lastMove);
+    if (to !== undefined) this.watching.moved(path, to, ++this.machine.lastRenameCookie);
     this.noteChange(path, to !== undefined ? 0 : how === 'made' ? IN_CREATE : IN_DELETE);
   }
 
-  /** Migrates to the real disk the changes that simulated programs made before the first traced program started. */
-  private migrate(folder: Inode): void {
-    if (typeof folder.names === 'function') return;
-    const names = namesIn(folder);
-    if (this.isOfProject(folder) && this.simulated.renamedIn.has(folder))
-      for (const name of readdirSync(this.real(pathOf(folder))))
-        if (!names.has(name)) this.rename([{ directory: folder, name, inode: null }]);
+  /** Moves the changes that simulated programs made before the first traced program started to the real disk. */
+  private migrate(dir: Inode): void {
+    if (typeof dir.names === 'function') return;
+    const names = namesIn(dir);
+    if (this.isInProject(dir) && this.simulated.renamedIn.has(dir))
+      for (const name of readdirSync(this.real(pathOf(dir))))
+        if (!names.has(name)) this.rename([{ directory: dir, name, inode: null }]);
     for (const inode of names.values()) {
       const path = pathOf(inode);
       if (path === '/dev') continue;
-      const exists = lookAt(this.real(path)) !== null;
+      const exists = tryLstat(this.real(path)) !== null;
       if (!exists && !this.inMemory.has(inode)) this.make(path, inode);
       if (isDirectory(inode)) this.migrate(inode);
       else if (inode.data?.isOwn || (inode.data && !exists)) this.migrateContent(path, inode, inode.data);
-      if (!this.inMemory.has(inode) && !(exists && this.isOfProject(inode) && !inode.data?.isOwn))
+      if (!this.inMemory.has(inode) && !(exists && this.isInProject(inode) && !inode.data?.isOwn))
         this.redirect(inode, path);
     }
   }
@@ -288,14 +288,14 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     this.machine.network.unix.files = {
       ...files,
       create: (path) => {
-        const made = files.create(path);
-        return typeof made === 'string' ? made : files.find(path);
+        const result = files.create(path);
+        return typeof result === 'string' ? result : files.find(path);
       },
     };
   }
 
-  private isOfProject(inode: Inode): boolean {
-    return this.simulated.mounts.has(inode) || (inode.parent !== null && this.isOfProject(inode.parent));
+  private isInProject(inode: Inode): boolean {
+    return this.simulated.mounts.has(inode) || (inode.parent !== null && this.isInProject(inode.parent));
   }
 }
 

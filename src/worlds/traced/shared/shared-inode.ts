@@ -3,19 +3,19 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { FileError } from '../../node/files/file-error.ts';
 import { type Device, type FileContent, type Inode, pathOf } from '../../node/files/inode.ts';
 import { IN_MODIFY } from '../descriptors/watcher.ts';
-import { lookAt } from '../disk/look-at.ts';
+import { tryLstat } from '../disk/look-at.ts';
 import { USER } from '../kernel/user.ts';
 import type { SharedDisk } from './shared-disk.ts';
 import { SharedNames } from './shared-names.ts';
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
-function refuse(): never {
+function throwUnsupported(): never {
   throw new FileError('ENOTSUP');
 }
 
 /** Simulated programs cannot read or write the sockets and FIFOs of traced programs. */
-const REFUSED: Device = { read: refuse, write: refuse };
+const UNSUPPORTED_DEVICE: Device = { read: throwUnsupported, write: throwUnsupported };
 
 /** A real file as simulated programs see it. Traced programs may change it too, so its attributes are read again after any change. */
 export class SharedInode implements Inode {
@@ -28,34 +28,34 @@ export class SharedInode implements Inode {
   parent: Inode | null = null;
   name = '';
   private readonly files: SharedDisk;
-  private about: Stats;
+  private cachedStats: Stats;
   /** The value of `SharedDisk.changes` when the attributes were last read. */
-  private seenAt = -1;
+  private cachedAt = -1;
 
-  constructor(files: SharedDisk, about: Stats, target: string | null) {
+  constructor(files: SharedDisk, cachedStats: Stats, target: string | null) {
     this.files = files;
-    this.about = about;
-    this.names = about.isDirectory() ? new SharedNames(files, this) : null;
-    this.data = about.isFile() ? new SharedContent(files, this) : null;
-    this.device = about.isFIFO() || about.isSocket() ? REFUSED : null;
+    this.cachedStats = cachedStats;
+    this.names = cachedStats.isDirectory() ? new SharedNames(files, this) : null;
+    this.data = cachedStats.isFile() ? new SharedContent(files, this) : null;
+    this.device = cachedStats.isFIFO() || cachedStats.isSocket() ? UNSUPPORTED_DEVICE : null;
     this.target = target;
   }
 
   get id(): number {
-    const { dev, ino } = this.about;
+    const { dev, ino } = this.cachedStats;
     return this.files.machine.files.inode(BigInt(dev), BigInt(ino));
   }
 
   /** The file's current attributes. */
   get stats(): Stats {
     const { changes } = this.files;
-    if (this.seenAt === changes) return this.about;
-    this.seenAt = changes;
+    if (this.cachedAt === changes) return this.cachedStats;
+    this.cachedAt = changes;
     const { fd } = this.data ?? {};
-    const about = outside(() => (fd == null ? lookAt(this.files.real(pathOf(this))) : fstatSync(fd)));
-    if (about?.ino === this.about.ino) this.about = about;
-    else this.about.nlink = 0;
-    return this.about;
+    const current = outside(() => (fd == null ? tryLstat(this.files.real(pathOf(this))) : fstatSync(fd)));
+    if (current?.ino === this.cachedStats.ino) this.cachedStats = current;
+    else this.cachedStats.nlink = 0;
+    return this.cachedStats;
   }
 
   get mode(): number {
@@ -98,7 +98,7 @@ export class SharedInode implements Inode {
 export class SharedContent implements FileContent {
   readonly isOwn = true;
   fd: number | null = null;
-  private users = 0;
+  private openCount = 0;
   private readonly files: SharedDisk;
   private readonly inode: SharedInode;
 
@@ -112,13 +112,13 @@ export class SharedContent implements FileContent {
   }
 
   open(): void {
-    this.users++;
+    this.openCount++;
     this.fd ??= outside(() => openToRead(this.files.real(pathOf(this.inode))));
     this.files.opened.add(this);
   }
 
   close(): void {
-    if (--this.users > 0) return;
+    if (--this.openCount > 0) return;
     const { fd } = this;
     if (fd !== null) outside(() => closeSync(fd));
     this.fd = null;
@@ -127,7 +127,7 @@ export class SharedContent implements FileContent {
 
   /** Closes the file regardless of its reference count. */
   end(): void {
-    this.users = 1;
+    this.openCount = 1;
     this.close();
   }
 
@@ -145,7 +145,7 @@ export class SharedContent implements FileContent {
 
   copy(at: number, length: number): Uint8Array {
     const count = Math.min(length, this.size - at);
-    if (count <= 0) return NOTHING;
+    if (count <= 0) return NO_BYTES;
     const bytes = new Uint8Array(count);
     return bytes.subarray(0, this.read(bytes, at));
   }

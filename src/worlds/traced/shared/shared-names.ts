@@ -12,24 +12,24 @@ type Names = ReadonlyMap<string, Inode>;
  */
 export class SharedNames extends Map<string, Inode> {
   private readonly files: SharedDisk;
-  private readonly folder: Inode;
+  private readonly directory: Inode;
   private simulated: Names | (() => Names);
 
-  constructor(files: SharedDisk, folder: Inode, simulated: Names | (() => Names) = new Map()) {
+  constructor(files: SharedDisk, directory: Inode, simulated: Names | (() => Names) = new Map()) {
     super();
     this.files = files;
-    this.folder = folder;
+    this.directory = directory;
     this.simulated = simulated;
   }
 
   override get(name: string): Inode | undefined {
-    const path = join(pathOf(this.folder), name);
-    const own = this.own.get(name);
-    if (own === undefined || !this.files.isUnchanged(path, own))
-      return this.files.at(path, this.folder, name);
-    if (isDirectory(own) && !(own.names instanceof SharedNames))
-      own.names = new SharedNames(this.files, own, own.names!);
-    return own;
+    const path = join(pathOf(this.directory), name);
+    const inMemory = this.inMemoryEntries.get(name);
+    if (inMemory === undefined || !this.files.isUnchanged(path, inMemory))
+      return this.files.at(path, this.directory, name);
+    if (isDirectory(inMemory) && !(inMemory.names instanceof SharedNames))
+      inMemory.names = new SharedNames(this.files, inMemory, inMemory.names!);
+    return inMemory;
   }
 
   override has(name: string): boolean {
@@ -41,7 +41,7 @@ export class SharedNames extends Map<string, Inode> {
   }
 
   override *keys(): MapIterator<string> {
-    const real = this.files.real(pathOf(this.folder));
+    const real = this.files.real(pathOf(this.directory));
     const names = outside(() => {
       try {
         return readdirSync(real);
@@ -50,7 +50,9 @@ export class SharedNames extends Map<string, Inode> {
       }
     });
     const hidden = this.files.machine.files.hiddenIn(real);
-    yield* [...new Set([...names, ...this.own.keys()])].filter((name) => name !== hidden && this.has(name));
+    yield* [...new Set([...names, ...this.inMemoryEntries.keys()])].filter(
+      (name) => name !== hidden && this.has(name),
+    );
   }
 
   override *entries(): MapIterator<[string, Inode]> {
@@ -65,12 +67,12 @@ export class SharedNames extends Map<string, Inode> {
     return this.entries();
   }
 
-  private get own(): Names {
+  private get inMemoryEntries(): Names {
     if (typeof this.simulated !== 'function') return this.simulated;
     const names = this.simulated();
     this.simulated = names;
-    // Loading the entries has overwritten `folder.names`, so restore it.
-    this.folder.names = this;
+    // Loading the entries has overwritten `directory.names`, so restore it.
+    this.directory.names = this;
     return names;
   }
 }

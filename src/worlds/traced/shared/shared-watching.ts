@@ -20,7 +20,10 @@ export class SharedWatching implements FileWatcher {
   private readonly simulated: FileSystem;
   private readonly watchers: Set<FileWatcher>;
 
-  /** `watchers` is the traced machine's set. This object joins it only when needed, because any watcher slows down system calls. */
+  /**
+   * `watchers` is the traced machine's set. This object joins it only once a simulated program watches a file, because any watcher
+   * slows down system calls.
+   */
   constructor(simulated: FileSystem, watchers: Set<FileWatcher>) {
     this.simulated = simulated;
     this.watchers = watchers;
@@ -30,14 +33,14 @@ export class SharedWatching implements FileWatcher {
 
   /** Reports a change by a simulated program to the traced watchers. */
   notify(path: string, mask: number, cookie?: number): void {
-    reportChange(this.others, path, mask, cookie);
+    reportChange(this.tracedWatchers, path, mask, cookie);
   }
 
   /** Reports a rename by a simulated program to the traced watchers. */
   moved(from: string, to: string, cookie: number): void {
     this.notify(from, IN_MOVED_FROM, cookie);
     this.notify(to, IN_MOVED_TO, cookie);
-    for (const watcher of this.others) watcher.follow(from, to);
+    for (const watcher of this.tracedWatchers) watcher.follow(from, to);
   }
 
   report(path: string, mask: number, name = ''): void {
@@ -60,7 +63,7 @@ export class SharedWatching implements FileWatcher {
 
   follow(): void {}
 
-  private get others(): FileWatcher[] {
+  private get tracedWatchers(): FileWatcher[] {
     return [...this.watchers].filter((watcher) => watcher !== this);
   }
 }

@@ -7,7 +7,10 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { CodeFile } from '../symbols/code-file.ts';
 import type { FrameRule } from '../symbols/frame-table.ts';
 
-/** Enough to get past the standard library of Go, and few enough that callers far away do not split a site. */
+/**
+ * The maximum stack depth. It is enough to get past Go's standard library, and small enough that distant callers do not split one
+ * site into many.
+ */
 const MAX_FRAMES = 12;
 const PAGE_SIZE = 4_096;
 
@@ -38,12 +41,15 @@ interface Mapping {
   file?: CodeFile;
 }
 
-/** The executable mappings of each process. `image` changes with each execve(2). */
-const known = new WeakMap<Process, { readonly image: unknown; readonly mappings: readonly Mapping[] }>();
+/** Caches the executable mappings of each process. `image` changes with each execve(2), which invalidates the entry. */
+const mappingCache = new WeakMap<
+  Process,
+  { readonly image: unknown; readonly mappings: readonly Mapping[] }
+>();
 
 /**
- * The innermost frames of a thread that is stopped at a system call. Uses `.eh_frame` on x86-64, and otherwise frame pointers. Stops at
- * generated code.
+ * Returns the innermost frames of a thread that is stopped at a system call. Uses `.eh_frame` on x86-64, and otherwise frame
+ * pointers. Stops at generated code.
  */
 export function callStack(thread: Caller): Frame[] {
   const { registers } = thread.tracee;
@@ -53,7 +59,7 @@ export function callStack(thread: Caller): Frame[] {
   let sp = registers.get(PROCESSOR.registers.stack);
   let fp: number | null = registers.get(FRAME_POINTER);
   while (pc !== null && frames.length < MAX_FRAMES) {
-    // A return address follows its call, which may be the last instruction of a function.
+    // Look up `pc - 1`: a return address follows its call, which may be the last instruction of a function.
     const mapping = mappingAt(thread, pc - 1, frames.length);
     if (mapping === undefined || mapping.path === '') break;
     const offset = pc - 1 - mapping.start + mapping.offset;
@@ -74,7 +80,10 @@ export function callStack(thread: Caller): Frame[] {
 
 const BY_FRAME_POINTER: FrameRule = { base: 'rbp', offset: 16, savedRbp: -16 };
 
-/** The address after the system call in the program. A stub of the fast path ends with an optional `cmp rax, imm32` and a jump back. */
+/**
+ * Returns the address after the system call in the original program. In a fast-path stub, it follows the jump back, which may come
+ * after a `cmp rax, imm32`.
+ */
 function originalCounter(thread: Caller): number {
   const pc = thread.tracee.registers.get(PROCESSOR.registers.counter);
   if (!IS_X86 || mappingAt(thread, pc - 1, 0)?.path !== '') return pc;
@@ -88,26 +97,29 @@ function stackReader(thread: Caller): (address: number) => number | null {
   let start = -1;
   let page: Buffer = Buffer.alloc(0);
   return (address) => {
-    const within = address % PAGE_SIZE;
+    const pageOffset = address % PAGE_SIZE;
     if (address % 8 !== 0 || !Number.isSafeInteger(address) || address < PAGE_SIZE) return null;
-    if (address - within !== start) {
-      start = address - within;
+    if (address - pageOffset !== start) {
+      start = address - pageOffset;
       page = thread.read(start, PAGE_SIZE);
     }
     return page.length < PAGE_SIZE
       ? null
-      : page.readUInt32LE(within) + page.readUInt32LE(within + 4) * 2 ** 32;
+      : page.readUInt32LE(pageOffset) + page.readUInt32LE(pageOffset + 4) * 2 ** 32;
   };
 }
 
-/** Reads the mappings again for an unknown address, since a library may have been loaded. Outer frames often end in garbage, so they do not. */
+/**
+ * Finds the mapping of an address. An unknown address reloads the mappings, because a library may have been loaded. That is skipped
+ * for outer frames, whose addresses are often garbage.
+ */
 function mappingAt({ process, tracee }: Caller, address: number, depth: number): Mapping | undefined {
-  const cached = known.get(process);
+  const cached = mappingCache.get(process);
   const isCurrent = cached?.image === process.instructions;
   const found = isCurrent ? find(cached.mappings, address) : undefined;
   if (found !== undefined || (isCurrent && (address < PAGE_SIZE || depth > 2))) return found;
   const mappings = executableMappings(tracee.tid);
-  known.set(process, { image: process.instructions, mappings });
+  mappingCache.set(process, { image: process.instructions, mappings });
   return find(mappings, address);
 }
 

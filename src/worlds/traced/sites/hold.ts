@@ -3,7 +3,8 @@ import type { Caller } from './call-stack.ts';
 import { siteOfCall } from './site-of-call.ts';
 
 /**
- * Reports the site of a thread's call, if sites are watched. Returns true if the thread is held there, and then calls `resume` later.
+ * Reports the call site of a thread's system call, if sites are watched. Returns true if a fault holds the thread there; `resume` is
+ * then called later.
  */
 export function holdAtSite(thread: Caller, call: number, resume: () => void): boolean {
   const { sites, id } = thread.process.machine;

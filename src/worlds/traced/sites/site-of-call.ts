@@ -16,7 +16,7 @@ const CHANGES_BY_DESCRIPTOR = numbersOf(
   ...(['fsync', 'fdatasync', 'ftruncate', 'fallocate'] as const),
 );
 
-/** The calls that change names, each with the index of the argument that has the path. */
+/** The calls that change files by path, each with the index of its path argument. */
 const PATH_ARGUMENTS: Partial<Record<CallName, number>> = {
   open: 0,
   openat: 1,
@@ -40,20 +40,23 @@ const CHANGES_BY_PATH = new Map(
 const O_CREAT = 0o100;
 const O_TRUNC = 0o1000;
 
-/** Libraries and functions that only pass a call on. The first frame outside them names the site. */
+/** Libraries and functions that only wrap a system call. The first frame outside them names the site. */
 const WRAPPER_MODULE = /^(?:libc[.-]|libpthread|ld-|libstdc\+\+)/;
 const WRAPPER_FUNCTION =
   /^(?:(?:syscall|os|io|net|bufio|runtime)\.|(?:internal|runtime|io|net|crypto)\/|.*golang\.org\/x\/|_ZN(?:3std|4core))/;
 
 /** A stack with fewer frames has ended at generated code, and says little about the caller. */
 const MIN_FRAMES = 5;
-/** Every stack in an interpreter looks alike. */
+/** Interpreters, whose native stacks look alike for every caller. */
 const INTERPRETER = /^(?:lib)?(?:python|ruby|perl|php|node|lua|beam)/;
 
-/** The previous file operation of each process, which is the context where the stack is not. */
-const previous = new WeakMap<Process, number>();
+/** A hash of each process's previous file operation. It distinguishes sites when the stack says little about the caller. */
+const previousOperation = new WeakMap<Process, number>();
 
-/** The site of the call at which a thread is stopped; null unless it changes a file on the disk, or exchanges data with another host over TCP. */
+/**
+ * Returns the site of the call at which a thread is stopped. Null unless the call changes a file on the disk, or exchanges data with
+ * another host over TCP.
+ */
 export function siteOfCall(thread: Caller, call: number): Site | null {
   const file = fileOf(thread, call);
   const transfer = file === null ? transferOf(thread, call) : null;
@@ -64,8 +67,8 @@ export function siteOfCall(thread: Caller, call: number): Site | null {
   for (const { moduleHash, offset } of frames) hash = mix(mix(hash, moduleHash), offset);
   if (file !== null) {
     if (frames.length < MIN_FRAMES || INTERPRETER.test(thread.process.program))
-      hash = mix(hash, previous.get(thread.process) ?? 0);
-    previous.set(thread.process, nameHash(action));
+      hash = mix(hash, previousOperation.get(thread.process) ?? 0);
+    previousOperation.set(thread.process, nameHash(action));
   }
   const caller = callerIn(frames);
   return newSite(caller === null ? action : `${action} in ${caller}`, hash, {

@@ -40,7 +40,7 @@ export class FrozenProcess {
   private readonly directory: string;
   private readonly gadget: number;
 
-  /** Does not change the process. Throws if it cannot be copied at this moment. */
+  /** Reads the state of a process without changing it. Throws if it cannot be copied at this moment. */
   constructor(process: LinuxProcess) {
     const { realId, threads, firstThread, released, isNew } = process;
     if (released !== null || isNew || [...threads][0] !== firstThread)
@@ -77,13 +77,13 @@ export class FrozenProcess {
     for (const { thread } of this.threads.toReversed()) new Tracee(thread.tracee.tid).waitForEnd();
   }
 
-  /** Detaches from the template, once the worker process `owner` has adopted it. It dies with that process. */
+  /** Detaches from the template, once the worker process `owner` has adopted it. The template dies when `owner` exits. */
   releaseTemplate(owner: number): void {
     const template = this.injector(this.template);
-    // Job control in the user's terminal must not continue it.
+    // Start a new session, so that job control in the user's terminal cannot continue the template.
     template.call('setsid');
     template.call('prctl', PR_SET_PDEATHSIG, SIGKILL);
-    // With Yama, this lets the owner's descendants attach. It fails without Yama.
+    // With Yama, this lets the owner's descendants attach. Without Yama it fails, which is harmless.
     template.attempt('prctl', PR_SET_PTRACER, owner);
     detach(template);
   }
@@ -100,15 +100,15 @@ export class FrozenProcess {
     checkedCall('sched_setaffinity', template.tid, cores.length, cores);
     const leader = template.clone(CLONE_PARENT | SIGCHLD);
     detach(template);
-    // The copy's CPU time starts at zero, while the kernel has raised the soft limit with each SIGXCPU.
+    // Reset the soft limit, which the kernel has raised with each SIGXCPU, because the copy's CPU time starts at zero.
     limitOf(leader.tid, RLIMIT_CPU, { soft: 1n, hard: limitOf(leader.tid, RLIMIT_CPU).hard });
     this.advise(leader, 'set');
     for (const [mapping, pages] of this.pages) restorePages(leader, mapping, pages);
     leader.call('chdir', leader.page.put(Buffer.from(`${this.directory}\0`)));
     for (const file of this.files) (isShared(file) ? rewind : reopen)(leader, file);
     for (const file of this.files) takeLocks(leader, file);
-    const copies = this.threads.map(({ thread: { clearAddress } }, i) =>
-      i === 0 ? leader : leader.clone(NEW_THREAD | (clearAddress ? CLONE_CHILD_CLEARTID : 0), clearAddress),
+    const copies = this.threads.map(({ thread: { clearChildTid } }, i) =>
+      i === 0 ? leader : leader.clone(NEW_THREAD | (clearChildTid ? CLONE_CHILD_CLEARTID : 0), clearChildTid),
     );
     for (const [i, saved] of this.threads.entries()) {
       saved.restore(copies[i]!, this.threads[0]!);

@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { forgetOpenStates } from '../disk/open-state.ts';
-import { stayOnCore } from '../trace/core.ts';
+import { pinToCore } from '../trace/core.ts';
 import { checkedCall } from '../trace/system-calls.ts';
 import { FrozenProcess } from './frozen-process.ts';
 import { SCRATCH_BYTES } from './injector.ts';
@@ -19,7 +19,7 @@ export class FrozenRun {
   private readonly processes: readonly FrozenProcess[];
   private readonly shared: ReadonlySet<OpenFile>;
   /** The files of the run that Momus itself has open. */
-  private readonly own: readonly OpenFile[];
+  private readonly momusFiles: readonly OpenFile[];
   private readonly files: SavedFiles;
   /** Unlinked files that are still open, each with a descriptor of this process. */
   private readonly removed: { readonly fd: number; readonly content: SavedContent }[] = [];
@@ -35,13 +35,13 @@ export class FrozenRun {
     const open = this.processes.flatMap(({ files }) => files);
     this.shared = sharedAmong(open);
     forgetOpenStates();
-    this.own = openFilesOf(checkedCall('getpid')).filter(({ path }) => this.contains(path));
+    this.momusFiles = openFilesOf(checkedCall('getpid')).filter(({ path }) => this.contains(path));
     const pinned = new Set(kernels.flatMap(({ disk }) => [...disk.pinned]));
     for (const { disk } of kernels) disk.pinned = pinned;
     const roots = kernels.map(({ files }) => files.folder);
     this.files = new SavedFiles(roots, join(folder, '.attic'), pinned);
     try {
-      for (const file of [...open, ...this.own]) if (file.isRemoved) this.saveRemoved(file);
+      for (const file of [...open, ...this.momusFiles]) if (file.isRemoved) this.saveRemoved(file);
     } catch (error) {
       this.closeRemoved();
       throw error;
@@ -65,12 +65,12 @@ export class FrozenRun {
       for (const process of processes) process.killOriginal();
       for (const process of processes) process.releaseTemplate(owner);
     });
-    run.leaveCore();
+    run.unpinCpu();
   }
 
   /** Undoes the changes that other runs have made to the files. Throws if that is impossible. */
   restoreFiles(): void {
-    // The journal of a disk identifies directories by their inodes.
+    // Only directories outside the simulated disks may get new inodes, because a disk's journal identifies directories by inode.
     this.files.restore((path) => !this.run.kernels.some(({ disk }) => disk.holds(path)));
     for (const { fd, content } of this.removed) content.restore(`/proc/self/fd/${fd}`);
   }
@@ -79,11 +79,11 @@ export class FrozenRun {
   thaw(): void {
     const { run } = this;
     this.closeRemoved();
-    for (const file of this.own) reopenHere(file);
-    run.leaveCore = stayOnCore();
+    for (const file of this.momusFiles) reopenHere(file);
+    run.unpinCpu = pinToCore();
     const cores = Buffer.allocUnsafeSlow(CORES_BYTES).fill(0);
     checkedCall('sched_getaffinity', 0, cores.length, cores);
-    // Files of the real machine, such as libraries, are never renamed or written.
+    // Files of the real machine, such as libraries, need not be reopened, because they are never renamed or written.
     const isShared = (file: OpenFile) =>
       this.shared.has(file) || (!this.contains(file.path) && file.locks.length === 0);
     this.preservingPages(() => {
@@ -109,7 +109,7 @@ export class FrozenRun {
     for (const { fd } of this.removed.splice(0)) closeSync(fd);
   }
 
-  /** Injected calls pass their arguments through the shared pages, which programs can see. */
+  /** Runs `inject`, and then restores the shared pages. Injected calls pass their arguments through these pages, which programs can see. */
   private preservingPages(inject: () => void): void {
     const before = this.run.kernels.map(({ page }) => [page, Buffer.from(page.get(SCRATCH_BYTES))] as const);
     inject();

@@ -5,7 +5,10 @@ import { Tracee } from '../trace/tracee.ts';
 /** Bytes of the shared page that injected calls use for their arguments. */
 export const SCRATCH_BYTES = 8192;
 
-/** Runs system calls in a stopped thread. It uses its own `Tracee`, so that the register changes buffered in the virtual kernel's `Tracee` stay intact. */
+/**
+ * Runs system calls in a stopped thread. It has its own `Tracee`, so that register changes buffered in the virtual kernel's `Tracee`
+ * stay intact.
+ */
 export class Injector {
   readonly tracee: Tracee;
   /** The address of a system call instruction in the process. */
@@ -27,7 +30,7 @@ export class Injector {
     return this.tracee.inject(this.gadget, CALL[name], ...args);
   }
 
-  /** Throws if the call fails. */
+  /** Like `attempt`, but throws if the call fails. */
   call(name: CallName, ...args: readonly number[]): number {
     const result = this.attempt(name, ...args);
     if (result < 0) throw new Error(`${name} failed in thread ${this.tid}: errno ${-result}`);
@@ -40,30 +43,30 @@ export class Injector {
   }
 
   /** Creates a thread or process (clone(2)), which is traced and stopped. */
-  clone(flags: number, clearAddress = 0): Injector {
-    const child = this.sibling(this.call('clone', flags, 0, 0, clearAddress, 0));
+  clone(flags: number, clearChildTid = 0): Injector {
+    const child = this.sibling(this.call('clone', flags, 0, 0, clearChildTid, 0));
     if (child.tracee.wait() === 'ended') throw new Error('a cloned thread ended at once');
     return child;
   }
 
   /** Moves a thread from its seccomp stop to the end of the call, without making the call. */
   skipCall(): void {
-    this.tracee.look();
+    this.tracee.readRegisters();
     this.tracee.answer(0);
     this.resumeUntil('syscall');
   }
 
   /** Moves the thread to a seccomp stop. The registers restored later determine the call. */
   enterCall(): void {
-    this.tracee.look();
+    this.tracee.readRegisters();
     this.tracee.aim(this.gadget, CALL.getpid);
     this.resumeUntil('call');
   }
 
-  private resumeUntil(wanted: 'call' | 'syscall'): void {
+  private resumeUntil(target: 'call' | 'syscall'): void {
     for (;;) {
-      const stop = this.tracee.resume(wanted);
-      if (stop === wanted) return;
+      const stop = this.tracee.resume(target);
+      if (stop === target) return;
       if (stop === 'ended') throw new Error(`thread ${this.tid} ended during a snapshot`);
     }
   }

@@ -7,7 +7,7 @@ const O_ACCMODE = 3;
 const O_NOFOLLOW = 0o400000;
 const O_CLOEXEC = 0o2000000;
 const O_PATH = 0o10000000;
-/** The bit that distinguishes O_TMPFILE, with O_DIRECTORY. */
+/** Includes O_DIRECTORY, as in Linux. */
 const O_TMPFILE = 0o20200000;
 const F_SETFL = 4;
 const F_SETLK = 6;
@@ -63,7 +63,7 @@ function lockOf(line: string): Lock {
   return { kind, mode, start, length: last === 'EOF' ? 0n : BigInt(last) - start + 1n };
 }
 
-/** The descriptors that share their open file description with another descriptor. Throws if such a description owns a lock. */
+/** Returns the descriptors that share their open file description with another descriptor. Throws if a shared description owns a lock. */
 export function sharedAmong(files: readonly OpenFile[]): Set<OpenFile> {
   const isSame = (a: OpenFile, b: OpenFile) =>
     a !== b && a.inode === b.inode && checkedCall('kcmp', a.pid, b.pid, KCMP_FILE, a.fd, b.fd) === 0;
@@ -99,7 +99,7 @@ function setLock(process: Injector, fd: number, { kind, mode, start, length }: L
   process.call('fcntl', fd, kind === 'POSIX' ? F_SETLK : F_OFD_SETLK, process.page.put(flock));
 }
 
-/** Gives a copy its own open file description, so that its locks and offsets do not outlive it. */
+/** Gives a copied process its own open file description, so that its locks and offsets do not outlive it. */
 export function reopen(process: Injector, file: OpenFile): void {
   const { fd, position, flags } = file;
   const { path, how } = howToOpen(file);
@@ -116,7 +116,7 @@ export function rewind(process: Injector, { fd, position, flags }: OpenFile): vo
   process.call('lseek', fd, position, 0);
 }
 
-/** Like `reopen`, for a file that Momus itself has open. An earlier copy may have renamed it, which its descriptor would still show. */
+/** Like `reopen`, for a file that Momus itself has open. Otherwise the descriptor would keep a name that an earlier copy gave the file. */
 export function reopenHere(file: OpenFile): void {
   const { path, how } = howToOpen(file);
   const opened = openSync(path, how);

@@ -35,12 +35,12 @@ export class SavedContent {
     }
   }
 
-  /** Rewrites the file in place if it differs. Timestamps cannot decide that, because writes through mmap do not always change them. */
+  /** Rewrites the file in place if its content differs. Timestamps are not used, because writes through mmap do not always change them. */
   restore(path: string): void {
     if (this.matches(path)) return;
     const fd = openAnyway(path, 'r+');
     try {
-      // Truncating to zero would also discard the private pages of processes that map the file.
+      // Punch a hole instead of truncating to zero, which would also discard the private pages of processes that map the file.
       ftruncateSync(fd, this.size);
       if (this.size > 0) checkedCall('fallocate', fd, PUNCH_HOLE, 0, this.size);
       for (const { at, bytes } of this.chunks)

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { removeFile } from '../../../core/runtime/remove.ts';
-import { lookAt } from '../disk/look-at.ts';
+import { tryLstat } from '../disk/look-at.ts';
 import { idOf } from '../disk/volatile-names.ts';
 import { SavedContent } from './saved-content.ts';
 
@@ -19,7 +19,7 @@ const MAX_BYTES = 256 * 2 ** 20;
 const BLOCK_BYTES = 512;
 
 interface Entry {
-  about: Stats;
+  stats: Stats;
   readonly content: SavedContent | null;
 }
 
@@ -28,7 +28,7 @@ interface Entry {
  * programs have them mapped. A hard link in a side directory, the attic, keeps the inode of each file alive when a later run removes it.
  */
 export class SavedFiles {
-  /** By path, each directory before its entries. */
+  /** The saved files by path. Each directory precedes its entries. */
   private readonly entries = new Map<string, Entry>();
   /** The original attributes of the directories that had to be created again, by path. */
   private readonly originals = new Map<string, Stats>();
@@ -47,64 +47,67 @@ export class SavedFiles {
   /** The directories below a root whose inode has changed since they were saved. */
   recreatedIn(root: string): [before: Stats, after: Stats][] {
     const below = [...this.originals].filter(([path]) => path.startsWith(`${root}/`));
-    return below.map(([path, before]) => [before, this.entries.get(path)!.about]);
+    return below.map(([path, before]) => [before, this.entries.get(path)!.stats]);
   }
 
   /** Restores all files. The inode of a removed directory cannot be restored, so this throws unless `mayRecreate` accepts a new inode. */
   restore(mayRecreate: (path: string) => boolean): void {
     for (const root of this.roots) this.removeExtras(root);
-    for (const [path, { about, content }] of this.entries) {
-      if (lookAt(path) === null) {
-        const kept = this.inAttic(about);
-        if (!about.isDirectory()) linkSync(kept, path);
-        else if (lookAt(kept) === null && mayRecreate(path)) this.recreate(path);
-        else renameSync(kept, path);
+    for (const [path, { stats, content }] of this.entries) {
+      if (tryLstat(path) === null) {
+        const atticPath = this.inAttic(stats);
+        if (!stats.isDirectory()) linkSync(atticPath, path);
+        else if (tryLstat(atticPath) === null && mayRecreate(path)) this.recreate(path);
+        else renameSync(atticPath, path);
       }
       content?.restore(path);
     }
-    for (const [path, { about }] of this.entries) {
-      const now = lstatSync(path);
-      if (now.mode !== about.mode) chmodSync(path, about.mode);
-      // Programs see at most the seconds of a real timestamp.
-      const seconds = Math.floor(about.mtimeMs / 1e3);
-      if (Math.floor(now.mtimeMs / 1e3) !== seconds) lutimesSync(path, seconds, seconds);
+    for (const [path, { stats }] of this.entries) {
+      const current = lstatSync(path);
+      if (current.mode !== stats.mode) chmodSync(path, stats.mode);
+      // Restore only the seconds, because programs never see the fraction of a real timestamp.
+      const seconds = Math.floor(stats.mtimeMs / 1e3);
+      if (Math.floor(current.mtimeMs / 1e3) !== seconds) lutimesSync(path, seconds, seconds);
     }
   }
 
   private recreate(path: string): void {
     const entry = this.entries.get(path)!;
-    if (!this.originals.has(path)) this.originals.set(path, entry.about);
+    if (!this.originals.has(path)) this.originals.set(path, entry.stats);
     mkdirSync(path);
-    chmodSync(path, entry.about.mode);
-    entry.about = lstatSync(path);
+    chmodSync(path, entry.stats.mode);
+    entry.stats = lstatSync(path);
   }
 
   private save(path: string, pinned: Set<string>): void {
-    const about = lstatSync(path);
-    this.bytes += about.blocks * BLOCK_BYTES;
+    const stats = lstatSync(path);
+    this.bytes += stats.blocks * BLOCK_BYTES;
     if (this.bytes > MAX_BYTES) throw new Error('the files are too large');
-    this.entries.set(path, { about, content: about.isFile() ? new SavedContent(path) : null });
-    if (about.isDirectory()) for (const name of readdirSync(path)) this.save(join(path, name), pinned);
-    else if (!pinned.has(idOf(about))) {
-      linkSync(path, this.inAttic(about));
-      pinned.add(idOf(about));
+    this.entries.set(path, { stats, content: stats.isFile() ? new SavedContent(path) : null });
+    if (stats.isDirectory()) for (const name of readdirSync(path)) this.save(join(path, name), pinned);
+    else if (!pinned.has(idOf(stats))) {
+      linkSync(path, this.inAttic(stats));
+      pinned.add(idOf(stats));
     }
   }
 
-  /** Removes every entry that is not part of the snapshot. Directories go to the attic, since this snapshot or another may need them. */
+  /**
+   * Removes every entry that is not part of the snapshot. Directories move to the attic, because this or another snapshot may need
+   * their inodes.
+   */
   private removeExtras(path: string, isInExtra = false): void {
-    const about = lstatSync(path);
-    const saved = this.entries.get(path)?.about;
-    const isExtra = isInExtra || saved?.ino !== about.ino || saved.isDirectory() !== about.isDirectory();
-    if (!about.isDirectory()) {
+    const stats = lstatSync(path);
+    const saved = this.entries.get(path)?.stats;
+    const isExtra = isInExtra || saved?.ino !== stats.ino || saved.isDirectory() !== stats.isDirectory();
+    if (!stats.isDirectory()) {
       if (isExtra) removeFile(path);
       return;
     }
     for (const name of readdirSync(path)) this.removeExtras(join(path, name), isExtra);
-    if (isExtra) renameSync(path, this.inAttic(about));
+    if (isExtra) renameSync(path, this.inAttic(stats));
   }
 
-  private inAttic(about: Stats): string {
-    return join(this.attic, `${about.isDirectory() ? 'directory' : 'file'}-${about.ino}`);
+  private inAttic(stats: Stats): string {
+    return join(this.attic, `${stats.isDirectory() ? 'directory' : 'file'}-${stats.ino}`);
   }
 }

@@ -38,7 +38,7 @@ export class SavedThread {
   private readonly isAtSeccompStop: boolean;
   private signalStack: Buffer | null = null;
 
-  /** Does not change the thread. Throws if it has a pending signal. */
+  /** Reads the state of a thread without changing it. Throws if it has a pending signal. */
   constructor(thread: LinuxThread) {
     const { tid } = thread.tracee;
     this.thread = thread;
@@ -55,7 +55,7 @@ export class SavedThread {
     this.robustList = robustListOf(tid);
   }
 
-  /** Reads the alternate signal stack, which only the thread itself can ask for. The thread cannot continue afterwards. */
+  /** Reads the alternate signal stack, which requires a system call in the thread itself. The thread cannot continue afterwards. */
   finish(original: Injector): void {
     if (this.isAtSeccompStop) original.skipCall();
     original.call('sigaltstack', 0, original.page.put(Buffer.alloc(STACK_BYTES)));
@@ -68,8 +68,8 @@ export class SavedThread {
   /** Applies the saved state to a new thread. `leader` is the main thread, from which the new thread inherited its name. */
   restore(copy: Injector, leader: SavedThread): void {
     const { tid, page } = copy;
-    const { clearAddress } = this.thread;
-    if (this === leader && clearAddress !== 0) copy.call('set_tid_address', clearAddress);
+    const { clearChildTid } = this.thread;
+    if (this === leader && clearChildTid !== 0) copy.call('set_tid_address', clearChildTid);
     if (this.robustList !== 0) copy.call('set_robust_list', this.robustList, ROBUST_HEAD_BYTES);
     if (this.name !== leader.name)
       copy.call('prctl', PR_SET_NAME, page.put(Buffer.from(`${this.name}\0`, 'latin1')));

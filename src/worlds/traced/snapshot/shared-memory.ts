@@ -20,11 +20,11 @@ export interface Mapping {
 /** Resident pages of shared anonymous memory. */
 export type Pages = readonly { readonly offset: number; readonly bytes: Buffer }[];
 
-/** Lists such mappings of a process. Throws for shared memory that cannot be restored. */
+/** Lists the mappings of a process that `fork` shares, omits or wipes. Throws for shared memory that cannot be restored. */
 export function specialMappingsOf(pid: number): Mapping[] {
   return detailedRegionsOf(pid).flatMap(({ start, end, offset, device, inode, name: path, details }) => {
     const flags = /^VmFlags:(.*)/m.exec(details)![1]!.trim().split(' ');
-    // Named files are restored with their directory.
+    // Only shared memory without a file name needs saving here. `SavedFiles` restores the mapped files that have names.
     const isNameless = flags.includes('sh') && flags.includes('mw') && path.endsWith(' (deleted)');
     if (
       isNameless &&
@@ -39,7 +39,10 @@ export function specialMappingsOf(pid: number): Mapping[] {
   });
 }
 
-/** Reads the pages that any process has touched, such as PostgreSQL's buffers. Reading the others would allocate them. */
+/**
+ * Reads the resident pages of shared memory, such as PostgreSQL's buffers. Untouched pages are skipped, because reading would
+ * allocate them.
+ */
 export function savePages(process: Injector, { start, length }: Mapping): Pages {
   const pages: Pages[number][] = [];
   for (let base = 0; base < length; base += SCRATCH_BYTES * PAGE) {
@@ -61,7 +64,7 @@ export function savePages(process: Injector, { start, length }: Mapping): Pages 
   return pages;
 }
 
-/** Resets shared memory, which all copies of a snapshot use in turn. */
+/** Restores the saved pages. All copies of a snapshot map the same shared memory, so an earlier copy may have changed it. */
 export function restorePages(process: Injector, { start, length }: Mapping, pages: Pages): void {
   process.call('madvise', start, length, MADV_REMOVE);
   for (const { offset, bytes } of pages)

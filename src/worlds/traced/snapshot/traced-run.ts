@@ -10,5 +10,5 @@ export interface TracedRun {
   /** Whether a snapshot needs that directory after the run. */
   keepsFolder: boolean;
   /** Ends the pinning of this thread to one CPU core. */
-  leaveCore: () => void;
+  unpinCpu: () => void;
 }

@@ -5,7 +5,7 @@ import { GoTable } from './go-table.ts';
 import { SymbolTable } from './symbol-table.ts';
 
 const PT_LOAD = 1;
-/** The tables of a large program take tens of megabytes, and a campaign may see new copies of it in each run. */
+/** The cache is limited, because the tables of a large program take tens of megabytes and a campaign may see new copies in each run. */
 const CACHED_FILES = 32;
 
 interface Tables {
@@ -15,28 +15,31 @@ interface Tables {
   readonly frames: FrameTable;
 }
 
-/** The facts about one instruction. */
-export interface CodePlace {
-  /** From Go's `.gopclntab`, `.symtab` or `.dynsym`; null if no symbol covers it. C++ and Rust names stay mangled. */
+/** The function and the unwind rule at one instruction. */
+export interface CodeInfo {
+  /**
+   * The function's name, from Go's `.gopclntab`, `.symtab` or `.dynsym`. Null if no symbol covers the instruction. C++ and Rust
+   * names stay mangled.
+   */
   readonly function: string | null;
   /** See `FrameTable.ruleAt`. */
   readonly rule: FrameRule | 'unknown' | null;
 }
 
-const UNKNOWN: CodePlace = { function: null, rule: 'unknown' };
+const UNKNOWN: CodeInfo = { function: null, rule: 'unknown' };
 
 const cache = new Map<string, CodeFile>();
 
 /** The symbols and unwind tables of an executable or library. A file that is missing, damaged or not ELF has none. */
 export class CodeFile {
   private readonly tables: Tables | null;
-  private readonly places = new Map<number, CodePlace>();
+  private readonly lookups = new Map<number, CodeInfo>();
 
   private constructor(tables: Tables | null) {
     this.tables = tables;
   }
 
-  /** Files are cached until they change. */
+  /** Opens a file, or returns it from the cache if it has not changed. */
   static open(path: string): CodeFile {
     return unlessDamaged(new CodeFile(null), () => {
       const { dev, ino, size, ctimeMs } = statSync(path);
@@ -49,16 +52,16 @@ export class CodeFile {
     });
   }
 
-  at(fileOffset: number): CodePlace {
-    let place = this.places.get(fileOffset);
+  at(fileOffset: number): CodeInfo {
+    let place = this.lookups.get(fileOffset);
     if (place === undefined) {
       place = unlessDamaged(UNKNOWN, () => this.lookUp(fileOffset));
-      this.places.set(fileOffset, place);
+      this.lookups.set(fileOffset, place);
     }
     return place;
   }
 
-  private lookUp(fileOffset: number): CodePlace {
+  private lookUp(fileOffset: number): CodeInfo {
     const { tables } = this;
     const segment = tables?.segments.find(({ at, length }) => fileOffset >= at && fileOffset < at + length);
     if (tables === null || segment === undefined) return UNKNOWN;
@@ -81,7 +84,7 @@ function unlessDamaged<T>(fallback: T, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    // Errors of the file system and reads beyond a table have a code.
+    // Use the fallback only for file system errors and for reads beyond a table. Both have an error code.
     if ((error as NodeJS.ErrnoException).code === undefined) throw error;
     return fallback;
   }

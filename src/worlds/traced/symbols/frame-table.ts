@@ -71,7 +71,10 @@ export class FrameTable {
     this.framesAddress = frames?.address ?? 0;
   }
 
-  /** Null if no entry covers the address, as in Go code; `unknown` if its rule needs more than rsp and rbp. */
+  /**
+   * Returns the unwind rule at an address. It is null if no entry covers the address, as in Go code, and 'unknown' if it needs
+   * registers other than rsp and rbp.
+   */
   ruleAt(address: number): FrameRule | 'unknown' | null {
     const { index, frames, indexAddress } = this;
     if (index.length < 12 || index.readUInt32LE(0) !== HEADER_ENCODINGS) return null;
@@ -83,16 +86,16 @@ export class FrameTable {
     if (distance >= frames.readUInt32LE(fde + 12)) return null;
 
     const cie = fde + 4 - frames.readUInt32LE(fde + 4);
-    const common = new Cursor(frames, frames.indexOf(0, cie + 9) + 1);
-    const own = new Cursor(frames, fde + 16);
-    const factors = { code: common.leb(), data: common.leb(true) };
-    common.leb();
-    if (frames[cie + 9] === 0x7a) for (const cursor of [common, own]) cursor.skipBlock();
+    const cieCursor = new Cursor(frames, frames.indexOf(0, cie + 9) + 1);
+    const fdeCursor = new Cursor(frames, fde + 16);
+    const factors = { code: cieCursor.leb(), data: cieCursor.leb(true) };
+    cieCursor.leb();
+    if (frames[cie + 9] === 0x7a) for (const cursor of [cieCursor, fdeCursor]) cursor.skipBlock();
     const row: Row = { register: -1, offset: 0, savedRbp: null };
     const endOf = (record: number) => record + 4 + frames.readUInt32LE(record);
     if (
-      !execute(common, endOf(cie), distance, factors, row) ||
-      !execute(own, endOf(fde), distance, factors, row)
+      !execute(cieCursor, endOf(cie), distance, factors, row) ||
+      !execute(fdeCursor, endOf(fde), distance, factors, row)
     )
       return 'unknown';
     if (row.register !== RSP && row.register !== RBP) return 'unknown';

@@ -28,7 +28,10 @@ export interface GoFrame {
   readonly line: number;
 }
 
-/** Go's table of functions, `.gopclntab`. The runtime needs it, so stripped programs have it too (golang.org/s/go12symtab, and `runtime/symtab.go`). */
+/**
+ * Go's function table, `.gopclntab`. The runtime needs it, so even stripped programs have it (golang.org/s/go12symtab, and
+ * `runtime/symtab.go`).
+ */
 export class GoTable {
   private readonly bytes: Buffer;
   private readonly layout: number;
@@ -165,7 +168,10 @@ function findTable({ sections, read }: ElfTables): { bytes: Buffer; address: num
   return null;
 }
 
-/** The address of `runtime.text` where the header has zero: a relocation fills the field in, or only the module data has it. */
+/**
+ * Finds the address of `runtime.text` if the header's field is zero. Then either a relocation fills in the field, or only the module
+ * data has the address.
+ */
 function textStart({ sections, read }: ElfTables, field: number): number {
   const module = sections.find(({ name }) => name === '.go.module');
   const stored = module === undefined ? 0 : wordAt(read(module), MODULE.text);

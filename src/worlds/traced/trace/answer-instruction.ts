@@ -7,7 +7,7 @@ import type { Tracee } from './tracee.ts';
 const SIGILL = 4;
 const SIGSEGV = 11;
 
-/** The virtual duration of one counter read, ns. */
+/** The virtual duration of one counter read, in ns. */
 const READ_NANOS = 10;
 
 /** The number of bytes needed to identify an instruction that the kernel traps. */
@@ -16,12 +16,12 @@ const MAX_INSTRUCTION_BYTES = 4;
 const { counter } = PROCESSOR.registers;
 
 /** The per-process state for emulating instructions that read time or randomness. */
-export interface Answers {
+export interface InstructionContext {
   readonly page: SharedPage;
   /** The patched instructions, by address. */
   readonly instructions: ReadonlyMap<number, Instruction>;
   /** Whether the program has requested SIGSEGV for reads of the timestamp counter. */
-  readonly refusesTicks: boolean;
+  readonly isTscDisabled: boolean;
   chance(): number;
 }
 
@@ -29,33 +29,33 @@ export interface Answers {
  * Emulates the trapped instruction at which a thread has stopped. Patched instructions raise SIGILL. Unpatched reads of the timestamp counter
  * raise SIGSEGV through PR_SET_TSC (on arm64 since Linux 6.12). Returns false if the signal has another cause.
  */
-export function answerInstruction(tracee: Tracee, answers: Answers): boolean {
+export function answerInstruction(tracee: Tracee, context: InstructionContext): boolean {
   if (tracee.signal !== SIGILL && tracee.signal !== SIGSEGV) return false;
-  const at = tracee.look().get(counter);
+  const at = tracee.readRegisters().get(counter);
   const instruction =
     tracee.signal === SIGILL
-      ? answers.instructions.get(at)
+      ? context.instructions.get(at)
       : PROCESSOR.instructions.refused(readMemory(tracee.tid, at, MAX_INSTRUCTION_BYTES));
   if (instruction === undefined || instruction.kind === 'pause') return false;
-  if (answers.refusesTicks && instruction.kind === 'ticks') {
+  if (context.isTscDisabled && instruction.kind === 'ticks') {
     tracee.signal = SIGSEGV;
     return false;
   }
   const registers = tracee.change();
-  if (instruction.kind === 'chance') instruction.answer(registers, () => answers.chance());
+  if (instruction.kind === 'chance') instruction.answer(registers, () => context.chance());
   else if (instruction.kind === 'identity') instruction.answer(registers);
   else {
-    answers.page.monotonic += READ_NANOS;
-    instruction.answer(registers, answers.page.monotonic);
+    context.page.monotonic += READ_NANOS;
+    instruction.answer(registers, context.page.monotonic);
   }
   registers.set(counter, at + instruction.length);
   return true;
 }
 
 /** Skips a patched pause instruction of a known spin loop. Returns false if the signal has another cause. */
-export function skipPause(tracee: Tracee, { instructions }: Answers): boolean {
+export function skipPause(tracee: Tracee, { instructions }: InstructionContext): boolean {
   if (tracee.signal !== SIGILL) return false;
-  const at = tracee.look().get(counter);
+  const at = tracee.readRegisters().get(counter);
   const instruction = instructions.get(at);
   if (instruction?.kind !== 'pause') return false;
   tracee.change().set(counter, at + instruction.length);

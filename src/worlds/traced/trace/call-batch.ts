@@ -39,7 +39,7 @@ export class CallBatch {
     return this.length++;
   }
 
-  /** Makes all calls in order, even after one has failed, and empties the batch. There must be at least one. */
+  /** Makes all calls in order, even after one has failed, and empties the batch. The batch must not be empty. */
   run(): void {
     const end = WORDS * this.length;
     this.length = 0;
@@ -48,7 +48,7 @@ export class CallBatch {
     else for (let at = 0; at < end; at += WORDS) this.runEntry(at);
   }
 
-  /** The 32-bit result or negative errno of a call in the last run. */
+  /** Returns the 32-bit result or negative errno of a call in the last batch. */
   result(index: number): number {
     return this.halves[2 * (WORDS * index + RESULT)]!;
   }

@@ -3,12 +3,18 @@ import { CALL as ALL, type CallName } from '../processors/x86-64/calls.ts';
 
 export type { CallName };
 
-/** Calls that this architecture lacks get numbers from here on. No kernel uses them, so their handlers never run. */
-const LACKING = 1 << 29;
+/**
+ * Calls that this architecture lacks get their x86-64 number plus this offset. No kernel uses such numbers, so their handlers never
+ * run.
+ */
+const MISSING_CALL_OFFSET = 1 << 29;
 
 /** System call numbers by name. */
 export const CALL = Object.fromEntries(
-  Object.entries(ALL).map(([name, number]) => [name, PROCESSOR.calls[name as CallName] ?? LACKING + number]),
+  Object.entries(ALL).map(([name, number]) => [
+    name,
+    PROCESSOR.calls[name as CallName] ?? MISSING_CALL_OFFSET + number,
+  ]),
 ) as Readonly<Record<CallName, number>>;
 
 /** System call names by number, for messages. */

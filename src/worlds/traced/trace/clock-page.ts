@@ -2,16 +2,16 @@ import { parseVdso } from '../../local/clock/vdso.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { mapFile } from './libc.ts';
 import { PlainCalls } from './plain-calls.ts';
-import { type ClockRules, FREE_LOOKS_AT, READS_PER_YIELD, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
+import { type ClockRules, FREE_READS_AT, READS_PER_YIELD, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { StatCache } from './stat-cache.ts';
 import { SyscallFastPath } from './syscall-fast-path.ts';
 
 /** Offset of the scratch area for substituted system call arguments, such as paths. */
-const TEXT_AT = 4096;
+const SCRATCH_AT = 4096;
 
 const HALF = 2 ** 32;
 
-const FUNCTIONS = ['clock_gettime', 'gettimeofday', 'time', 'getcpu', 'getrandom'] as const;
+const VDSO_FUNCTIONS = ['clock_gettime', 'gettimeofday', 'time', 'getcpu', 'getrandom'] as const;
 
 export interface ClockPatch {
   /** The bytes to write, at offsets from the start of the vDSO. */
@@ -26,7 +26,7 @@ export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
   const { code, labels } = PROCESSOR.clockCode(rules);
   if (code.length > room) throw new Error(`the vDSO has ${room} free bytes, and ${code.length} are needed`);
   if (offsets.clock_gettime === undefined) throw new Error('the vDSO has no clock_gettime');
-  const jumps = FUNCTIONS.flatMap((name) => {
+  const jumps = VDSO_FUNCTIONS.flatMap((name) => {
     const at = offsets[name];
     if (at === undefined) return [];
     if (labels[name] === undefined) throw new Error(`Momus has no replacement for the vDSO function ${name}`);
@@ -35,7 +35,7 @@ export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
   return { writes: [{ at: tail, bytes: code }, ...jumps], gadget: tail + labels.gadget! };
 }
 
-/** The memory that all programs of a machine share with Momus. Only one of them runs at a time, so it needs no locks. */
+/** The memory that all programs of a machine share with Momus. Only one thread runs at a time, so it needs no locks. */
 export class SharedPage {
   readonly path: string;
   readonly fastPath: SyscallFastPath;
@@ -43,15 +43,15 @@ export class SharedPage {
   readonly plainCalls: PlainCalls;
   private readonly mapped: ReturnType<typeof mapFile>;
   private readonly halves: Uint32Array;
-  private readonly free: Int32Array;
-  private readonly text: Buffer;
+  private readonly freeReads: Int32Array;
+  private readonly scratch: Buffer;
 
   /** `path` must be a file of `SHARED_BYTES` bytes. */
   constructor(path: string) {
     this.path = path;
     this.mapped = mapFile(path, SHARED_BYTES);
     this.halves = new Uint32Array(this.mapped.bytes, 0, 4);
-    this.free = new Int32Array(this.mapped.bytes, FREE_LOOKS_AT, 2);
+    this.freeReads = new Int32Array(this.mapped.bytes, FREE_READS_AT, 2);
     this.fastPath = new SyscallFastPath(this.mapped.bytes);
     this.statCache = new StatCache(this.mapped.bytes);
     const { instructions } = PROCESSOR;
@@ -59,7 +59,7 @@ export class SharedPage {
       this.mapped.bytes,
       Buffer.concat([instructions.call, instructions.return]),
     );
-    this.text = Buffer.from(this.mapped.bytes, TEXT_AT, SHARED_BYTES - TEXT_AT);
+    this.scratch = Buffer.from(this.mapped.bytes, SCRATCH_AT, SHARED_BYTES - SCRATCH_AT);
   }
 
   /** The time of the monotonic clock, ns. */
@@ -79,32 +79,32 @@ export class SharedPage {
   }
 
   /** Sets the number of upcoming clock reads that take no virtual time. */
-  set freeLooks(count: number) {
-    this.free[0] = count;
-    this.free[1] = 0;
+  set freeClockReads(count: number) {
+    this.freeReads[0] = count;
+    this.freeReads[1] = 0;
   }
 
   /** Whether the running thread has read clocks so often that the vDSO makes it yield. */
   get isInClockLoop(): boolean {
-    return this.free[0]! < -READS_PER_YIELD;
+    return this.freeReads[0]! < -READS_PER_YIELD;
   }
 
   /** Stores a NUL-terminated string, and returns its address in the tracee. `slot` is 0 or 1, for calls that take two paths. */
-  say(text: string, slot = 0): number {
+  putString(text: string, slot = 0): number {
     const at = slot * 8192;
-    this.text[at + this.text.write(text, at, 8191)] = 0;
-    return SHARED_AT + TEXT_AT + at;
+    this.scratch[at + this.scratch.write(text, at, 8191)] = 0;
+    return SHARED_AT + SCRATCH_AT + at;
   }
 
   /** Stores bytes for the real kernel to read or modify, and returns their address in the tracee. */
   put(bytes: Uint8Array): number {
-    this.text.set(bytes);
-    return SHARED_AT + TEXT_AT;
+    this.scratch.set(bytes);
+    return SHARED_AT + SCRATCH_AT;
   }
 
   /** Reads back the bytes at the address that `put` returned. */
   get(length: number): Buffer {
-    return this.text.subarray(0, length);
+    return this.scratch.subarray(0, length);
   }
 
   close(): void {

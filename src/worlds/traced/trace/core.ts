@@ -2,23 +2,23 @@ import { openLibc } from '../../../core/runtime/libc.ts';
 
 const libc = openLibc();
 const currentCore: () => number = libc.func('int sched_getcpu()');
-const getCores: CoresCall = libc.func('int sched_getaffinity(int tid, uint64_t size, void *cores)');
-const setCores: CoresCall = libc.func('int sched_setaffinity(int tid, uint64_t size, void *cores)');
-type CoresCall = (tid: 0, size: number, cores: Uint8Array) => number;
+const getAffinity: AffinityCall = libc.func('int sched_getaffinity(int tid, uint64_t size, void *cores)');
+const setAffinity: AffinityCall = libc.func('int sched_setaffinity(int tid, uint64_t size, void *cores)');
+type AffinityCall = (tid: 0, size: number, cores: Uint8Array) => number;
 
 /** The size of a CPU mask for 1024 cores. */
-const BYTES = 128;
+const MASK_BYTES = 128;
 
 /**
- * Pins this thread, and the processes that it starts, to its current core until the returned function is called. Tracer and tracees only ever
- * take turns, and on separate cores each turn would wait for the other core to wake up.
+ * Pins this thread, and the processes that it starts, to its current core until the returned function is called. Tracer and tracees
+ * never run at the same time, and on separate cores each switch would wait for the other core to wake up.
  */
-export function stayOnCore(): () => void {
-  const all = new Uint8Array(BYTES);
+export function pinToCore(): () => void {
+  const originalMask = new Uint8Array(MASK_BYTES);
   const core = currentCore();
-  if (core < 0 || core >= 8 * BYTES || getCores(0, BYTES, all) < 0) return () => {};
-  const single = new Uint8Array(BYTES);
-  single[core >> 3] = 1 << (core & 7);
-  setCores(0, BYTES, single);
-  return () => void setCores(0, BYTES, all);
+  if (core < 0 || core >= 8 * MASK_BYTES || getAffinity(0, MASK_BYTES, originalMask) < 0) return () => {};
+  const singleCore = new Uint8Array(MASK_BYTES);
+  singleCore[core >> 3] = 1 << (core & 7);
+  setAffinity(0, MASK_BYTES, singleCore);
+  return () => void setAffinity(0, MASK_BYTES, originalMask);
 }

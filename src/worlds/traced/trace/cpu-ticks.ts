@@ -17,12 +17,13 @@ const PERIOD = 10_000_000n;
 let hasHandler = false;
 
 /**
- * Interrupts this thread's `waitpid` whenever a traced process has used another 10 ms of CPU time. A tracee only runs while its tracer
- * waits or polls for it, so no other blocking call sees the signal. Returns a function that stops the ticks. Does nothing if no timer is available.
+ * Interrupts this thread's `waitpid` whenever a traced process has used another 10 ms of CPU time. A tracee runs only while its
+ * tracer waits or polls for it, so no other blocking call sees the signal. Returns a function that stops the ticks. Does nothing if
+ * no timer is available.
  */
 export function startCpuTicks(pid: number): () => void {
   hasHandler ||= installHandler();
-  // The kernel gets their addresses, so they must lie outside V8's heap.
+  // The kernel gets the addresses of these buffers, so they must be outside V8's heap.
   const [event, id, times] = [0, 1, 2].map(() => Buffer.allocUnsafeSlow(128).fill(0)) as [
     Buffer,
     Buffer,
@@ -40,7 +41,7 @@ export function startCpuTicks(pid: number): () => void {
   return () => void systemCall('timer_delete', timer);
 }
 
-/** Only a signal with a handler, and without `SA_RESTART`, interrupts a call. `getpid` serves as a handler that does nothing. */
+/** Installs a handler without `SA_RESTART`, because otherwise the signal would not interrupt a call. `getpid` serves as a no-op handler. */
 function installHandler(): boolean {
   const action = Buffer.alloc(152);
   action.writeBigUInt64LE(BigInt(dlsym(null, 'getpid')));

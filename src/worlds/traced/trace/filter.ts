@@ -2,7 +2,7 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL, type CallName } from './calls.ts';
 import { PLAIN_CODE_AT } from './plain-calls.ts';
 
-/** Calls that run without a stop, because their result depends only on the program and no other process can observe them. */
+/** Calls that run without a ptrace stop, because their result depends only on the program and no other process can observe them. */
 export const FREE = [
   'mprotect',
   'brk',
@@ -51,9 +51,9 @@ const RET_ENOTTY = 0x00050019;
 /** SECCOMP_RET_ERRNO with ENOSYS, for 32-bit calls, whose numbers have other meanings. */
 const RET_ENOSYS = 0x00050026;
 
-type Line = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
+type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
 
-const TERMINALS: readonly Line[] = [
+const TCGETS_RULE: readonly BpfInstruction[] = [
   [BPF_JMP_JEQ_K, 0, 4, CALL.ioctl],
   [BPF_LD_W_ABS, 0, 0, REQUEST],
   [BPF_JMP_JEQ_K, 0, 1, TCGETS],
@@ -64,8 +64,8 @@ const TERMINALS: readonly Line[] = [
 /** The instruction pointer that the kernel reports for the system call instruction in the shared page. */
 export const PLAIN_STUB_RETURN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
 
-/** Allows `read`, `close` and `dup` from that instruction, which the fast path uses for real files (`plain-calls.ts`). */
-const plain = (stopsForReads: boolean): readonly Line[] => [
+/** Allows `read`, `close` and `dup` from the stub in the shared page, which the fast path uses for real files (`plain-calls.ts`). */
+const allowFromStub = (stopsForReads: boolean): readonly BpfInstruction[] => [
   [BPF_LD_W_ABS, 0, 0, IP_LOW],
   [BPF_JMP_JEQ_K, 0, 7, PLAIN_STUB_RETURN % 2 ** 32],
   [BPF_LD_W_ABS, 0, 0, IP_HIGH],
@@ -78,7 +78,7 @@ const plain = (stopsForReads: boolean): readonly Line[] => [
   [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
 ];
 
-/** The calls that stop only in some processes. */
+/** The calls that are traced only in some processes. */
 export interface OptionalStops {
   /** Terminal ioctls, for compatibility with runs of the first releases. */
   readonly terminals: boolean;
@@ -99,9 +99,9 @@ export function callFilter({ terminals, mappedWrites, reads, stalls }: OptionalS
   if (!mappedWrites) names.push('msync');
   if (!reads) names.push('pread64', 'preadv');
   if (!stalls) names.push('lseek', 'munmap');
-  const free = names.map((name) => CALL[name]);
+  const allowed = names.map((name) => CALL[name]);
   // Each jump leads to TRACE, which follows these lines, or to ALLOW after it.
-  const mmap: readonly Line[] = mappedWrites
+  const mmap: readonly BpfInstruction[] = mappedWrites
     ? [
         [BPF_LD_W_ABS, 0, 0, PROTECTION],
         [BPF_JMP_JSET_K, 4, 0, PROT_EXEC],
@@ -114,13 +114,13 @@ export function callFilter({ terminals, mappedWrites, reads, stalls }: OptionalS
         [BPF_LD_W_ABS, 0, 0, PROTECTION],
         [BPF_JMP_JSET_K, 0, 1, PROT_EXEC],
       ];
-  const lines: Line[] = [
+  const lines: BpfInstruction[] = [
     [BPF_LD_W_ABS, 0, 0, ARCHITECTURE],
-    [BPF_JMP_JEQ_K, 1, 0, PROCESSOR.inFilters],
+    [BPF_JMP_JEQ_K, 1, 0, PROCESSOR.auditArch],
     [BPF_RET_K, 0, 0, RET_ENOSYS],
     [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
-    ...(terminals ? [] : [...plain(reads), ...TERMINALS]),
-    ...free.map((call, i) => [BPF_JMP_JEQ_K, free.length - i + mmap.length + 2, 0, call] as const),
+    ...(terminals ? [] : [...allowFromStub(reads), ...TCGETS_RULE]),
+    ...allowed.map((call, i) => [BPF_JMP_JEQ_K, allowed.length - i + mmap.length + 2, 0, call] as const),
     [BPF_JMP_JEQ_K, mmap.length + 3, 0, CALL.rt_sigprocmask],
     [BPF_JMP_JEQ_K, 0, mmap.length, CALL.mmap],
     ...mmap,

@@ -13,24 +13,28 @@ export interface CodeMapping {
   readonly offset: number;
 }
 
-const known = new Map<string, unknown>();
+const scanCache = new Map<string, unknown>();
 
 /**
- * File offsets of the pause instructions at which threads were seen to wait in a loop, by file version. A replaced pause changes how long such a wait takes, so
- * each run starts without any.
+ * The file offsets of the pause instructions in known spin loops, by file version. Each run starts with an empty map, because
+ * trapping a pause changes the timing of its loop.
  */
-export type KnownWaits = Map<string, Set<number>>;
+export type SpinLoopPauses = Map<string, Set<number>>;
 
 function versionOf(path: string): string {
   const { mtimeMs, size } = statSync(path);
   return `${path} ${mtimeMs} ${size}`;
 }
 
-/** Applies `find` to the code of a mapping. The result is cached by `what`, file version and range. */
-export function codeIn<T>({ path, offset, length }: CodeMapping, what: string, find: (code: Buffer) => T): T {
-  const key = `${what} ${versionOf(path)} ${offset} ${length}`;
-  const found = known.get(key) as T | undefined;
-  if (found !== undefined) return found;
+/** Applies `find` to the code of a mapping. The result is cached by `scanName`, file version and range. */
+export function scanCode<T>(
+  { path, offset, length }: CodeMapping,
+  scanName: string,
+  find: (code: Buffer) => T,
+): T {
+  const key = `${scanName} ${versionOf(path)} ${offset} ${length}`;
+  const cached = scanCache.get(key) as T | undefined;
+  if (cached !== undefined) return cached;
   const code = Buffer.allocUnsafe(Math.max(0, Math.min(length, statSync(path).size - offset)));
   const file = openSync(path, 'r');
   try {
@@ -40,7 +44,7 @@ export function codeIn<T>({ path, offset, length }: CodeMapping, what: string, f
   }
   if (PROCESSOR.instructions.needSections) clearConstants(code, path, offset);
   const result = find(code);
-  known.set(key, result);
+  scanCache.set(key, result);
   return result;
 }
 
@@ -56,7 +60,7 @@ function clearConstants(code: Buffer, path: string, offset: number): void {
 }
 
 /** Lists the executable file mappings of a process. */
-export function codeOf(pid: number): CodeMapping[] {
+export function codeMappingsOf(pid: number): CodeMapping[] {
   return regionsOf(pid)
     .filter(({ permissions, name }) => permissions.includes('x') && name.startsWith('/'))
     .map(({ start, end, offset, name }) => ({ path: name, address: start, length: end - start, offset }));
@@ -69,17 +73,17 @@ export function codeOf(pid: number): CodeMapping[] {
 export function replaceInstructions(
   mapping: CodeMapping,
   write: (address: number, bytes: Uint8Array) => void,
-  waits: KnownWaits,
+  spinLoops: SpinLoopPauses,
 ): Map<number, Instruction> {
-  const { find, pause, stop } = PROCESSOR.instructions;
+  const { find, pause, stop: trapBytes } = PROCESSOR.instructions;
   const replaced = new Map<number, Instruction>();
   const replace = (at: number, instruction: Instruction) => {
-    write(at, stop(instruction.length));
+    write(at, trapBytes(instruction.length));
     replaced.set(at, instruction);
   };
   const { path, address, offset, length } = mapping;
-  for (const [at, instruction] of codeIn(mapping, 'instructions', find)) replace(address + at, instruction);
-  for (const at of waits.size === 0 ? [] : (waits.get(versionOf(path)) ?? []))
+  for (const [at, instruction] of scanCode(mapping, 'instructions', find)) replace(address + at, instruction);
+  for (const at of spinLoops.size === 0 ? [] : (spinLoops.get(versionOf(path)) ?? []))
     if (at >= offset && at < offset + length) replace(address + at - offset, pause);
   return replaced;
 }
@@ -88,11 +92,13 @@ export function replaceInstructions(
  * Records that the pause instruction at this address is part of a spin loop. Returns its mapping, which the caller must pass to
  * `replaceInstructions` again, or null if the code is not backed by a file.
  */
-export function noteWait(pid: number, pause: number, waits: KnownWaits): CodeMapping | null {
-  const mapping = codeOf(pid).find(({ address, length }) => address <= pause && pause < address + length);
+export function recordSpinLoop(pid: number, pause: number, spinLoops: SpinLoopPauses): CodeMapping | null {
+  const mapping = codeMappingsOf(pid).find(
+    ({ address, length }) => address <= pause && pause < address + length,
+  );
   if (mapping === undefined || !existsSync(mapping.path)) return null;
   const version = versionOf(mapping.path);
-  const offsets = waits.get(version) ?? new Set();
-  waits.set(version, offsets.add(pause - mapping.address + mapping.offset));
+  const offsets = spinLoops.get(version) ?? new Set();
+  spinLoops.set(version, offsets.add(pause - mapping.address + mapping.offset));
   return mapping;
 }

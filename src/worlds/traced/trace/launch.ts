@@ -6,9 +6,9 @@ import type { Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { AT_FDCWD, CALL } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
-import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
+import { installFastPath, type MapCode } from './fast-path-code.ts';
 import { callFilter, type OptionalStops } from './filter.ts';
-import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
+import { codeMappingsOf, replaceInstructions, type SpinLoopPauses } from './instructions.ts';
 import { ignoreStops, limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
 import { type ClockRules, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
@@ -32,10 +32,13 @@ export interface Command {
   readonly stops?: Omit<OptionalStops, 'terminals'>;
 }
 
-/** Sources of nondeterminism other than system calls, which are closed before a program starts. Tests leave one open to show that runs then differ. */
-export type SourceOfChance = 'addresses' | 'clocks in memory' | 'processor' | 'stack';
+/**
+ * Sources of nondeterminism other than system calls. Momus removes ("closes") them before a program starts. Tests leave one open to
+ * show that runs then differ.
+ */
+export type NondeterminismSource = 'addresses' | 'clocks in memory' | 'processor' | 'stack';
 
-export const ALL_CLOSED: ReadonlySet<SourceOfChance> = new Set();
+export const ALL_CLOSED: ReadonlySet<NondeterminismSource> = new Set();
 
 export const ADDR_NO_RANDOMIZE = 0x0040000;
 
@@ -57,7 +60,7 @@ const LIMITS: Limits = new Map([
   [RLIMIT_CORE, { soft: 1n, hard: 1n }],
   [RLIMIT_NOFILE, { soft: 1024n, hard: 1n << 14n }],
 ]);
-/** Without it, older kernels flush the branch predictor at each context switch. */
+/** Without this flag, older kernels flush the branch predictor at each context switch. */
 const SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
 
 /**
@@ -79,8 +82,17 @@ export function launch(command: Command, open = ALL_CLOSED): Tracee {
 
 function prepare(
   tracee: Tracee,
-  { path, args, env, folder, reads = false, coversFiles = false, limits: others = new Map(), stops }: Command,
-  open: ReadonlySet<SourceOfChance>,
+  {
+    path,
+    args,
+    env,
+    folder,
+    reads = false,
+    coversFiles = false,
+    limits: overrides = new Map(),
+    stops,
+  }: Command,
+  open: ReadonlySet<NondeterminismSource>,
 ): void {
   const pid = tracee.tid;
   const gadget = gadgetIn(pid);
@@ -97,8 +109,8 @@ function prepare(
   });
   const texts = [path, folder, '/dev/null', ...args, ...Object.entries(env).map((pair) => pair.join('='))];
   const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + 1, 0);
-  const room = call(CALL.mmap, 0, bytes + 8 * texts.length + program.length + 4096, 3, 0x22, -1, 0);
-  let end = room;
+  const scratch = call(CALL.mmap, 0, bytes + 8 * texts.length + program.length + 4096, 3, 0x22, -1, 0);
+  let end = scratch;
   const put = (content: Uint8Array): number => {
     const at = end;
     if (!writeMemory(pid, at, content)) throw new Error('cannot write to the memory of the new process');
@@ -119,7 +131,7 @@ function prepare(
     const { hard } = limitOf(pid, resource);
     limitOf(pid, resource, { soft: min(soft, hard), hard: min(maxHard, hard) });
   };
-  for (const [resource, { soft, hard }] of new Map([...LIMITS, ...others])) setLimit(resource, soft, hard);
+  for (const [resource, { soft, hard }] of new Map([...LIMITS, ...overrides])) setLimit(resource, soft, hard);
   // The process now gets SIGXCPU after each CPU second, which reveals a thread that makes no system calls.
   setLimit(RLIMIT_CPU, 1n, RLIM_INFINITY);
   call(CALL.chdir, text(folder));
@@ -140,9 +152,9 @@ function prepare(
   const envp = list(Object.entries(env).map((pair) => pair.join('=')));
   const filter = words(length, put(program));
   call(CALL.prctl, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  // Do this late, because it makes every stop slower, by a factor of two on some virtual machines.
+  // Do this late, because it makes every ptrace stop slower, by a factor of two on some virtual machines.
   if (!open.has('processor')) {
-    if (PROCESSOR.instructions.isRefusedEverywhere) call(CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
+    if (PROCESSOR.instructions.hasTscTrap) call(CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
     else tracee.inject(gadget, CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
   }
   call(CALL.seccomp, 1, SECCOMP_FILTER_FLAG_SPEC_ALLOW, filter);
@@ -173,7 +185,7 @@ export interface Equipment {
   /** The patched instructions, by address. */
   readonly instructions: Map<number, Instruction>;
   /** Whether the program uses the fast path (`fast-path-code.ts`). */
-  readonly answersCalls: boolean;
+  readonly hasFastPath: boolean;
 }
 
 /** Cache of vDSO patches, by `ClockRules`. All processes have the same vDSO. */
@@ -193,15 +205,15 @@ export interface Provision {
   readonly coversFiles: boolean;
   /** Whether `cpuid` faults, so that the tracer can answer it. */
   readonly faultsCpuid: boolean;
-  readonly open: ReadonlySet<SourceOfChance>;
-  readonly waits: KnownWaits;
+  readonly open: ReadonlySet<NondeterminismSource>;
+  readonly waits: SpinLoopPauses;
 }
 
 /** Sets up a new program before its first instruction: patches its clocks and code, seeds its randomness, and hides its real path. */
 export function equip(tracee: Tracee, provision: Provision): Equipment {
   const { page, clock, random, seen, credentials, coversFiles, open, waits } = provision;
   const pid = tracee.tid;
-  const stack = tracee.look().get(PROCESSOR.registers.stack);
+  const stack = tracee.readRegisters().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
   const AT_RANDOM = 25;
   const AT_SYSINFO_EHDR = 33;
@@ -209,8 +221,8 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const vdso = vector.get(AT_SYSINFO_EHDR);
   if (vdso === undefined) throw new Error('this kernel gives processes no vDSO');
   const base = wordAt(pid, vdso);
-  showName(pid, stack, vector, seen);
-  if (credentials !== null) showUsers(pid, vector, credentials);
+  hideRealPath(pid, stack, vector, seen);
+  if (credentials !== null) writeAuxvIds(pid, vector, credentials);
   const key = JSON.stringify(clock);
   const patch =
     patches.get(key) ?? clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), clock);
@@ -220,37 +232,37 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const writes = open.has('clocks in memory') ? patch.writes.slice(0, 1) : patch.writes;
   for (const { at, bytes } of writes) memory.write(base + at, bytes);
   const write = (at: number, bytes: Uint8Array) => void memory.write(at, bytes);
-  const code = codeOf(pid);
+  const code = codeMappingsOf(pid);
   const replaced = open.has('processor')
     ? []
     : code.map((mapping) => replaceInstructions(mapping, write, waits));
   const gadget = base + patch.gadget;
   if (!open.has('processor')) for (const call of PROCESSOR.firstCalls) tracee.inject(gadget, ...call);
-  // The kernel resets this at each execve.
+  // Make `cpuid` trap again, because the kernel resets this at each execve(2).
   if (provision.faultsCpuid) tracee.inject(gadget, CALL.arch_prctl, ARCH_SET_CPUID, 0);
   const program = readlinkSync(`/proc/${pid}/exe`);
   const map: MapCode = (at, length, flags) => tracee.inject(gadget, CALL.mmap, at, length, 5, flags, -1, 0);
-  const own = code.find(({ path }) => path === program);
-  const answersCalls = own !== undefined && answerOwnCalls(own, map, write, coversFiles);
+  const mainCode = code.find(({ path }) => path === program);
+  const hasFastPath = mainCode !== undefined && installFastPath(mainCode, map, write, coversFiles);
   memory.close();
   const path = stack - 4096;
   const before = Buffer.from(readMemory(pid, path, page.length + 1));
   writeMemory(pid, path, Buffer.from(`${page}\0`));
   const fd = tracee.inject(gadget, CALL.openat, AT_FDCWD, path, 2, 0);
   const SHARED_FIXED = 0x11;
-  // The fast path for files runs code there (`plain-calls.ts`).
+  // The page must be executable if the fast path for files runs its stub there (`plain-calls.ts`).
   const access = coversFiles ? 7 : 3;
   const at = tracee.inject(gadget, CALL.mmap, SHARED_AT, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
   tracee.inject(gadget, CALL.close, fd);
   writeMemory(pid, path, before);
   if (at !== SHARED_AT) throw new Error(`cannot map the clock page into the new process: ${fd}, ${at}`);
-  return { instructions: new Map(replaced.flatMap((some) => [...some])), answersCalls };
+  return { instructions: new Map(replaced.flatMap((byAddress) => [...byAddress])), hasFastPath };
 }
 
 // Entries of the auxiliary vector (getauxval(3)).
 const [AT_UID, AT_EUID, AT_GID, AT_EGID, AT_SECURE] = [11, 12, 13, 14, 23];
 
-function showUsers(pid: number, vector: ReadonlyMap<number, number>, { user, group }: Credentials): void {
+function writeAuxvIds(pid: number, vector: ReadonlyMap<number, number>, { user, group }: Credentials): void {
   const isSecure = user.real !== user.effective || group.real !== group.effective;
   for (const [kind, value] of [
     [AT_UID, user.real],
@@ -278,8 +290,11 @@ function wordAt(pid: number, at: number): number {
   return Number(readMemory(pid, at, 8).readBigUInt64LE(0));
 }
 
-/** Hides the real executable path, which the kernel passes in AT_EXECFN and as a script's argument, by advancing those pointers to the virtual suffix. */
-function showName(
+/**
+ * Hides the real path of the executable, which the kernel passes in AT_EXECFN and as a script's argument. The virtual path is a
+ * suffix of the real path, so it is enough to advance the pointers.
+ */
+function hideRealPath(
   pid: number,
   stack: number,
   vector: ReadonlyMap<number, number>,

@@ -36,7 +36,7 @@ const statPath: (call: number, folder: number, path: string, into: Uint8Array, f
   libc.func('int64_t syscall(int64_t call, int64_t folder, str path, void *into, int64_t flags)');
 
 /** Fills a `struct stat` for a path. Returns 0 or a negative errno. */
-export function attributesOf(path: string, followsLink: boolean, into: Uint8Array): number {
+export function statInto(path: string, followsLink: boolean, into: Uint8Array): number {
   const AT_SYMLINK_NOFOLLOW = 0x100;
   const result = Number(
     statPath(CALL.newfstatat, AT_FDCWD, path, into, followsLink ? 0 : AT_SYMLINK_NOFOLLOW),
@@ -188,8 +188,8 @@ function transfer(call: VmCall, pid: number, address: number, length: number): n
 
 /** Reads a process's memory, up to the first unmapped byte. The next call overwrites the returned buffer. */
 export function readMemory(pid: number, address: number, length: number): Buffer {
-  const asked = Math.min(length, BUFFER_BYTES);
-  return buffer.subarray(0, asked <= 0 ? 0 : Math.max(0, transfer(vmRead, pid, address, asked)));
+  const capped = Math.min(length, BUFFER_BYTES);
+  return buffer.subarray(0, capped <= 0 ? 0 : Math.max(0, transfer(vmRead, pid, address, capped)));
 }
 
 /** Reads up to four 32-bit words without an allocation; null for a bad address. The next call overwrites them. */
@@ -215,7 +215,7 @@ export function writeMemory(pid: number, address: number, bytes: Uint8Array): bo
   return true;
 }
 
-/** A null-terminated array of C strings, and what it points to. */
+/** Builds a null-terminated array of C strings. The caller must keep `kept`, the strings' buffers, alive while the array is in use. */
 function strings(texts: readonly string[]): { readonly array: Uint8Array; readonly kept: readonly Buffer[] } {
   const kept = texts.map((text) => {
     const bytes = Buffer.allocUnsafeSlow(Math.max(128, Buffer.byteLength(text) + 1)).fill(0);
@@ -260,7 +260,7 @@ export function mapFile(path: string, length: number): { readonly bytes: ArrayBu
   return { bytes: koffi.view(at, length), unmap: () => void unmapMemory(at, length) };
 }
 
-/** The offset of the first byte from `at` on that is not in a hole; null if there is none. */
+/** Returns the offset of the first byte at or after `at` that is not in a hole, or null if there is none (SEEK_DATA). */
 export function nextData(fd: number, at: number): number | null {
   const SEEK_DATA = 3;
   const offset = numberedCall(CALL.lseek, fd, at, SEEK_DATA);

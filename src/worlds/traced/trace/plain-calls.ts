@@ -10,12 +10,13 @@ export const PLAIN_CODE_AT = SHARED_AT + PLAIN_AT + PLAIN_PARTS.code;
 /** The number of descriptors that the bitmap covers. Databases use hundreds. */
 export const FIRST_DESCRIPTORS = 1_024;
 
-/** Force a stop after this many calls, because the program may be waiting for another process to write to a file. */
+/** The program must stop after this many calls, because it may be waiting for another process to write to a file. */
 const MAX_CALLS = 256;
 
 /**
- * Lets a program read, duplicate and close real files without a stop, since no other process is affected. The shared page holds a bitmap of the
- * emulated descriptors, and a stub (`code`: a system call and a return) from which the seccomp filter allows these calls.
+ * Lets a program read, duplicate and close real files without a ptrace stop, since no other process is affected. The shared page
+ * holds a bitmap of the emulated descriptors, and a stub from which the seccomp filter allows these calls. `code` is that stub: a
+ * system call instruction and a return.
  */
 export class PlainCalls {
   private readonly times: Int32Array;
@@ -28,7 +29,10 @@ export class PlainCalls {
     new Uint8Array(shared, PLAIN_AT + PLAIN_PARTS.code).set(code);
   }
 
-  /** Starts a time slice. `simulated` is the bitmap of descriptors that still require a stop, or null if all do. */
+  /**
+   * Starts a time slice. `simulated` is the bitmap of emulated descriptors, whose calls are still traced. With null, all calls are
+   * traced.
+   */
   begin(simulated: Int32Array | null): void {
     if (simulated !== null) this.simulated.set(simulated);
     this.times[0] = simulated === null ? 0 : MAX_CALLS;

@@ -21,15 +21,16 @@ interface Segment {
 }
 
 /**
- * A copy of a shared library in which each exported function that has a label in `replacements` runs that code. The copy gets a new segment with the
- * code and a longer table of program headers. Throws if the file is not a shared library, or defines none of these functions.
+ * Returns a copy of a shared library in which each exported function with a label in `replacements` runs the code at that label. The
+ * copy gets a new segment with the code and a longer program header table. Throws if the file is not a shared library, or defines
+ * none of the functions.
  */
 export function replaceFunctions(library: Buffer, replacements: MachineCode): Buffer {
   if (!library.subarray(0, MAGIC.length).equals(MAGIC)) throw new Error('it is not a 64-bit ELF file');
   const headersAt = wordAt(library, 32);
   const headers = library.subarray(headersAt, headersAt + library.readUInt16LE(56) * PROGRAM_HEADER_BYTES);
   const segments = segmentsOf(headers);
-  // The new segment has the same offset in the file and in memory, beyond all others.
+  // The new segment follows all other segments, and has the same offset in the file and in memory.
   const end = Math.max(library.length, ...segments.map(({ address, memorySize }) => address + memorySize));
   const start = Math.ceil(end / ALIGNMENT) * ALIGNMENT;
   const codeAt = start + headers.length + PROGRAM_HEADER_BYTES;
@@ -75,7 +76,10 @@ function loadHeader(start: number, size: number): Buffer {
   return header;
 }
 
-/** The functions that a library exports, with the offsets of their symbols. Relies on linkers placing the string table after the symbols, with at most small hash and version tables between. */
+/**
+ * Lists the functions that a library exports, with the offsets of their symbols. Assumes that the linker has placed the string table
+ * after the symbols, with at most small hash and version tables in between.
+ */
 function definedFunctions(library: Buffer, segments: readonly Segment[]): { name: string; at: number }[] {
   const symbols = dynamicTable(library, segments, DT_SYMTAB);
   const names = dynamicTable(library, segments, DT_STRTAB);
@@ -89,7 +93,7 @@ function definedFunctions(library: Buffer, segments: readonly Segment[]): { name
   return found;
 }
 
-/** The offset in the file of a table that the dynamic section names. */
+/** Returns the file offset of the table that the dynamic section lists under `tag`. */
 function dynamicTable(library: Buffer, segments: readonly Segment[], tag: number): number {
   const { offset = 0, fileSize = 0 } = segments.find(({ type }) => type === PT_DYNAMIC) ?? {};
   for (let at = offset; at < offset + fileSize; at += 16) {

@@ -1,4 +1,7 @@
-/** The address of the shared page in every program, far from Linux's own mappings. Its first word is the monotonic time, which clock reads advance. */
+/**
+ * The address of the shared page in every program, far from Linux's own mappings. Its first word is the monotonic time, which clock
+ * reads advance.
+ */
 export const SHARED_AT = 0x6fff_0000_0000;
 export const SHARED_BYTES = 1 << 16;
 
@@ -6,15 +9,15 @@ export const SHARED_BYTES = 1 << 16;
 export const AHEAD_AT = 8;
 
 /** Offset of the number of remaining free clock reads, which take no virtual time. */
-export const FREE_LOOKS_AT = 2048;
+export const FREE_READS_AT = 2048;
 
 /** How the vDSO treats a thread that reads a clock repeatedly. */
 export interface ClockRules {
-  /** The time that each read takes once the free ones are used up, ns. */
+  /** The virtual time that each clock read takes once the free reads are used up, in ns. */
   readonly look: number;
-  /** Whether the thread calls `sched_yield` after `READS_PER_YIELD` such reads, so that a thread for which it waits can run. */
+  /** Whether the thread calls `sched_yield` after `READS_PER_YIELD` timed reads, so that a thread that it waits for can run. */
   readonly yields: boolean;
-  /** Whether a call of `time()` counts as such a read. It takes no time either way. */
+  /** Whether a call of `time()` counts toward `READS_PER_YIELD`. It takes no virtual time either way. */
   readonly countsTime: boolean;
 }
 

@@ -35,7 +35,8 @@ export function blockedBy({ tid, alsoBlocked }: Tracee): bigint {
 
 /** Emulates rt_sigprocmask(2) after the filter has trapped it with SIGSYS. Returns false if the signal has another cause. */
 export function changeMask(tracee: Tracee): boolean {
-  if (tracee.signal !== SIGSYS || tracee.look().int(REGISTERS.nextCall) !== CALL.rt_sigprocmask) return false;
+  if (tracee.signal !== SIGSYS || tracee.readRegisters().int(REGISTERS.nextCall) !== CALL.rt_sigprocmask)
+    return false;
   const registers = tracee.change();
   const argument = (i: number) => registers.get(REGISTERS.arguments[i]!);
   const [how, set, old] = [registers.int(REGISTERS.arguments[0]!), argument(1), argument(2)];
@@ -44,12 +45,13 @@ export function changeMask(tracee: Tracee): boolean {
     return true;
   }
   const before = blockedBy(tracee);
-  const given = set === 0 ? Buffer.alloc(MASK_BYTES) : Buffer.from(readMemory(tracee.tid, set, MASK_BYTES));
-  if (given.length < MASK_BYTES) {
+  const setBytes =
+    set === 0 ? Buffer.alloc(MASK_BYTES) : Buffer.from(readMemory(tracee.tid, set, MASK_BYTES));
+  if (setBytes.length < MASK_BYTES) {
     registers.set(REGISTERS.result, EFAULT);
     return true;
   }
-  const signals = given.readBigUInt64LE(0);
+  const signals = setBytes.readBigUInt64LE(0);
   const after = { [SIG_BLOCK]: before | signals, [SIG_UNBLOCK]: before & ~signals, [SIG_SETMASK]: signals }[
     how
   ];

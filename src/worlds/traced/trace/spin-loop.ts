@@ -8,7 +8,7 @@ const { instructions, registers } = PROCESSOR;
 /** The maximum number of single steps in the search for a repeated register state. */
 const MAX_STEPS = 4_096;
 
-/** Enough for the usual spin loops. A step is a ptrace stop, and most threads that are examined do not spin. */
+/** A step limit that is enough for the usual spin loops. Each step costs a ptrace stop, and most examined threads do not spin. */
 export const FEW_STEPS = 128;
 
 /** The step limit for a thread that has run for this many CPU ticks. It grows slowly, so that a computing thread is barely slowed down. */
@@ -37,13 +37,13 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
     if (steps === maxSteps) return null;
-    if (areEqual(tracee.look(), reference)) length = steps - referenceStep;
+    if (areEqual(tracee.readRegisters(), reference)) length = steps - referenceStep;
     else if ((steps & (steps - 1)) === 0) {
       reference = registersOf(tracee);
       referenceStep = steps;
     }
   }
-  const round: Registers[] = [];
+  const iteration: Registers[] = [];
   const pauses: Registers[] = [];
   const { vectorRegisters } = tracee;
   for (let steps = 0; steps < ROUNDS * length; steps++) {
@@ -51,20 +51,20 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
     const isPause = code !== null && instructions.isPause(code);
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
-    const first = round[steps % length];
+    const first = iteration[steps % length];
     if (first !== undefined) {
-      if (!areEqual(tracee.look(), first)) return null;
+      if (!areEqual(tracee.readRegisters(), first)) return null;
       continue;
     }
     const state = registersOf(tracee);
-    round.push(state);
+    iteration.push(state);
     if (isPause) pauses.push(state);
   }
-  // A loop over floating-point numbers may change no other register.
+  // Compare the vector registers too, because a loop over floating-point numbers may change no other register.
   if (!tracee.vectorRegisters.equals(vectorRegisters)) return null;
   const pause = pauses.length === 1 ? pauses[0]! : null;
-  const parkingState = pause ?? round.reduce((a, b) => (a.bytes.compare(b.bytes) < 0 ? a : b));
-  for (let steps = 0; steps < length && !areEqual(tracee.look(), parkingState); steps++) {
+  const parkingState = pause ?? iteration.reduce((a, b) => (a.bytes.compare(b.bytes) < 0 ? a : b));
+  for (let steps = 0; steps < length && !areEqual(tracee.readRegisters(), parkingState); steps++) {
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
   }
@@ -72,7 +72,7 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
 }
 
 function registersOf(tracee: Tracee): Registers {
-  return new Registers().copy(tracee.look());
+  return new Registers().copy(tracee.readRegisters());
 }
 
 function areEqual(a: Registers, b: Registers): boolean {

@@ -2,11 +2,11 @@
 export const QUERY_AT = 61_440;
 export const PARTS = { times: 0, call: 4, flags: 8, length: 12, result: 16, path: 32, attributes: 512 };
 
-/** Force a stop after this many cache hits, because the program may be waiting for another process to change the file. */
+/** The program must stop after this many cache hits, because it may be waiting for another process to change the file. */
 const MAX_HITS = 64;
 
 /** A system call on a path, and its result. */
-export interface PathQuestion {
+export interface PathQuery {
   /** The number of `openat` or `newfstatat`. */
   readonly call: number;
   readonly flags: number;
@@ -18,7 +18,10 @@ export interface PathQuestion {
   readonly attributes?: Uint8Array;
 }
 
-/** Lets a program repeat its last path query without a stop, while nothing else has run. For example, libc stats the time zone file at every local time conversion. */
+/**
+ * Lets a program repeat its last path query without a ptrace stop, as long as nothing else has run. For example, libc stats the time
+ * zone file at every local time conversion.
+ */
 export class StatCache {
   private readonly words: Int32Array;
   private readonly bytes: Buffer;
@@ -29,11 +32,11 @@ export class StatCache {
   }
 
   /** Publishes the cached query before a thread resumes. Null clears the cache. */
-  show(question: PathQuestion | null): void {
+  show(query: PathQuery | null): void {
     const { words, bytes } = this;
     words[PARTS.times / 4] = 0;
-    if (question === null) return;
-    const { call, flags, path, result, attributes } = question;
+    if (query === null) return;
+    const { call, flags, path, result, attributes } = query;
     const length = Buffer.byteLength(path) + 1;
     if (length > PARTS.attributes - PARTS.path) return;
     bytes[PARTS.path + bytes.write(path, PARTS.path)] = 0;

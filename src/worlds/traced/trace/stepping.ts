@@ -21,7 +21,7 @@ export function step(tracee: Tracee, instructions: number): Stop | null {
 
 /** Reads `length` bytes at the thread's program counter. Returns null if they are not mapped. */
 export function codeAt(tracee: Tracee, length: number): Buffer | null {
-  const bytes = readMemory(tracee.tid, tracee.look().get(counter), length);
+  const bytes = readMemory(tracee.tid, tracee.readRegisters().get(counter), length);
   return bytes.length === length ? bytes : null;
 }
 
@@ -30,18 +30,21 @@ function isAtLoad(tracee: Tracee, { length, isLoad }: Exclusives): boolean {
   return instruction !== null && isLoad(instruction);
 }
 
-/** Steps from a load-exclusive to its store-exclusive, and emulates the store. Under single-stepping the store would always fail, which would look like a spin loop. */
+/**
+ * Steps from a load-exclusive to its store-exclusive, and emulates the store. Under single-stepping the store would always fail,
+ * which would look like a spin loop.
+ */
 function stepAtomically(tracee: Tracee, { length, storeOf }: Exclusives): Stop | null {
-  const begin = tracee.look().get(counter);
+  const begin = tracee.readRegisters().get(counter);
   for (let at = begin; ; ) {
     const stop = tracee.step();
     if (stop !== null) return stop;
-    const next = tracee.look().get(counter);
+    const next = tracee.readRegisters().get(counter);
     // The thread has left the sequence or is retrying it.
     if (next <= at || next > begin + LONGEST_ATOMIC) return null;
     at = next;
     const instruction = codeAt(tracee, length);
-    const store = instruction === null ? null : storeOf(instruction, tracee.look());
+    const store = instruction === null ? null : storeOf(instruction, tracee.readRegisters());
     if (store === null) continue;
     // If the memory is not writable, the next step raises the fault.
     if (!writeMemory(tracee.tid, store.address, store.bytes)) return null;
@@ -53,15 +56,17 @@ function stepAtomically(tracee: Tracee, { length, storeOf }: Exclusives): Stop |
 }
 
 /**
- * Swallows a SIGTRAP left over from single-stepping, and returns false for any other signal. There are two cases. A program that saved its flags
- * while being stepped later restores the trap flag, which is cleared here. A step over a call that the filter traps with SIGSYS is reported late.
+ * Swallows a SIGTRAP left over from single-stepping, and returns false for any other signal. There are two cases:
+ *
+ * - A program saved its flags while being stepped, and has now restored the trap flag. The flag is cleared here.
+ * - The kernel reports a step late if the filter trapped the stepped call with SIGSYS.
  */
 export function endStepping(tracee: Tracee): boolean {
   const { overCall, flag } = PROCESSOR.stepping;
   if (tracee.signal !== SIGTRAP) return false;
   if (tracee.signalCode === overCall) return true;
   if (flag === null) return false;
-  const flags = tracee.look().get(flag.register);
+  const flags = tracee.readRegisters().get(flag.register);
   if ((flags & flag.bit) === 0) return false;
   tracee.change().set(flag.register, flags - flag.bit);
   return true;

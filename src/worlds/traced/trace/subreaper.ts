@@ -14,8 +14,8 @@ const setOption: (option: number, value: number) => number = libc.func(
 );
 
 /**
- * Makes this process adopt its orphaned descendants, until the returned function is called. Waiting for such a tracee then also reaps it.
- * Otherwise it stays a zombie of init, and its CPU time is not added to that of the command.
+ * Makes this process a subreaper until the returned function is called. It then adopts orphaned tracees, and reaps them when it
+ * waits for them. Otherwise they would stay zombies of init, and their CPU time would not count toward the command's.
  */
 export function adoptOrphans(): () => void {
   const before = new Int32Array(1);

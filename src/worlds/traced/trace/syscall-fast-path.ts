@@ -1,5 +1,5 @@
 /** The offset of the fast path's control words in the shared page (`fast-path-code.ts`), and the index of each word. */
-export const OWN_CALLS_AT = 16;
+export const FAST_PATH_AT = 16;
 export const WORDS = {
   idleRead: 0,
   idlePoll: 1,
@@ -52,12 +52,15 @@ export class SyscallFastPath {
   private readonly outgoing: Buffer;
 
   constructor(shared: ArrayBuffer) {
-    this.words = new Int32Array(shared, OWN_CALLS_AT, WORDS.writable + WRITABLE);
+    this.words = new Int32Array(shared, FAST_PATH_AT, WORDS.writable + WRITABLE);
     this.incoming = new Uint8Array(shared, INCOMING_AT, MAX_INCOMING);
     this.outgoing = Buffer.from(shared, OUTGOING_AT, OUTGOING_BYTES);
   }
 
-  /** Starts a time slice of the thread with this ID. `read` is a descriptor on which `read` would return EAGAIN, and `poll` an epoll instance without events. Either may be `NONE`. */
+  /**
+   * Starts a time slice of the thread with this ID. `read` is a descriptor on which read(2) would return EAGAIN, and `poll` is an
+   * epoll instance without events. Either may be `NONE`.
+   */
   begin(thread: number, read: number, poll: number): void {
     const { words } = this;
     words[WORDS.idleRead] = read;

@@ -8,7 +8,7 @@ const syscall: (...numbers: number[]) => number = libc.func(
   'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d, int64_t e, int64_t f)',
 );
 
-/** A `struct iovec` for the beginning of a buffer that lies outside V8's heap. */
+/** Builds a `struct iovec` for the first `length` bytes of a buffer, which must be outside V8's heap. */
 export function iovecOf(buffer: Buffer, length: number): Buffer {
   const iovec = Buffer.alloc(16);
   iovec.writeBigUInt64LE(koffi.address(buffer), 0);

@@ -32,7 +32,7 @@ const EINTR = 4;
 
 const SIGKILL = 9;
 export const SIGTRAP = 5;
-/** Arrives after each second of a process's CPU time. Programs never see it. */
+/** The real kernel sends this signal after each second of a process's CPU time. Programs never see it. */
 export const SIGXCPU = 24;
 
 /** The kinds of ptrace stop. */
@@ -60,8 +60,8 @@ const EVENTS: Readonly<Record<number, Stop>> = {
   128: 'stop',
 };
 
-/** A thread that has run for this many ticks (`cpu-ticks.ts`) without a system call is stopped, since it may be spinning. */
-const CHECKED_AT: readonly number[] = [4, 24];
+/** After these numbers of CPU ticks (`cpu-ticks.ts`) without a system call, a thread is interrupted to check whether it is spinning. */
+const SPIN_CHECK_TICKS: readonly number[] = [4, 24];
 
 const REGISTERS = PROCESSOR.registers;
 
@@ -71,7 +71,7 @@ const batch = new CallBatch();
 const message = Buffer.allocUnsafeSlow(128);
 
 /** The registers of the thread into which a call is being injected. */
-const injected = new Registers();
+const savedRegisters = new Registers();
 
 /** A debugger's replacements for `Tracee.run` and `Tracee.step`. They return the same stops, and handle the debugger's own stops in between. */
 export interface TraceeControl {
@@ -81,7 +81,7 @@ export interface TraceeControl {
 
 /** The ptrace handle of one real thread. The thread is stopped except while a method resumes it. */
 export class Tracee {
-  /** Changes when a snapshot replaces the thread by a copy. */
+  /** The real thread ID. It changes when a snapshot replaces the thread with a copy. */
   tid: number;
   readonly registers = new Registers();
   /** The register sets for PTRACE_GETREGSET and PTRACE_SETREGSET, as ranges of `registers`. */
@@ -100,10 +100,10 @@ export class Tracee {
   /** CPU ticks since the last system call. */
   ticks = 0;
   control: TraceeControl | null = null;
-  private changed = false;
+  private isDirty = false;
   /** Whether `registers` were read since the thread stopped. */
-  private isRead = false;
-  private isOver = false;
+  private hasFreshRegisters = false;
+  private hasExited = false;
 
   constructor(tid: number) {
     this.tid = tid;
@@ -128,11 +128,11 @@ export class Tracee {
 
   /** Resumes the thread, optionally with a signal, and waits for its next stop. `until` selects PTRACE_CONT ('call') or PTRACE_SYSCALL ('syscall'). */
   resume(until: 'call' | 'syscall' = 'call', signal = 0): Stop {
-    this.letGo(until, signal);
+    this.resumeWithoutWaiting(until, signal);
     return this.wait();
   }
 
-  /** Runs the program's own code, like `resume`. Returns `stop` if that takes long. */
+  /** Runs the program's own code, like `resume`. Returns 'stop' if the thread runs long without a system call (`SPIN_CHECK_TICKS`). */
   run(signal = 0): Stop {
     return this.control === null ? this.runDirectly(signal) : this.control.run(this, signal);
   }
@@ -140,7 +140,7 @@ export class Tracee {
   runDirectly(signal: number): Stop {
     for (let stop = this.advance(PTRACE_CONT, signal); ; stop = this.waitForTick()) {
       if (stop !== null) return stop;
-      if (CHECKED_AT.includes(++this.ticks)) ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
+      if (SPIN_CHECK_TICKS.includes(++this.ticks)) ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
     }
   }
 
@@ -152,10 +152,10 @@ export class Tracee {
     }
   }
 
-  /** Does the work of `letGo`, `waitForTick` and `look` in one batch. */
+  /** Does the work of `resumeWithoutWaiting`, `waitForTick` and `readRegisters` in one batch. */
   private advance(request: number, signal: number): Stop | null {
-    if (this.changed) this.addTransfer(PTRACE_SETREGSET);
-    this.changed = false;
+    if (this.isDirty) this.addTransfer(PTRACE_SETREGSET);
+    this.isDirty = false;
     batch.add(CALL.ptrace, request, this.tid, 0, signal);
     const wait = batch.add(CALL.wait4, this.tid, statusAt, __WALL, 0);
     this.addTransfer(PTRACE_GETREGSET);
@@ -163,7 +163,7 @@ export class Tracee {
     const tid = batch.result(wait);
     if (tid === -EINTR) return null;
     const stop = this.onWaitResult(tid);
-    this.isRead = true;
+    this.hasFreshRegisters = true;
     return stop;
   }
 
@@ -173,7 +173,7 @@ export class Tracee {
   }
 
   stepDirectly(): Stop | null {
-    this.putChanges();
+    this.flushRegisters();
     for (;;) {
       ptrace(PTRACE_SINGLESTEP, this.tid, 0, 0);
       const stop = this.wait();
@@ -184,8 +184,8 @@ export class Tracee {
   }
 
   /** Resumes the thread without waiting for it. */
-  letGo(until: 'call' | 'syscall' = 'call', signal = 0): void {
-    this.putChanges();
+  resumeWithoutWaiting(until: 'call' | 'syscall' = 'call', signal = 0): void {
+    this.flushRegisters();
     ptrace(until === 'call' ? PTRACE_CONT : PTRACE_SYSCALL, this.tid, 0, signal);
   }
 
@@ -210,16 +210,16 @@ export class Tracee {
 
   private onWaitResult(tid: number): Stop | null {
     if (tid === 0) return null;
-    this.isRead = false;
-    const stop = tid === this.tid ? this.read(status[0]!) : 'ended';
-    this.isOver = stop === 'ended';
+    this.hasFreshRegisters = false;
+    const stop = tid === this.tid ? this.decodeStatus(status[0]!) : 'ended';
+    this.hasExited = stop === 'ended';
     if (stop === 'call') this.ticks = 0;
     return stop;
   }
 
   /** Waits for an exiting thread. If it stops instead, it is killed, so that nothing runs untraced. */
   waitForEnd(): void {
-    if (this.isOver) return;
+    if (this.hasExited) return;
     while (this.wait() !== 'ended') kill(this.tid, SIGKILL);
   }
 
@@ -250,15 +250,15 @@ export class Tracee {
   }
 
   /** Returns the registers, including pending changes. Reads them from the kernel if necessary. */
-  look(): Registers {
-    if (!this.changed && !this.isRead) this.transfer(PTRACE_GETREGSET);
-    this.isRead = true;
+  readRegisters(): Registers {
+    if (!this.isDirty && !this.hasFreshRegisters) this.transfer(PTRACE_GETREGSET);
+    this.hasFreshRegisters = true;
     return this.registers;
   }
 
   /** Returns the registers for modification. They are written back when the thread resumes. */
   change(): Registers {
-    this.changed = true;
+    this.isDirty = true;
     return this.registers;
   }
 
@@ -288,19 +288,19 @@ export class Tracee {
    * not be stopped at a system call entry.
    */
   inject(gadget: number, call: number, ...args: readonly number[]): number {
-    const before = injected.copy(this.look());
+    const before = savedRegisters.copy(this.readRegisters());
     this.aim(gadget, call, ...REGISTERS.arguments.map((_, i) => args[i] ?? 0));
-    // It stops at the entry of the call, and at its exit.
+    // The thread stops twice: at the call's entry and at its exit.
     if (!this.runToSyscall() || !this.runToSyscall())
       throw new Error('the program exited while tracing was being set up');
-    const result = this.look().long(REGISTERS.result);
+    const result = this.readRegisters().long(REGISTERS.result);
     this.change().copy(before);
     return result;
   }
 
-  private putChanges(): void {
-    if (this.changed) this.transfer(PTRACE_SETREGSET);
-    this.changed = false;
+  private flushRegisters(): void {
+    if (this.isDirty) this.transfer(PTRACE_SETREGSET);
+    this.isDirty = false;
   }
 
   private transfer(request: number): void {
@@ -314,7 +314,7 @@ export class Tracee {
       batch.add(CALL.ptrace, request, this.tid, sets[i]!.kind, sets[i]!.range.address);
   }
 
-  private read(waitStatus: number): Stop {
+  private decodeStatus(waitStatus: number): Stop {
     if ((waitStatus & 0xff) !== 0x7f) {
       this.status = waitStatus;
       const signal = waitStatus & 0x7f;
@@ -325,7 +325,7 @@ export class Tracee {
     if (this.signal === (SIGTRAP | 0x80)) return 'syscall';
     const event = EVENTS[waitStatus >> 16] ?? 'signal';
     // Discard pending register changes: after an exec by any thread, the new program has its own registers.
-    if (event === 'exec') this.changed = false;
+    if (event === 'exec') this.isDirty = false;
     return event;
   }
 }

@@ -15,7 +15,7 @@ import { type OpenFile, open } from '../../../../src/worlds/node/files/open-file
 import { SimDisk } from '../../../../src/worlds/sim/disk.ts';
 import type { MachineDisk } from '../../../../src/worlds/sim/machine.ts';
 import { ProcLinks } from '../../../../src/worlds/traced/disk/proc-links.ts';
-import { type Made, VolatileFiles } from '../../../../src/worlds/traced/disk/volatile-files.ts';
+import { type FinishChange, VolatileFiles } from '../../../../src/worlds/traced/disk/volatile-files.ts';
 import { idOf } from '../../../../src/worlds/traced/disk/volatile-names.ts';
 import { type Calls, stepsOf, type Tree, treeIn } from './steps.ts';
 
@@ -84,7 +84,7 @@ export const tracedModel: MakeModel = (kind, seed) => {
     ...{ fileSystem: kind, random: randomOf(seed), now: () => clock.now, links: new ProcLinks(() => false) },
     ...{ seen: (path) => path, shown: (path) => path, mappedInodes: () => new Set(), onPowerLoss() {} },
   });
-  const change = (made: Made, act: () => void) => {
+  const change = (made: FinishChange, act: () => void) => {
     try {
       act();
     } catch (error) {

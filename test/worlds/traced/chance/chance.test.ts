@@ -9,7 +9,7 @@ import { randomOf } from '../../../../src/core/world/random.ts';
 import { PASS_THROUGH } from '../../../../src/worlds/traced/kernel/kernel.ts';
 import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
 import { CALL_NAMES } from '../../../../src/worlds/traced/trace/calls.ts';
-import type { SourceOfChance } from '../../../../src/worlds/traced/trace/launch.ts';
+import type { NondeterminismSource } from '../../../../src/worlds/traced/trace/launch.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 import { type Finished, withMachine } from '../run-program.ts';
 import { type Opened, SOURCES } from './sources.ts';
@@ -27,10 +27,10 @@ function run<T>(open: readonly Opened[], entries: readonly string[], meanwhile: 
     1,
     (machine, start) => {
       const answer = machine.answer.bind(machine);
-      const answerLook = machine.answerLook.bind(machine);
+      const answerFreeCall = machine.answerFreeCall.bind(machine);
       const isOpen = (call: number) => open.some((name) => name === CALL_NAMES.get(call));
       machine.answer = (thread) => (isOpen(thread.call) ? PASS_THROUGH : answer(thread));
-      machine.answerLook = (thread) => (isOpen(thread.call) ? null : answerLook(thread));
+      machine.answerFreeCall = (thread) => (isOpen(thread.call) ? null : answerFreeCall(thread));
       if (open.includes('schedule')) Object.assign(machine, { schedule: randomOf(crypto.randomUUID()) });
       const program = machine.files.real('/node/chance');
       copyFileSync(join(folder, 'chance'), program);
@@ -38,7 +38,7 @@ function run<T>(open: readonly Opened[], entries: readonly string[], meanwhile: 
       for (const entry of entries) writeFileSync(machine.files.real(`/node/folder/${entry}`), '');
       return meanwhile(start(program));
     },
-    { open: new Set(open as readonly SourceOfChance[]) },
+    { open: new Set(open as readonly NondeterminismSource[]) },
   );
 }
 

@@ -1,8 +1,8 @@
 import type { CallName } from '../../../../src/worlds/traced/trace/calls.ts';
-import type { SourceOfChance } from '../../../../src/worlds/traced/trace/launch.ts';
+import type { NondeterminismSource } from '../../../../src/worlds/traced/trace/launch.ts';
 
 /** A system call is open where the real kernel answers it, the schedule where the seed does not draw it. */
-export type Opened = SourceOfChance | CallName | 'schedule';
+export type Opened = NondeterminismSource | CallName | 'schedule';
 
 /** Something that could differ from run to run, or from one real machine to another. */
 export interface Source {

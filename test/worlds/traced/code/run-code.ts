@@ -23,7 +23,7 @@ function fileOf({ code, entry }: Code): Buffer {
   bytes.write('\x7fELF\x02\x01\x01', 0, 'latin1');
   for (const [at, value] of [
     [16, 2], // ET_EXEC
-    [18, PROCESSOR.inPrograms],
+    [18, PROCESSOR.elfMachine],
     [52, 64],
     [54, 56],
     [56, 1],

@@ -11,7 +11,7 @@ import { type Stack, startInOrder, withNotes } from '../../../compose/stack.ts';
 import type { Host } from '../../../node/machine/host.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
-import { lookAt } from '../../../traced/disk/look-at.ts';
+import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Printed, TracedHost } from '../../../traced/traced-host.ts';
@@ -145,7 +145,7 @@ function imageOf({ container: { service } }: PlannedService): string {
 
 /** Creates a directory that the image lacks, as Docker does for a service's working directory. */
 function makeFolder(path: string, files: MachineFiles): void {
-  if (lookAt(files.realTarget(path)) !== null) return;
+  if (tryLstat(files.realTarget(path)) !== null) return;
   makeFolder(dirname(path), files);
   files.change(path, 'made');
   mkdirSync(files.real(path));

@@ -5,7 +5,7 @@ import { HOUR } from '../../../../core/world/nanos.ts';
 import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { Meaning } from '../../../sim/names/host-names.ts';
-import { lookAt } from '../../../traced/disk/look-at.ts';
+import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { Surroundings } from '../launcher.ts';
@@ -93,7 +93,7 @@ function isEmptyVolume({ kind, source, readOnly }: RootMount): boolean {
 function isUntouched(files: MachineFiles, { target, source, readOnly }: RootMount): boolean {
   const isSame = (path: string, original: string): boolean =>
     files.realTarget(path) === original &&
-    (!lookAt(original)?.isDirectory() ||
+    (!tryLstat(original)?.isDirectory() ||
       readdirSync(original).every((name) => isSame(join(path, name), join(original, name))));
   return readOnly || isSame(target, source!);
 }

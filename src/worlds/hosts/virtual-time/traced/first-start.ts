@@ -8,12 +8,17 @@ import type { ProgramToRun } from '../../../node/process/program.ts';
 import { keptFolder, OWN_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
 import { AskedInput } from '../../../traced/descriptors/asked-input.ts';
-import { lookAt } from '../../../traced/disk/look-at.ts';
+import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { Job } from '../../../traced/kernel/job.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import { signalFrom } from '../../../traced/kernel/signals.ts';
-import { type AloneOptions, copyFolder, dateLate, machineAlone } from '../../../traced/made-folder.ts';
+import {
+  type AloneOptions,
+  copyFolder,
+  isolatedMachine,
+  setFutureTimes,
+} from '../../../traced/made-folder.ts';
 import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Printed, TracedProgram } from '../../../traced/traced-host.ts';
@@ -84,7 +89,7 @@ export function afterFirstStart(first: FirstStart): KeptStart {
   const versions = [...given, OWN_CODE].map((path) => {
     // Resolve symlinks, whose target may change.
     const real = existsSync(path) ? realpathSync(path) : path;
-    return [lookAt(real)?.ino, lastChange(real)];
+    return [tryLstat(real)?.ino, lastChange(real)];
   });
   const key = createHash('sha256')
     .update(JSON.stringify([folders, how, date, name, neighbours, versions]))
@@ -127,7 +132,7 @@ export function withFirstStart(
 
 /** Returns the latest ctime of a file or directory tree. Unlike the mtime, it cannot be set back. */
 function lastChange(path: string): number {
-  const stats = lookAt(path);
+  const stats = tryLstat(path);
   if (stats === null) return 0;
   const childTimes = stats.isDirectory() ? namesIn(path).map((name) => lastChange(join(path, name))) : [];
   return childTimes.reduce((latest, time) => Math.max(latest, time), stats.ctimeMs);
@@ -145,7 +150,7 @@ function namesIn(folder: string): string[] {
 /** Performs the first start on a separate machine and, if it ends cleanly, stores its directories and output in `into`. */
 function runFirstStart(first: FirstStart, into: string): void {
   const runFolder = newRunFolder();
-  const { machine, sim, lan } = machineAlone(runFolder, first);
+  const { machine, sim, lan } = isolatedMachine(runFolder, first);
   try {
     first.prepare?.(machine, lan);
     const program = first.program(machine);
@@ -154,7 +159,7 @@ function runFirstStart(first: FirstStart, into: string): void {
     if (first.isLost?.(machine)) return;
     writeFileSync(join(into, OUTPUT), JSON.stringify(output));
     for (const [i, folder] of first.folders.entries()) copyOut(machine, folder, into, i);
-    dateLate(into);
+    setFutureTimes(into);
   } finally {
     machine.close();
     removeRunFolder(runFolder);
@@ -215,7 +220,7 @@ function copyOut({ files }: VirtualKernel, folder: string, into: string, i: numb
   // Marking the directory as moved copies its contents up from the image into the machine's writable layer.
   files.change(folder, 'moved');
   const real = files.realTarget(folder);
-  if (lookAt(real) === null) return;
+  if (tryLstat(real) === null) return;
   copyFolder(real, join(into, String(i)));
   const lines: string[] = [];
   const recordOwners = (path: string) => {

@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
 import { LINE_VARIABLES, MESSAGES_TO } from '../../../../core/world/program-lines.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { lookAt } from '../../../traced/disk/look-at.ts';
+import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
@@ -34,7 +34,7 @@ export function programInRoot(
     ? [posix.resolve(cwd, file)]
     : fullEnv.PATH.split(':').map((path) => posix.join('/', path, file));
   const found = candidates.find((path) => {
-    const stats = lookAt(files.realTarget(path));
+    const stats = tryLstat(files.realTarget(path));
     return stats?.isFile() && (stats.mode & EXECUTABLE) !== 0;
   });
   if (found === undefined) {
@@ -55,7 +55,7 @@ export function programText({ file }: Pick<TracedProgram, 'file'>, files: Machin
   const length = readSync(descriptor, bytes, 0, HASHED_BYTES, 0);
   closeSync(descriptor);
   const hash = createHash('sha256')
-    .update(`${lookAt(real)?.size} `)
+    .update(`${tryLstat(real)?.size} `)
     .update(bytes.subarray(0, length));
   return `${file} ${hash.digest('hex').slice(0, 8)}`;
 }

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
-import { placeMade } from '../../../traced/made-folder.ts';
+import { placeSetupDirectory } from '../../../traced/made-folder.ts';
 import type { ServerDirectories, ServerRecipe } from '../../installed-programs/servers.ts';
 
 const DIRECTORIES: ServerDirectories = { data: '/node/data', home: '/node/home', sockets: '/tmp' };
@@ -31,7 +31,7 @@ export function installServer(
   const setup = recipe.setup?.(binary, DIRECTORIES, env);
   if (setup !== undefined && !existsSync(files.real(setup.creates))) {
     const command = { path: '/bin/sh', args: setup.command, env: { PATH: '/usr/bin:/bin', LANG: 'C' } };
-    placeMade(setup.creates, command, files, setup.uses);
+    placeSetupDirectory(setup.creates, command, files, setup.uses);
   }
   return recipe.args(DIRECTORIES);
 }

@@ -12,7 +12,7 @@ import { reportOddities } from '../../../traced/report-oddities.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
 import type { TracedRun } from '../../../traced/snapshot/traced-run.ts';
-import { stayOnCore } from '../../../traced/trace/core.ts';
+import { pinToCore } from '../../../traced/trace/core.ts';
 import { TracedHost } from '../../../traced/traced-host.ts';
 import { SERVER_PROGRAMS } from '../../installed-programs/servers.ts';
 import type { Launcher, LauncherOptions, StartListener, Surroundings } from '../launcher.ts';
@@ -47,7 +47,7 @@ export class TracedLauncher implements Launcher, TracedRun {
   readonly sim: Simulation;
   readonly folder = newRunFolder();
   keepsFolder = false;
-  leaveCore = stayOnCore();
+  unpinCpu = pinToCore();
   private readonly options: TracedOptions;
   private readonly tracedHosts = new Map<Host, TracedHost>();
   /** Roots of containers, and roots that have received the files of a first start. They take precedence over `options.roots`. */
@@ -144,7 +144,7 @@ export class TracedLauncher implements Launcher, TracedRun {
   /** Kills all programs and removes their files. */
   close(): void {
     for (const traced of this.tracedHosts.values()) traced.close();
-    this.leaveCore();
+    this.unpinCpu();
     if (!this.keepsFolder) removeRunFolder(this.folder);
   }
 

@@ -8,36 +8,36 @@ import {
   SYMLINK,
   TYPE_MASK,
 } from '../../../node/files/inode.ts';
-import type { ChangeOfFile } from '../../disk/copies.ts';
-import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import type { FileChangeKind } from '../../disk/copies.ts';
+import { tryLstat, tryStat } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
-import { isKernels } from '../../kernel/files/own-directories.ts';
+import { isOnPseudoFs } from '../../kernel/files/own-directories.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { TracedCall } from '../../trace/filter.ts';
-import { attributesOf } from '../../trace/libc.ts';
-import type { Answers, Handler } from '../handler.ts';
+import { statInto } from '../../trace/libc.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
 import { refusing, unknown } from '../refusals.ts';
 import { changeRoot } from './change-root.ts';
 import { pathOf } from './file-names.ts';
-import { askAccess, changeMode, changeOwner, noteMaker } from './owners.ts';
+import { changeMode, changeOwner, checkedAccessHandler, recordCreator } from './owners.ts';
 import { ownershipOf } from './permissions.ts';
-import { change, meantFile, noteAnswer, realPaths, seenPath } from './real-paths.ts';
+import { cacheForFastPath, change, realPaths, resolvedFile, virtualPathOf } from './real-paths.ts';
 
 /** Builds a handler that passes a call to the real kernel with translated paths. `pathArgs` are the indexes of the path arguments. */
 const withPaths =
   (...pathArgs: readonly number[]): Handler =>
   (thread) => {
-    const changed = realPaths(thread, ...pathArgs);
-    return Object.keys(changed).length === 0 ? PASS_THROUGH : thread.native(changed);
+    const overrides = realPaths(thread, ...pathArgs);
+    return Object.keys(overrides).length === 0 ? PASS_THROUGH : thread.native(overrides);
   };
 
-/** access(2). Programs may write to any file of the real machine, because they get a copy, so the real user's permission does not count. */
-const accessing =
+/** Builds a handler of access(2). W_OK is not checked for files of the real machine: they are copied on write, so always writable. */
+const accessHandler =
   (pathArg: number): Handler =>
   (thread) => {
     const W_OK = 2;
@@ -46,7 +46,7 @@ const accessing =
     if (
       files.host === null ||
       (mode & W_OK) === 0 ||
-      !outside(() => files.isOfHost(seenPath(thread, pathArg)))
+      !outside(() => files.isHostFile(virtualPathOf(thread, pathArg)))
     )
       return withPaths(pathArg)(thread);
     return thread.native({ ...realPaths(thread, pathArg), [pathArg + 1]: mode & ~W_OK });
@@ -62,24 +62,24 @@ const changingDirectory =
   };
 
 /** Builds the handler of a call that creates or changes the file at a path. */
-const changing =
-  (pathArg: number, how?: ChangeOfFile): Handler =>
+const changeHandler =
+  (pathArg: number, how?: FileChangeKind): Handler =>
   (thread) => {
     outside(() => change(thread, pathArg, how));
     const result = thread.native(realPaths(thread, pathArg));
-    if (result === 0) noteChange(thread, pathOf(thread, pathArg));
-    if (result === 0 && how === 'made') noteMaker(thread, pathOf(thread, pathArg));
+    if (result === 0) updateCtime(thread, pathOf(thread, pathArg));
+    if (result === 0 && how === 'made') recordCreator(thread, pathOf(thread, pathArg));
     return result;
   };
 
 /** Updates a file's ctime after a change of metadata. */
-function noteChange(thread: Thread, path: string): void {
-  const stats = outside(() => lookBehind(path));
+function updateCtime(thread: Thread, path: string): void {
+  const stats = outside(() => tryStat(path));
   if (stats !== null) thread.process.machine.files.times.changed(stats);
 }
 
-/** Whether an open file belongs to the real machine, so that programs may only read it. */
-export function isForeign(thread: Thread, fd: number): boolean {
+/** Whether an open file is on the real machine, outside the simulated machine's directory. Programs may only read such a file. */
+export function isOpenHostFile(thread: Thread, fd: number): boolean {
   const { folder } = thread.process.machine.files;
   try {
     const path = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/fd/${fd}`));
@@ -93,7 +93,7 @@ export function isForeign(thread: Thread, fd: number): boolean {
 const ignoreChown =
   (pathArg: number): Handler =>
   (thread) =>
-    outside(() => lookAt(pathOf(thread, pathArg))) === null ? ERRNO.ENOENT : 0;
+    outside(() => tryLstat(pathOf(thread, pathArg))) === null ? ERRNO.ENOENT : 0;
 
 /** Chooses between a handler for single-user machines and a handler for multi-user machines. */
 const byUsers =
@@ -107,26 +107,26 @@ const AT_EMPTY_PATH = 0x1000;
 /** AT_EMPTY_PATH | AT_NO_AUTOMOUNT | AT_SYMLINK_NOFOLLOW. */
 const KNOWN_FLAGS = 0x1900;
 
-/** Builds a handler of the stat(2) family, with deterministic values. */
-const attributes =
+/** Builds a handler of the stat(2) family that returns deterministic values. `output` is the index of the `struct stat` argument. */
+const statHandler =
   (output: number, pathArg?: number): Handler =>
   (thread) => {
     const address = thread.argument(output);
     const stat = Buffer.allocUnsafe(STAT.bytes);
-    const found = statDirectly(thread, pathArg, stat);
-    const isCacheable = found !== null && thread.call === CALL.newfstatat;
-    if (found !== null && found < 0) {
-      if (isCacheable) noteAnswer(thread, { call: CALL.newfstatat, result: found }, 3);
-      return found;
+    const directResult = statDirectly(thread, pathArg, stat);
+    const isCacheable = directResult !== null && thread.call === CALL.newfstatat;
+    if (directResult !== null && directResult < 0) {
+      if (isCacheable) cacheForFastPath(thread, { call: CALL.newfstatat, result: directResult }, 3);
+      return directResult;
     }
-    if (found === null) {
+    if (directResult === null) {
       const result = thread.native(realPaths(thread, ...(pathArg === undefined ? [] : [pathArg])));
       if (result !== 0) return result;
       thread.copy(address, STAT.bytes).copy(stat);
     }
-    maskAttributes(thread, stat, pathAt(thread, pathArg));
+    maskAttributes(thread, stat, virtualPathOfTarget(thread, pathArg));
     thread.put(address, stat);
-    if (isCacheable) noteAnswer(thread, { call: CALL.newfstatat, result: 0, attributes: stat }, 3);
+    if (isCacheable) cacheForFastPath(thread, { call: CALL.newfstatat, result: 0, attributes: stat }, 3);
     return 0;
   };
 
@@ -134,17 +134,17 @@ const attributes =
 function statDirectly(thread: Thread, pathArg: number | undefined, output: Buffer): number | null {
   const flags = thread.call === CALL.newfstatat ? thread.int(3) : 0;
   if ((flags & ~KNOWN_FLAGS) !== 0) return null;
-  const file = pathArg === undefined ? null : meantFile(thread, pathArg);
-  if (file !== null) return attributesOf(file.real, !file.isLink, output);
+  const file = pathArg === undefined ? null : resolvedFile(thread, pathArg);
+  if (file !== null) return statInto(file.real, !file.isLink, output);
   if (pathArg !== undefined && (flags & AT_EMPTY_PATH) === 0) return null;
-  const found = attributesOf(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`, true, output);
-  return found === 0 ? 0 : null;
+  const directResult = statInto(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`, true, output);
+  return directResult === 0 ? 0 : null;
 }
 
 /** The virtual path of the file named by `pathArg`, or else by the descriptor in the first argument. */
-function pathAt(thread: Thread, pathArg: number | undefined): string {
+function virtualPathOfTarget(thread: Thread, pathArg: number | undefined): string {
   const { id, machine, table } = thread.process;
-  if (pathArg !== undefined) return outside(() => seenPath(thread, pathArg));
+  if (pathArg !== undefined) return outside(() => virtualPathOf(thread, pathArg));
   const fd = thread.int(0);
   if (machine.files.owners !== null && table.get(fd) !== undefined) return `/proc/${id}/fd/${fd}`;
   return outside(() => machine.files.seen(readlinkSync(`/proc/${thread.tracee.tid}/fd/${fd}`)));
@@ -156,20 +156,20 @@ const EXTENDED_ATTRIBUTES = [
   ...(['listxattr', 'llistxattr', 'flistxattr', 'removexattr', 'lremovexattr', 'fremovexattr'] as const),
 ] as const satisfies readonly TracedCall[];
 
-export const ATTRIBUTE_CALLS: Answers = {
-  access: byUsers(accessing(0), askAccess(0, 1)),
-  faccessat: byUsers(accessing(1), askAccess(1, 2)),
-  faccessat2: refusing('unknown', byUsers(unknown, askAccess(1, 2, 3))),
+export const ATTRIBUTE_CALLS: HandlerTable = {
+  access: byUsers(accessHandler(0), checkedAccessHandler(0, 1)),
+  faccessat: byUsers(accessHandler(1), checkedAccessHandler(1, 2)),
+  faccessat2: refusing('unknown', byUsers(unknown, checkedAccessHandler(1, 2, 3))),
   chdir: changingDirectory(withPaths(0)),
   fchdir: changingDirectory(() => PASS_THROUGH),
   chroot: changeRoot,
-  chmod: byUsers(changing(0), changeMode(0, 1)),
-  fchmodat: byUsers(changing(1), changeMode(1, 2)),
+  chmod: byUsers(changeHandler(0), changeMode(0, 1)),
+  fchmodat: byUsers(changeHandler(1), changeMode(1, 2)),
   fchmod: byUsers(
     (thread) => {
-      if (isForeign(thread, thread.int(0))) return 0;
+      if (isOpenHostFile(thread, thread.int(0))) return 0;
       const result = thread.native();
-      if (result === 0) noteChange(thread, `/proc/${thread.tracee.tid}/fd/${thread.int(0)}`);
+      if (result === 0) updateCtime(thread, `/proc/${thread.tracee.tid}/fd/${thread.int(0)}`);
       return result;
     },
     changeMode(null, 1),
@@ -178,8 +178,8 @@ export const ATTRIBUTE_CALLS: Answers = {
   lchown: byUsers(ignoreChown(0), changeOwner(0, 1)),
   fchown: byUsers((thread) => (isUsable(thread, thread.int(0)) ? 0 : ERRNO.EBADF), changeOwner(null, 1)),
   fchownat: byUsers(ignoreChown(1), changeOwner(1, 2)),
-  mknod: changing(0, 'made'),
-  mknodat: changing(1, 'made'),
+  mknod: changeHandler(0, 'made'),
+  mknodat: changeHandler(1, 'made'),
   ...Object.fromEntries(
     EXTENDED_ATTRIBUTES.map((name) => [
       name,
@@ -188,17 +188,17 @@ export const ATTRIBUTE_CALLS: Answers = {
       ),
     ]),
   ),
-  stat: attributes(1, 0),
-  lstat: attributes(1, 0),
-  fstat: attributes(1),
-  newfstatat: attributes(2, 1),
-  statfs: (thread) => fileSystem(thread, realPaths(thread, 0)),
-  fstatfs: (thread) => fileSystem(thread, {}),
+  stat: statHandler(1, 0),
+  lstat: statHandler(1, 0),
+  fstat: statHandler(1),
+  newfstatat: statHandler(2, 1),
+  statfs: (thread) => statfsMasked(thread, realPaths(thread, 0)),
+  fstatfs: (thread) => statfsMasked(thread, {}),
 };
 
 /** statfs(2), with fixed block counts, inode counts and file system ID. */
-function fileSystem(thread: Thread, changed: Record<number, number>): number {
-  const result = thread.native(changed);
+function statfsMasked(thread: Thread, overrides: Record<number, number>): number {
+  const result = thread.native(overrides);
   if (result !== 0) return result;
   const info = thread.copy(thread.argument(1), 120);
   for (const [word, value] of [
@@ -215,11 +215,11 @@ function fileSystem(thread: Thread, changed: Record<number, number>): number {
 }
 
 /** The reported size of every directory. The real size depends on how many entries it has ever had. */
-const FOLDER_SIZE = 4096n;
+const DIRECTORY_SIZE = 4096n;
 const BLOCK_BYTES = 4096;
-/** A time after the start of any run, in seconds since 1970. */
-const LATE = 1n << 40n;
-/** Lower device numbers have major number 0, and belong to pseudo file systems. */
+/** A time later than the start of any run, in seconds since 1970. `timesOf` replaces it with a fixed date. */
+const FAR_FUTURE = 1n << 40n;
+/** Device numbers below this value have major number 0, and belong to pseudo file systems. */
 const FIRST_DISK_DEVICE = 1n << 8n;
 
 /** Replaces the values of a `struct stat` that would differ from run to run. */
@@ -229,7 +229,7 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
   const device = stat.readBigUInt64LE(0);
   const type = stat.readUInt32LE(STAT.mode) & TYPE_MASK;
   const isSocket = type === SOCKET && device < FIRST_DISK_DEVICE;
-  if (type === DIRECTORY) stat.writeBigInt64LE(FOLDER_SIZE, 48);
+  if (type === DIRECTORY) stat.writeBigInt64LE(DIRECTORY_SIZE, 48);
   // Links in /proc must show the same inode for a socket, as in socket:[92].
   const inode = stat.readBigUInt64LE(8);
   const id = machine.files.inode(isSocket ? 0n : device, inode);
@@ -249,15 +249,19 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
     stat.writeUInt32LE(USER, STAT.user);
     stat.writeUInt32LE(USER, STAT.group);
   }
-  const isOfHost = host !== null && outside(() => machine.files.isOfHost(path));
-  if (host !== null) maskFileSystem(machine.files, stat, path, isOfHost);
+  const isHostFile = host !== null && outside(() => machine.files.isHostFile(path));
+  if (host !== null) maskFileSystem(machine.files, stat, path, isHostFile);
   stat.writeBigInt64LE((stat.readBigInt64LE(48) + 511n) / 512n, 64);
   stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(device, inode), STAT.links);
   // The real machine created its devices at boot, so report the run's start date instead.
   const isDevice = machine.files.hasRoot && type === CHARACTER_DEVICE;
-  // The files of an image have the same times everywhere.
-  const hidesTime = host !== null && (isOfHost || !machine.files.hasRoot) && !host.keepsTime(path);
-  const times = machine.files.timesOf(device, inode, isDevice || hidesTime ? LATE : stat.readBigInt64LE(88));
+  // Hide the times of the real machine's files. An image's files keep their times, which are equal on every machine.
+  const hidesTime = host !== null && (isHostFile || !machine.files.hasRoot) && !host.keepsTime(path);
+  const times = machine.files.timesOf(
+    device,
+    inode,
+    isDevice || hidesTime ? FAR_FUTURE : stat.readBigInt64LE(88),
+  );
   for (const [at, { seconds, nanos }] of [
     [72, times.accessed],
     [88, times.modified],
@@ -269,17 +273,21 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
 }
 
 /** Replaces the values of a `struct stat` that depend on the real file system, the umask or the path of the project. */
-function maskFileSystem(files: MachineFiles, stat: Buffer, path: string, isOfHost: boolean): void {
+function maskFileSystem(files: MachineFiles, stat: Buffer, path: string, isHostFile: boolean): void {
   const mode = stat.readUInt32LE(STAT.mode);
   const type = mode & TYPE_MASK;
   if (type === DIRECTORY || type === REGULAR) stat.writeInt32LE(BLOCK_BYTES, 56);
   if (files.hasRoot) return;
-  if (type === SYMLINK && !isKernels(path) && outside(() => lookAt(files.place(path)))?.isSymbolicLink()) {
-    const target = outside(() => files.textOfLink(path, readlinkSync(files.place(path))));
+  if (
+    type === SYMLINK &&
+    !isOnPseudoFs(path) &&
+    outside(() => tryLstat(files.place(path)))?.isSymbolicLink()
+  ) {
+    const target = outside(() => files.virtualLinkTarget(path, readlinkSync(files.place(path))));
     stat.writeBigInt64LE(BigInt(Buffer.byteLength(target)), 48);
   }
-  if (!isOfHost) return;
-  // Package managers make hard links, and only some file systems count subdirectories.
+  if (!isHostFile) return;
+  // Report one link, because the real count varies: package managers make hard links, and only some file systems count subdirectories.
   stat.writeUInt32LE(1, STAT.links);
   if (path.startsWith('/_')) stat.writeUInt32LE(files.host!.view.usualMode(mode), STAT.mode);
 }

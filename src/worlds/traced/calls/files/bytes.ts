@@ -8,17 +8,17 @@ import { gather, type IoBuffer, scatter, totalLength } from './pieces.ts';
 
 /** Blocks until the description is readable or its SO_RCVTIMEO expires. */
 export function waitToRead(thread: Thread, description: Description): Outcome {
-  return waitAtMost(thread, description, description.readTimeout);
+  return waitWithTimeout(thread, description, description.readTimeout);
 }
 
 /** Blocks until the description is writable or its SO_SNDTIMEO expires. */
 export function waitToWrite(thread: Thread, description: Description): Outcome {
-  return waitAtMost(thread, description, description.writeTimeout);
+  return waitWithTimeout(thread, description, description.writeTimeout);
 }
 
-function waitAtMost(thread: Thread, description: Description, timeout: Nanos): Outcome {
+function waitWithTimeout(thread: Thread, description: Description, timeout: Nanos): Outcome {
   if (timeout === 0) return thread.waitFor([description]);
-  if (thread.isLate) return thread.done || ERRNO.EAGAIN;
+  if (thread.hasTimedOut) return thread.done || ERRNO.EAGAIN;
   return thread.waitFor(
     [description],
     thread.within(() => thread.process.machine.after(timeout)),
@@ -26,12 +26,12 @@ function waitAtMost(thread: Thread, description: Description, timeout: Nanos): O
 }
 
 /** Reads the available bytes, or blocks if there are none and the description is blocking. */
-export function readFrom(thread: Thread, description: Description, into: readonly IoBuffer[]): Outcome {
-  const bytes = description.read(totalLength(into));
+export function readFrom(thread: Thread, description: Description, buffers: readonly IoBuffer[]): Outcome {
+  const bytes = description.read(totalLength(buffers));
   if (typeof bytes === 'number')
     return bytes === ERRNO.EAGAIN && description.blocks ? waitToRead(thread, description) : bytes;
-  scatter(thread, into, bytes);
-  thread.process.stretch.wasRead(thread.int(0));
+  scatter(thread, buffers, bytes);
+  thread.process.timeSlice.wasRead(thread.int(0));
   return bytes.length;
 }
 

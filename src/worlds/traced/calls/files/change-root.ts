@@ -1,21 +1,21 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { lookAt } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { CAP_SYS_CHROOT } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
 import type { Handler } from '../handler.ts';
 import { unsupported } from '../refusals.ts';
 import { pathOf } from './file-names.ts';
-import { seenPath } from './real-paths.ts';
+import { virtualPathOf } from './real-paths.ts';
 
-/** `chroot`. Root in a container may change to `/`, which images use to drop privileges: `chroot --userspec=mysql / mysqld`. */
+/** chroot(2). Only `/` is supported, which images use to drop privileges, as in `chroot --userspec=mysql / mysqld`. */
 export const changeRoot: Handler = (thread) => {
   const { semantics } = thread.process.machine;
   if (semantics.legacyCompose || !has(thread.credentials, CAP_SYS_CHROOT)) return ERRNO.EPERM;
-  const directory = outside(() => lookAt(pathOf(thread, 0)));
+  const directory = outside(() => tryLstat(pathOf(thread, 0)));
   if (directory === null) return ERRNO.ENOENT;
   if (!directory.isDirectory()) return ERRNO.ENOTDIR;
-  return seenPath(thread, 0) === '/'
+  return virtualPathOf(thread, 0) === '/'
     ? 0
     : unsupported(thread, 'chroot to a directory other than /', ERRNO.EPERM);
 };

@@ -1,7 +1,7 @@
 import { closeSync, type Stats, statSync, writeSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { openAnyway } from '../../../local/disk/open-anyway.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { idOf } from '../../disk/volatile-names.ts';
 import { ERRNO } from '../../kernel/errno.ts';
@@ -11,7 +11,7 @@ import { RLIM_INFINITY, RLIMIT_FSIZE } from '../../kernel/resource-limits.ts';
 import { SIGXFSZ, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
 import { CALL } from '../../trace/calls.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { writeTo } from './bytes.ts';
 import { drawIoError } from './io-errors.ts';
 import { gather, type IoBuffer, readIovecs, singleBuffer, totalLength } from './pieces.ts';
@@ -25,7 +25,7 @@ interface OpenFile {
   readonly appends: boolean;
   /** The durability of each write: data only (O_DSYNC), data and metadata (O_SYNC), or none. */
   readonly syncs: 'data' | 'all' | null;
-  readonly about: Stats;
+  readonly stats: Stats;
 }
 
 /** Returns null unless the descriptor is a regular file on the simulated disk that is open for writing. */
@@ -34,29 +34,29 @@ function openFile(thread: Thread, fd: number): OpenFile | null {
   const path = `/proc/${tid}/fd/${fd}`;
   try {
     const { disk, files } = thread.process.machine;
-    const about = statSync(path);
-    if (!disk.holds(files.links.target(path, about))) return null;
+    const stats = statSync(path);
+    if (!disk.holds(files.links.target(path, stats))) return null;
     const { position, flags } = openState(thread, fd);
-    const isWritten = [O_WRONLY, O_RDWR].includes(flags & O_ACCMODE);
-    if (!about.isFile() || !isWritten) return null;
+    const isWritable = [O_WRONLY, O_RDWR].includes(flags & O_ACCMODE);
+    if (!stats.isFile() || !isWritable) return null;
     const syncs = (flags & O_SYNC) === O_SYNC ? 'all' : (flags & O_DSYNC) !== 0 ? 'data' : null;
-    return { path, size: about.size, position, appends: (flags & O_APPEND) !== 0, syncs, about };
+    return { path, size: stats.size, position, appends: (flags & O_APPEND) !== 0, syncs, stats };
   } catch {
     return null;
   }
 }
 
 /** Returns a function that checks whether the process still has the file open under this descriptor. */
-function stillOpen({ process }: Thread, fd: number, { about }: OpenFile): () => boolean {
+function stillOpen({ process }: Thread, fd: number, { stats }: OpenFile): () => boolean {
   return () => {
     const [thread] = process.threads;
-    const now = thread && lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`);
-    return now?.ino === about.ino && now.dev === about.dev;
+    const current = thread && tryStat(`/proc/${thread.tracee.tid}/fd/${fd}`);
+    return current?.ino === stats.ino && current.dev === stats.dev;
   };
 }
 
 /** Options of a write. */
-interface Write {
+interface WriteOptions {
   /** The offset, or null to use and advance the file position. */
   readonly at: number | null;
   /** Whether to write at the end of the file. */
@@ -80,42 +80,42 @@ export function roomBelowLimit({ process }: Thread, begin: number): number {
 const synchronousWrites = new WeakMap<Thread, SyncTarget>();
 
 /** Writes to a file through the disk's undo journal instead of the real kernel, so that a power loss can undo the write. */
-export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Write): Outcome {
+export function writeFile(thread: Thread, from: readonly IoBuffer[], options: WriteOptions): Outcome {
   const fd = thread.int(0);
   const { disk, files } = thread.process.machine;
   const { policy } = disk;
   const file = outside(() => openFile(thread, fd));
   if (file === null) return PASS_THROUGH;
   const syncs = options.syncs ?? file.syncs;
-  if (thread.isLate)
-    return finishSync(thread, [{ ...synchronousWrites.get(thread)!, about: file.about }]) || thread.done;
-  // The bytes are written already.
+  if (thread.hasTimedOut)
+    return finishSync(thread, [{ ...synchronousWrites.get(thread)!, stats: file.stats }]) || thread.done;
+  // An earlier run of this handler wrote the bytes. Keep waiting for the sync.
   if (thread.isSyncing) return WAITS;
   const begin = file.appends || options.appends ? file.size : (options.at ?? file.position);
-  const wanted = totalLength(from);
-  const fitting = disk.admit(file.about, begin, wanted);
-  if (disk.space.fails(wanted, fitting)) return ERRNO.ENOSPC;
+  const requested = totalLength(from);
+  const admitted = disk.admit(file.stats, begin, requested);
+  if (disk.space.fails(requested, admitted)) return ERRNO.ENOSPC;
   if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
   if (options.at !== null && options.at < 0) return ERRNO.EINVAL;
-  const total = wanted === 0 ? 0 : Math.min(fitting, roomBelowLimit(thread, begin));
-  if (total === 0 && wanted > 0) return ERRNO.EFBIG;
+  const total = requested === 0 ? 0 : Math.min(admitted, roomBelowLimit(thread, begin));
+  if (total === 0 && requested > 0) return ERRNO.EFBIG;
   const isOpen = stillOpen(thread, fd, file);
   let done = 0;
   while (done < total) {
     const bytes = gather(thread, from, done).subarray(0, total - done);
     if (bytes.length === 0) break;
-    outside(() => disk.write(file.path, bytes, begin + done, file.about, isOpen));
+    outside(() => disk.write(file.path, bytes, begin + done, file.stats, isOpen));
     done += bytes.length;
   }
   if (done === 0 && total > 0) return ERRNO.EFAULT;
-  if (done > 0) files.times.modified(file.about);
+  if (done > 0) files.times.modified(file.stats);
   const SEEK_SET = 0;
   if (options.at === null) thread.native({ 1: begin + done, 2: SEEK_SET }, CALL.lseek);
   if (syncs === null || done === 0) return done;
   thread.done = done;
   const target: SyncTarget = {
     path: file.path,
-    about: file.about,
+    stats: file.stats,
     fd,
     dataOnly: syncs === 'data',
     range: [begin, begin + done],
@@ -130,14 +130,14 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   const file = outside(() => openFile(thread, fd));
   if (file === null) return outside(() => writeUnjournaled(thread, fd, bytes, at));
   const begin = file.appends ? file.size : at;
-  const fitting = disk.admit(file.about, begin, bytes.length);
-  if (disk.space.fails(bytes.length, fitting)) return ERRNO.ENOSPC;
-  const room = Math.min(fitting, roomBelowLimit(thread, begin));
+  const admitted = disk.admit(file.stats, begin, bytes.length);
+  if (disk.space.fails(bytes.length, admitted)) return ERRNO.ENOSPC;
+  const room = Math.min(admitted, roomBelowLimit(thread, begin));
   if (room === 0 && bytes.length > 0) return ERRNO.EFBIG;
   outside(() =>
-    disk.write(file.path, bytes.subarray(0, room), begin, file.about, stillOpen(thread, fd, file)),
+    disk.write(file.path, bytes.subarray(0, room), begin, file.stats, stillOpen(thread, fd, file)),
   );
-  files.times.modified(file.about);
+  files.times.modified(file.stats);
   return room;
 }
 
@@ -163,7 +163,7 @@ const RWF_SYNC = 4;
 const RWF_APPEND = 16;
 const KNOWN_FLAGS = 0xff;
 
-export const FILE_WRITE_CALLS: Answers = {
+export const FILE_WRITE_CALLS: HandlerTable = {
   pwrite64: (thread) => writeFile(thread, singleBuffer(thread), { at: thread.long(3) }),
   pwritev: (thread) =>
     writeFile(thread, readIovecs(thread, thread.argument(1), thread.int(2)), { at: thread.long(3) }),
@@ -193,10 +193,10 @@ export const FILE_WRITE_CALLS: Answers = {
     if ((mode & FALLOC_FL_PUNCH_HOLE) !== 0) {
       const end = Math.min(begin + length, file.size);
       if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
-      disk.space.punched(idOf(file.about), file.size, begin, length);
+      disk.space.punched(idOf(file.stats), file.size, begin, length);
       return 0;
     }
-    if (!disk.space.allocate(idOf(file.about), file.size, begin, length)) return ERRNO.ENOSPC;
+    if (!disk.space.allocate(idOf(file.stats), file.size, begin, length)) return ERRNO.ENOSPC;
     const end = begin + length;
     return (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end, true);
   },
@@ -209,6 +209,6 @@ function resize(thread: Thread, size: number, isAllocated = false): Outcome {
   if (size > file.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
   if (size > file.size && !isAllocated && disk.space.refuses('grow')) return ERRNO.ENOSPC;
   outside(() => disk.resize(file.path, size));
-  files.times.modified(file.about);
+  files.times.modified(file.stats);
   return 0;
 }

@@ -1,8 +1,8 @@
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
-import type { Answers, Handler } from '../handler.ts';
-import { list, ROOM_AT } from './listings.ts';
-import { realPaths, seenPath } from './real-paths.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
+import { list, SCRATCH_ADDRESS } from './listings.ts';
+import { realPaths, virtualPathOf } from './real-paths.ts';
 
 const PATH_MAX = 4096;
 
@@ -17,35 +17,35 @@ const readLink =
   (thread) => {
     const { files } = thread.process.machine;
     if (thread.int(pathArg + 2) <= 0) return ERRNO.EINVAL;
-    const own = SELF_LINKS.get(thread.text(thread.argument(pathArg)))?.(thread);
-    if (own !== undefined) {
-      const part = Buffer.from(own).subarray(0, thread.argument(pathArg + 2));
-      thread.put(thread.argument(pathArg + 1), part);
-      return part.length;
+    const selfTarget = SELF_LINKS.get(thread.text(thread.argument(pathArg)))?.(thread);
+    if (selfTarget !== undefined) {
+      const truncated = Buffer.from(selfTarget).subarray(0, thread.argument(pathArg + 2));
+      thread.put(thread.argument(pathArg + 1), truncated);
+      return truncated.length;
     }
     const length = thread.native({
       ...realPaths(thread, pathArg),
-      [pathArg + 1]: ROOM_AT,
+      [pathArg + 1]: SCRATCH_ADDRESS,
       [pathArg + 2]: PATH_MAX,
     });
     if (length < 0) return length;
-    const real = thread.read(ROOM_AT, length).toString();
+    const real = thread.read(SCRATCH_ADDRESS, length).toString();
     // Translate the inodes of pipes and sockets, as in pipe:[4026].
-    const named = real.replace(/^(\w+:\[)(\d+)(?=\]$)/, (_, kind, id) => kind + files.inode(0n, BigInt(id)));
-    const path = Buffer.from(files.textOfLink(seenPath(thread, pathArg), named));
-    const part = path.subarray(0, thread.argument(pathArg + 2));
-    thread.put(thread.argument(pathArg + 1), part);
-    return part.length;
+    const target = real.replace(/^(\w+:\[)(\d+)(?=\]$)/, (_, kind, id) => kind + files.inode(0n, BigInt(id)));
+    const path = Buffer.from(files.virtualLinkTarget(virtualPathOf(thread, pathArg), target));
+    const truncated = path.subarray(0, thread.argument(pathArg + 2));
+    thread.put(thread.argument(pathArg + 1), truncated);
+    return truncated.length;
   };
 
-export const FOLDER_CALLS: Answers = {
+export const FOLDER_CALLS: HandlerTable = {
   readlink: readLink(0),
   readlinkat: readLink(1),
   getcwd(thread) {
-    const length = thread.native({ 0: ROOM_AT, 1: PATH_MAX });
+    const length = thread.native({ 0: SCRATCH_ADDRESS, 1: PATH_MAX });
     if (length < 0) return length;
     const { files } = thread.process.machine;
-    const path = Buffer.from(`${files.seen(thread.read(ROOM_AT, length - 1).toString())}\0`);
+    const path = Buffer.from(`${files.seen(thread.read(SCRATCH_ADDRESS, length - 1).toString())}\0`);
     if (path.length > thread.argument(1)) return ERRNO.ERANGE;
     thread.put(thread.argument(0), path);
     return path.length;

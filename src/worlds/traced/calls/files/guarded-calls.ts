@@ -33,9 +33,9 @@ const readLink =
     permissions.inspect(permissions.follow(pathArg).path);
 
 const access =
-  (pathArg: number, how: number): Guard =>
+  (pathArg: number, mode: number): Guard =>
   (permissions) =>
-    permissions.access(permissions.reach(pathArg), how);
+    permissions.access(permissions.reach(pathArg), mode);
 
 const make =
   (...pathArgs: readonly number[]): Guard =>
@@ -52,14 +52,14 @@ const remove =
 const rename =
   (from: number, to: number): Guard =>
   (permissions) => {
-    const [before, after] = [permissions.reach(from), permissions.reach(to)];
-    if (before.about === null) return;
-    permissions.remove(before);
-    if (after.about === null) permissions.make(after);
-    else permissions.remove(after);
+    const [source, destination] = [permissions.reach(from), permissions.reach(to)];
+    if (source.stats === null) return;
+    permissions.remove(source);
+    if (destination.stats === null) permissions.make(destination);
+    else permissions.remove(destination);
     // Moving a directory rewrites its `..` entry.
-    if (before.about.isDirectory() && dirname(before.path) !== dirname(after.path))
-      permissions.access(before, W_OK);
+    if (source.stats.isDirectory() && dirname(source.path) !== dirname(destination.path))
+      permissions.access(source, W_OK);
   };
 
 /** Only the owner may set arbitrary timestamps. Anyone with write access may set them to the current time. */
@@ -67,33 +67,33 @@ const touch =
   (pathArg: number, times: number): Guard =>
   (permissions, thread) => {
     const file = thread.argument(pathArg) === 0 ? permissions.opened(0) : permissions.reach(pathArg);
-    if (!isNow(thread, times)) permissions.own(file);
+    if (!setsCurrentTime(thread, times)) permissions.own(file);
     else if (!permissions.owns(file)) permissions.access(file, W_OK);
   };
 
 /** Whether the call sets both timestamps to the current time. */
-function isNow(thread: Thread, times: number): boolean {
+function setsCurrentTime(thread: Thread, times: number): boolean {
   const at = thread.argument(times);
   if (at === 0) return true;
   if (thread.call !== CALL.utimensat) return false;
-  const given = thread.copy(at, 32);
-  return [8, 24].every((nanos) => given.readBigInt64LE(nanos) === UTIME_NOW);
+  const timespecs = thread.copy(at, 32);
+  return [8, 24].every((nanos) => timespecs.readBigInt64LE(nanos) === UTIME_NOW);
 }
 
 const open =
   (pathArg: number, flags: number | null): Guard =>
   (permissions, thread) => {
-    const how = flags === null ? O_CREAT | O_TRUNC | O_WRONLY : thread.int(flags);
+    const mode = flags === null ? O_CREAT | O_TRUNC | O_WRONLY : thread.int(flags);
     const file = permissions.reach(pathArg);
-    if ((how & O_PATH) !== 0) return;
-    const isNew = (how & O_CREAT) !== 0;
+    if ((mode & O_PATH) !== 0) return;
+    const isNew = (mode & O_CREAT) !== 0;
     if (isNew) permissions.make(file);
-    if (isNew && (how & O_EXCL) !== 0) return;
-    const accessMode = how & O_ACCMODE;
-    const writes = accessMode === O_WRONLY || accessMode === O_RDWR || (how & O_TRUNC) !== 0;
+    if (isNew && (mode & O_EXCL) !== 0) return;
+    const accessMode = mode & O_ACCMODE;
+    const writes = accessMode === O_WRONLY || accessMode === O_RDWR || (mode & O_TRUNC) !== 0;
     const needed = (accessMode === O_WRONLY ? 0 : R_OK) | (writes ? W_OK : 0);
-    permissions.access(file, (how & O_TMPFILE) === O_TMPFILE ? W_OK | X_OK : needed);
-    if ((how & O_NOATIME) !== 0) permissions.own(file);
+    permissions.access(file, (mode & O_TMPFILE) === O_TMPFILE ? W_OK | X_OK : needed);
+    if ((mode & O_NOATIME) !== 0) permissions.own(file);
   };
 
 const GUARDS: Readonly<Partial<Record<CallName, Guard>>> = {
@@ -131,20 +131,23 @@ const GUARDS: Readonly<Partial<Record<CallName, Guard>>> = {
   execveat: access(1, X_OK),
 };
 
-const BY_NUMBER = new Map(
+const GUARDS_BY_NUMBER = new Map(
   Object.entries(GUARDS).map(([name, guard]) => [CALL[name as CallName] as number, guard]),
 );
 
-/** Calls that are checked even for root. */
+/** Calls that are checked even for root, which also needs an execute bit to run a file. */
 const CHECKED_FOR_ROOT = numbersOf('execve', 'execveat');
 
-/** On a multi-user machine, fails a call that the thread's credentials do not permit. Skips a process before its first exec, whose paths are real. */
+/**
+ * On a multi-user machine, fails a call that the thread's credentials do not permit. A process is not checked before its first exec,
+ * because it still uses real paths.
+ */
 export function checkPermissions(thread: Thread): void {
   const { credentials, process } = thread;
   if (process.machine.files.owners === null || process.isNew) return;
   const isPrivileged = has(credentials, CAP_DAC_OVERRIDE) && has(credentials, CAP_FOWNER);
   if (isPrivileged && !CHECKED_FOR_ROOT.has(thread.call)) return;
-  const guard = BY_NUMBER.get(thread.call);
+  const guard = GUARDS_BY_NUMBER.get(thread.call);
   if (guard !== undefined) outside(() => guard(new Permissions(thread), thread));
 }
 

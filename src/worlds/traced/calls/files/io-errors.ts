@@ -3,10 +3,13 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { DiskPolicy } from '../../../../core/faults/disk.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 
-/** For each disk fault, whether it affects each file used so far. Files are keyed by path, because real inodes are reused unpredictably. */
-const affected = new WeakMap<DiskPolicy, Map<string, boolean>>();
+/** Remembers, per disk fault, whether each file is affected. Files are keyed by path, because real inodes are reused unpredictably. */
+const affectedFiles = new WeakMap<DiskPolicy, Map<string, boolean>>();
 
-/** The file that a descriptor of the thread refers to. Another thread may have closed it during a sync. An O_TMPFILE is named after its real inode. */
+/**
+ * Returns the real path of a descriptor, or an empty string if another thread has closed it during a sync. The name of an O_TMPFILE
+ * contains its real inode number, which is removed because it differs between runs.
+ */
 function pathOf({ tracee }: Thread, fd: number): string {
   try {
     return outside(() => readlinkSync(`/proc/${tracee.tid}/fd/${fd}`)).replace(/#\d+ \(deleted\)$/, '');
@@ -23,8 +26,8 @@ export function drawIoError(thread: Thread, file: number | string): boolean {
   if (policy.eio === 0) return false;
   if (policy.eioShare !== undefined) {
     const path = typeof file === 'string' ? file : pathOf(thread, file);
-    const files = affected.get(policy) ?? new Map<string, boolean>();
-    affected.set(policy, files);
+    const files = affectedFiles.get(policy) ?? new Map<string, boolean>();
+    affectedFiles.set(policy, files);
     if (!files.has(path)) files.set(path, schedule.chance(policy.eioShare));
     if (!files.get(path)) return false;
   }

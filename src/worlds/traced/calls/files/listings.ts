@@ -6,9 +6,9 @@ import { CALL } from '../../trace/calls.ts';
 import { SHARED_AT, SHARED_BYTES } from '../../trace/shared-place.ts';
 
 /** Scratch space in the shared page. The real kernel writes results there, and Momus translates them for the program. */
-const ROOM_AT_OFFSET = 32_768;
-export const ROOM_AT = SHARED_AT + ROOM_AT_OFFSET;
-const ROOM = SHARED_BYTES - ROOM_AT_OFFSET;
+const SCRATCH_OFFSET = 32_768;
+export const SCRATCH_ADDRESS = SHARED_AT + SCRATCH_OFFSET;
+const SCRATCH_BYTES = SHARED_BYTES - SCRATCH_OFFSET;
 
 /**
  * A snapshot of a directory's entries, sorted by name, because the real order differs between runs. Each entry gets a virtual offset of at least
@@ -30,7 +30,7 @@ interface Entry {
 
 const FIRST_OFFSET = 2 ** 30;
 
-/** Fully read listings are evicted once there are more listings than this. */
+/** When a machine has more listings than this, listings that were read to the end are evicted. */
 const MAX_LISTINGS = 100;
 
 const LISTINGS = new WeakMap<Kernel, Listing[]>();
@@ -44,15 +44,15 @@ function listingsOf(machine: Kernel): Listing[] {
 /** getdents(2) and getdents64(2). */
 export function list(thread: Thread): number {
   const { machine } = thread.process;
-  const [into, room] = [thread.argument(1), thread.int(2)];
+  const [into, capacity] = [thread.argument(1), thread.int(2)];
   const [SEEK_SET, SEEK_CUR] = [0, 1];
   const offset = thread.native({ 1: 0, 2: SEEK_CUR }, CALL.lseek);
   const listing = offset < FIRST_OFFSET ? makeListing(thread) : listingAt(machine, offset);
   if (typeof listing === 'number') return listing;
   if (listing === undefined) return 0;
-  if (room < 0) return ERRNO.EINVAL;
+  if (capacity < 0) return ERRNO.EINVAL;
   const first = offset < FIRST_OFFSET ? 0 : offset - listing.begin;
-  const ends = entryEnds(listing, first, room);
+  const ends = entryEnds(listing, first, capacity);
   const bytes = encodeEntries(thread, listing, first, ends);
   // Linux returns the entries that precede a bad address.
   const count = thread.write(into, bytes)
@@ -61,7 +61,7 @@ export function list(thread: Thread): number {
   const next = first + count;
   if (listing.begin + next !== offset) thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
   if (count === 0 && first < listing.entries.length) return ends.length === 0 ? ERRNO.EINVAL : ERRNO.EFAULT;
-  if (next === listing.entries.length) end(machine, listing);
+  if (next === listing.entries.length) markRead(machine, listing);
   return ends[count - 1] ?? 0;
 }
 
@@ -75,19 +75,19 @@ function listingAt(machine: Kernel, offset: number): Listing | undefined {
 function makeListing(thread: Thread): Listing | number {
   const { machine } = thread.process;
   const listings = listingsOf(machine);
-  const all: Entry[] = [];
+  const allEntries: Entry[] = [];
   for (;;) {
-    const length = thread.native({ 1: ROOM_AT, 2: ROOM }, CALL.getdents64);
+    const length = thread.native({ 1: SCRATCH_ADDRESS, 2: SCRATCH_BYTES }, CALL.getdents64);
     if (length < 0) return length;
     if (length === 0) break;
-    all.push(...entriesIn(thread.copy(ROOM_AT, length)));
+    allEntries.push(...decodeEntries(thread.copy(SCRATCH_ADDRESS, length)));
   }
-  const folder = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
-  const hidden = machine.files.hiddenIn(folder);
+  const directory = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
+  const hidden = machine.files.hiddenIn(directory);
   const { host, hasRoot } = machine.files;
-  const seen = machine.files.seen(folder);
-  const isShown = ({ name }: Entry) => name !== hidden && (hasRoot || !host?.omits(seen, name));
-  const entries = all.filter(isShown).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const virtualPath = machine.files.seen(directory);
+  const isShown = ({ name }: Entry) => name !== hidden && (hasRoot || !host?.omits(virtualPath, name));
+  const entries = allEntries.filter(isShown).sort((a, b) => (a.name < b.name ? -1 : 1));
   const last = listings.at(-1);
   const begin = last === undefined ? FIRST_OFFSET : last.begin + last.entries.length + 1;
   const listing = { begin, entries, isRead: false };
@@ -95,7 +95,7 @@ function makeListing(thread: Thread): Listing | number {
   return listing;
 }
 
-function entriesIn(bytes: Buffer): Entry[] {
+function decodeEntries(bytes: Buffer): Entry[] {
   const entries: Entry[] = [];
   const text = bytes.toString('latin1');
   for (let at = 0; at < bytes.length; at += bytes.readUInt16LE(at + 16))
@@ -103,12 +103,12 @@ function entriesIn(bytes: Buffer): Entry[] {
   return entries;
 }
 
-/** The offsets at which the entries from `first` on end, as far as they fit into `room` bytes. */
-function entryEnds({ entries }: Listing, first: number, room: number): number[] {
+/** Returns the end offset of each encoded entry, starting at index `first`, for as many entries as fit into `capacity` bytes. */
+function entryEnds({ entries }: Listing, first: number, capacity: number): number[] {
   const ends: number[] = [];
   for (let i = first, end = 0; i < entries.length; i++) {
     end += Math.ceil((20 + entries[i]!.name.length) / 8) * 8;
-    if (end > room) break;
+    if (end > capacity) break;
     ends.push(end);
   }
   return ends;
@@ -135,7 +135,7 @@ function encodeEntries(
 }
 
 /** Marks a listing as read, and evicts the oldest read listing. The newest always stays, because it determines the next offset. */
-function end(machine: Kernel, listing: Listing): void {
+function markRead(machine: Kernel, listing: Listing): void {
   listing.isRead = true;
   const listings = listingsOf(machine);
   if (listings.length <= MAX_LISTINGS) return;

@@ -1,22 +1,22 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { isWritable, lookAt, lookBehind } from '../../disk/look-at.ts';
+import { isWritable, tryLstat, tryStat } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_CREAT, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
-import { isKernels } from '../../kernel/files/own-directories.ts';
+import { isOnPseudoFs } from '../../kernel/files/own-directories.ts';
 import { isBelow } from '../../kernel/files/paths.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
-import { attributesOf } from '../../trace/libc.ts';
-import type { Answers, Handler } from '../handler.ts';
+import { statInto } from '../../trace/libc.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import { noteTimes, pathOf } from './file-names.ts';
-import { noteMaker } from './owners.ts';
-import { change, meantFile, noteAnswer, realPaths, seenPath } from './real-paths.ts';
+import { recordCreator } from './owners.ts';
+import { cacheForFastPath, change, realPaths, resolvedFile, virtualPathOf } from './real-paths.ts';
 import { openSpecial } from './special-files.ts';
 
-const ATTRIBUTES = Buffer.allocUnsafeSlow(PROCESSOR.layout.stat.bytes);
+const STAT_BUFFER = Buffer.allocUnsafeSlow(PROCESSOR.layout.stat.bytes);
 
 /** Builds a handler of the open(2) family from the indexes of its path and flags arguments. `flagsArg` is null for creat(2). */
 const open =
@@ -27,19 +27,19 @@ const open =
     const special = openSpecial(thread, pathArg, flags);
     if (special !== null) return special;
     if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) !== 0) outside(() => change(thread, pathArg));
-    const changed = realPaths(thread, pathArg);
+    const overrides = realPaths(thread, pathArg);
     if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) === 0) noteOpened(thread, pathArg);
-    const isUnnamed = (flags & O_TMPFILE) === O_TMPFILE && files.owners !== null;
-    const isPlain = (flags & (O_CREAT | O_TRUNC)) === 0 && !isUnnamed;
-    if (isPlain && Object.keys(changed).length === 0) return PASS_THROUGH;
+    const isTmpfile = (flags & O_TMPFILE) === O_TMPFILE && files.owners !== null;
+    const isPlain = (flags & (O_CREAT | O_TRUNC)) === 0 && !isTmpfile;
+    if (isPlain && Object.keys(overrides).length === 0) return PASS_THROUGH;
     if (isPlain && thread.restoresPath) {
-      const missing = missingAt(thread, pathArg);
-      if (missing === null) return thread.passWith(changed);
-      noteAnswer(thread, { call: CALL.openat, result: missing }, 2);
-      return missing;
+      const errno = lookupError(thread, pathArg);
+      if (errno === null) return thread.passWith(overrides);
+      cacheForFastPath(thread, { call: CALL.openat, result: errno }, 2);
+      return errno;
     }
     const path = (flags & (O_CREAT | O_TRUNC)) === 0 ? null : outside(() => pathOf(thread, pathArg));
-    const isNew = path !== null && (flags & O_CREAT) !== 0 && outside(() => lookAt(path)) === null;
+    const isNew = path !== null && (flags & O_CREAT) !== 0 && outside(() => tryLstat(path)) === null;
     if (isNew && outside(() => disk.refusesName('create', path))) return ERRNO.ENOSPC;
     const finish = path === null || (flags & O_CREAT) === 0 ? null : outside(() => disk.creating(path));
     // The disk truncates the file itself, so that a power loss can undo the truncation.
@@ -47,42 +47,43 @@ const open =
       path !== null && (flags & O_TRUNC) !== 0 && disk.holds(path) && outside(() => mayTruncate(path));
     const fd =
       flagsArg === null
-        ? thread.native({ ...changed, 1: O_CREAT | O_WRONLY, 2: thread.argument(1) }, CALL.open)
-        : thread.native({ ...changed, [flagsArg]: truncates ? flags & ~O_TRUNC : flags });
+        ? thread.native({ ...overrides, 1: O_CREAT | O_WRONLY, 2: thread.argument(1) }, CALL.open)
+        : thread.native({ ...overrides, [flagsArg]: truncates ? flags & ~O_TRUNC : flags });
     if (truncates && fd >= 0) outside(() => disk.resize(`/proc/${thread.tracee.tid}/fd/${fd}`, 0));
     if (finish !== null) outside(() => finish(fd >= 0));
-    if (fd >= 0 && isNew) noteMaker(thread, path);
-    if (fd >= 0 && isUnnamed)
-      noteMaker(thread, `/proc/${thread.tracee.tid}/fd/${fd}`, pathOf(thread, pathArg));
+    if (fd >= 0 && isNew) recordCreator(thread, path);
+    if (fd >= 0 && isTmpfile)
+      recordCreator(thread, `/proc/${thread.tracee.tid}/fd/${fd}`, pathOf(thread, pathArg));
     if (fd >= 0 && isNew) outside(() => noteTimes(files, [path!], true));
     else if (fd >= 0 && truncates) files.times.modified(outside(() => statSync(path)));
     return fd;
   };
 
 /** Returns ENOENT or ENOTDIR if the path does not resolve, and otherwise null. */
-function missingAt(thread: Thread, pathArg: number): number | null {
-  const file = meantFile(thread, pathArg);
-  const error = file === null || file.isFile ? 0 : attributesOf(file.real, !file.isLink, ATTRIBUTES);
+function lookupError(thread: Thread, pathArg: number): number | null {
+  const file = resolvedFile(thread, pathArg);
+  const error = file === null || file.isFile ? 0 : statInto(file.real, !file.isLink, STAT_BUFFER);
   return error === ERRNO.ENOENT || error === ERRNO.ENOTDIR ? error : null;
 }
 
 /** Whether the path is a writable regular file or does not exist. In other cases the real kernel reports the error. */
 function mayTruncate(path: string): boolean {
-  const stats = lookBehind(path);
+  const stats = tryStat(path);
   return stats === null || (stats.isFile() && isWritable(path));
 }
 
-/** Records a file of the real machine on which the run depends, and notices libraries. */
+/** Records an opened file of the real machine as an input of the run, and reports a shared library to the CPUID emulation. */
 function noteOpened(thread: Thread, pathArg: number): void {
   const { files, runState, cpuid } = thread.process.machine;
-  const file = meantFile(thread, pathArg);
+  const file = resolvedFile(thread, pathArg);
   if (file?.isFile && /\.(so(\.[\d.]+)?|node)$/.test(file.real)) cpuid?.onLibrary(thread.process);
-  if (file?.isFile !== true || isBelow(file.real, dirname(files.folder)) || isKernels(file.real)) return;
-  // An image is identified by its digest.
-  if (!files.hasRoot || files.isOfHost(seenPath(thread, pathArg))) runState.inputs.opened.add(file.real);
+  if (file?.isFile !== true || isBelow(file.real, dirname(files.folder)) || isOnPseudoFs(file.real)) return;
+  // Do not record the files of an image, because its digest identifies them.
+  if (!files.hasRoot || files.isHostFile(virtualPathOf(thread, pathArg)))
+    runState.inputs.opened.add(file.real);
 }
 
-export const OPEN_CALLS: Answers = {
+export const OPEN_CALLS: HandlerTable = {
   open: open(0, 1),
   creat: open(0, null),
   openat: open(1, 2),

@@ -1,7 +1,7 @@
 import { chmodSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CAP_CHOWN, CAP_FSETID } from '../../kernel/users/capabilities.ts';
@@ -27,18 +27,18 @@ function targetOf(thread: Thread, path: number | null): Target {
 }
 
 /** Computes a file's new ownership, or returns an errno. */
-type Decision = (thread: Thread, current: Ownership, isFolder: boolean) => Ownership | number;
+type OwnershipChange = (thread: Thread, current: Ownership, isDirectory: boolean) => Ownership | number;
 
-const changing =
-  (path: number | null, decide: Decision): Handler =>
+const ownershipHandler =
+  (path: number | null, decide: OwnershipChange): Handler =>
   (thread) =>
     outside(() => {
       if (path === null && !isUsable(thread, thread.int(0))) return ERRNO.EBADF;
       const target = targetOf(thread, path);
-      const { about } = target;
-      if (about === null) return ERRNO.ENOENT;
-      const current = ownershipOf(thread.process.machine, target.path, about);
-      const next = decide(thread, current, about.isDirectory());
+      const { stats } = target;
+      if (stats === null) return ERRNO.ENOENT;
+      const current = ownershipOf(thread.process.machine, target.path, stats);
+      const next = decide(thread, current, stats.isDirectory());
       if (typeof next === 'number') return next;
       return setOwnership(thread, target, current, next);
     });
@@ -46,7 +46,7 @@ const changing =
 /** Sets a file's virtual owner and mode. A power loss undoes the change until it is synced. */
 function setOwnership(
   thread: Thread,
-  { path, about }: Target,
+  { path, stats }: Target,
   before: Ownership,
   ownership: Ownership,
 ): number {
@@ -57,42 +57,42 @@ function setOwnership(
     description.ownership = ownership;
     return 0;
   }
-  const file = ensureExecutable(thread, { path, about }, ownership);
+  const file = ensureExecutable(thread, { path, stats }, ownership);
   const undo = files.ownersAt(path).set(file, before, ownership);
-  if (!files.isCommon(path)) disk.changed(file, undo);
-  files.folderOwners.clear();
+  if (!files.isOnSharedVolume(path)) disk.changed(file, undo);
+  files.directoryOwners.clear();
   files.times.changed(file);
   return 0;
 }
 
-/** Makes the real file executable if its new virtual mode is. Returns the file's attributes, which may now be those of a copy. */
-function ensureExecutable({ process }: Thread, { path, about }: Target, { mode }: Ownership): Stats {
+/** Makes the real file executable if the new virtual mode is executable. This may copy the file, so it returns the current attributes. */
+function ensureExecutable({ process }: Thread, { path, stats }: Target, { mode }: Ownership): Stats {
   const EXECUTABLE = 0o111;
-  if (!about!.isFile() || (mode & EXECUTABLE) === 0 || (about!.mode & EXECUTABLE) !== 0) return about!;
+  if (!stats!.isFile() || (mode & EXECUTABLE) === 0 || (stats!.mode & EXECUTABLE) !== 0) return stats!;
   const { files } = process.machine;
   files.change(path);
   const real = files.real(path);
-  const file = lookAt(real);
-  if (file === null) return about!;
+  const file = tryLstat(real);
+  if (file === null) return stats!;
   chmodSync(real, file.mode | EXECUTABLE);
   return file;
 }
 
 /** Builds a handler of the chmod(2) family from the indexes of its path and mode arguments. */
 export const changeMode = (path: number | null, mode: number): Handler =>
-  changing(path, (thread, current) => {
+  ownershipHandler(path, (thread, current) => {
     const { credentials } = thread;
     if (!owns(credentials, current)) return ERRNO.EPERM;
     const keepsGroup = isMember(credentials, current.group) || has(credentials, CAP_FSETID);
-    const wanted = thread.int(mode) & ALLPERMS;
-    return { ...current, mode: keepsGroup ? wanted : wanted & ~S_ISGID };
+    const requested = thread.int(mode) & ALLPERMS;
+    return { ...current, mode: keepsGroup ? requested : requested & ~S_ISGID };
   });
 
-/** Builds a handler of the chown(2) family. `ids` is the index of the UID argument, which the GID follows. */
-export const changeOwner = (path: number | null, ids: number): Handler =>
-  changing(path, (thread, current, isFolder) => {
+/** Builds a handler of the chown(2) family. `uidArg` is the index of the UID argument, which the GID follows. */
+export const changeOwner = (path: number | null, uidArg: number): Handler =>
+  ownershipHandler(path, (thread, current, isDirectory) => {
     const { credentials } = thread;
-    const [user, group] = [idAt(thread, ids), idAt(thread, ids + 1)];
+    const [user, group] = [idAt(thread, uidArg), idAt(thread, uidArg + 1)];
     const isOwner = credentials.user.files === current.user;
     const mayChown = has(credentials, CAP_CHOWN);
     if (user !== UNCHANGED && !mayChown && !(isOwner && user === current.user)) return ERRNO.EPERM;
@@ -103,48 +103,48 @@ export const changeOwner = (path: number | null, ids: number): Handler =>
     return {
       user: user === UNCHANGED ? current.user : user,
       group: group === UNCHANGED ? current.group : group,
-      mode: isFolder ? current.mode : current.mode & ~setIdBits,
+      mode: isDirectory ? current.mode : current.mode & ~setIdBits,
     };
   });
 
-/** Records the owner of a new file at a real path. For an O_TMPFILE, `path` is its link in /proc and `within` is its directory. */
-export function noteMaker(thread: Thread, path: string, within?: string): void {
+/** Records the owner of a new file at a real path. For an O_TMPFILE, `path` is its link in /proc and `tmpfileDirectory` is its directory. */
+export function recordCreator(thread: Thread, path: string, tmpfileDirectory?: string): void {
   const { files } = thread.process.machine;
   if (files.owners === null) return;
   outside(() => {
-    const about = within === undefined ? lookAt(path) : lookBehind(path);
-    const folder = lookAt(within ?? dirname(path));
-    if (about === null || folder === null) return;
-    const owners = files.ownersAt(files.seen(within ?? path));
-    const parent = owners.of(folder);
+    const stats = tmpfileDirectory === undefined ? tryLstat(path) : tryStat(path);
+    const directory = tryLstat(tmpfileDirectory ?? dirname(path));
+    if (stats === null || directory === null) return;
+    const owners = files.ownersAt(files.seen(tmpfileDirectory ?? path));
+    const parent = owners.of(directory);
     const { user, group } = thread.credentials;
     const inherits = (parent.mode & S_ISGID) !== 0;
-    const isFolder = about.isDirectory();
-    owners.created(about, {
+    const isDirectory = stats.isDirectory();
+    owners.created(stats, {
       user: user.files,
       group: inherits ? parent.group : group.files,
-      mode: (about.mode & ALLPERMS) | (inherits && isFolder ? S_ISGID : 0),
+      mode: (stats.mode & ALLPERMS) | (inherits && isDirectory ? S_ISGID : 0),
     });
-    const needed = isFolder ? MIN_DIRECTORY_MODE : MIN_FILE_MODE;
-    if (!about.isSymbolicLink() && (about.mode & needed) !== needed) chmodSync(path, about.mode | needed);
+    const needed = isDirectory ? MIN_DIRECTORY_MODE : MIN_FILE_MODE;
+    if (!stats.isSymbolicLink() && (stats.mode & needed) !== needed) chmodSync(path, stats.mode | needed);
   });
 }
 
 /** Builds a handler of the access(2) family from the indexes of its arguments. It checks against the real IDs unless AT_EACCESS is set. */
-export const askAccess =
-  (pathArg: number, how: number, flags: number | null = null): Handler =>
+export const checkedAccessHandler =
+  (pathArg: number, modeArg: number, flags: number | null = null): Handler =>
   (thread) => {
     const AT_EACCESS = 0x200;
-    const KNOWN = R_OK | W_OK | X_OK;
-    const wanted = thread.int(how);
-    if ((wanted & ~KNOWN) !== 0) return ERRNO.EINVAL;
+    const VALID_MODES = R_OK | W_OK | X_OK;
+    const requested = thread.int(modeArg);
+    if ((requested & ~VALID_MODES) !== 0) return ERRNO.EINVAL;
     const { credentials } = thread;
     const usesRealIds = flags === null || (thread.int(flags) & AT_EACCESS) === 0;
     if (usesRealIds) thread.credentials = asRealUser(credentials);
     try {
-      const { path, about } = outside(() => new Permissions(thread).reach(pathArg));
-      const result = thread.native({ ...realPaths(thread, pathArg), [how]: 0 });
-      if (result === 0) new Permissions(thread).access({ path, about }, wanted);
+      const { path, stats } = outside(() => new Permissions(thread).reach(pathArg));
+      const result = thread.native({ ...realPaths(thread, pathArg), [modeArg]: 0 });
+      if (result === 0) new Permissions(thread).access({ path, stats }, requested);
       return result;
     } finally {
       thread.credentials = credentials;

@@ -27,9 +27,9 @@ export function totalLength(into: readonly IoBuffer[]): number {
 }
 
 /** The buffers without their first `done` bytes. */
-export function after(pieces: readonly IoBuffer[], done: number): IoBuffer[] {
+export function after(buffers: readonly IoBuffer[], done: number): IoBuffer[] {
   let skip = done;
-  return pieces.flatMap(({ address, length }) => {
+  return buffers.flatMap(({ address, length }) => {
     const skipped = Math.min(skip, length);
     skip -= skipped;
     return skipped === length ? [] : [{ address: address + skipped, length: length - skipped }];
@@ -47,20 +47,20 @@ export function scatter(thread: Thread, into: readonly IoBuffer[], bytes: Uint8A
 }
 
 /** Copies up to 1 MiB from the buffers, starting at byte `from`. Stops at the first unmapped address. */
-export function gather(thread: Thread, pieces: readonly IoBuffer[], from = 0): Buffer {
+export function gather(thread: Thread, buffers: readonly IoBuffer[], from = 0): Buffer {
   const MAX_BYTES = 1 << 20;
   const parts: Buffer[] = [];
   let skip = from;
   let size = 0;
-  for (const { address, length } of pieces) {
+  for (const { address, length } of buffers) {
     const skipped = Math.min(skip, length);
     skip -= skipped;
-    const wanted = Math.min(length - skipped, MAX_BYTES - size);
-    if (wanted === 0) continue;
-    const bytes = Buffer.from(thread.read(address + skipped, wanted));
+    const chunkLength = Math.min(length - skipped, MAX_BYTES - size);
+    if (chunkLength === 0) continue;
+    const bytes = Buffer.from(thread.read(address + skipped, chunkLength));
     parts.push(bytes);
-    if (bytes.length < wanted) break;
-    size += wanted;
+    if (bytes.length < chunkLength) break;
+    size += chunkLength;
   }
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
 }

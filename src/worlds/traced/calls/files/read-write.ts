@@ -1,35 +1,35 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { SignalDescription } from '../../descriptors/signals.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { readSignals } from '../processes/signals.ts';
 import { readFrom, writeTo } from './bytes.ts';
 import { writeFile } from './file-writes.ts';
 import { type IoBuffer, readIovecs, singleBuffer, totalLength } from './pieces.ts';
 
 /** The buffers of a call such as `readv` or `writev`. */
-const inPieces = (thread: Thread): IoBuffer[] => readIovecs(thread, thread.argument(1), thread.int(2));
+const iovecBuffers = (thread: Thread): IoBuffer[] => readIovecs(thread, thread.argument(1), thread.int(2));
 
 /** Passes a file read to the real kernel, unless it includes a bad block. `at` is the offset, or null for the file position. */
 function readFile(thread: Thread, into: (thread: Thread) => readonly IoBuffer[], at: number | null): Outcome {
   const { disk } = thread.process.machine;
   if (!disk.hasBadBlocks) return PASS_THROUGH;
   const fd = thread.int(0);
-  const stats = outside(() => lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`));
+  const stats = outside(() => tryStat(`/proc/${thread.tracee.tid}/fd/${fd}`));
   if (!stats?.isFile()) return PASS_THROUGH;
   const from = at ?? outside(() => openState(thread, fd)).position;
-  const bad = disk.firstUnreadable(stats, from, totalLength(into(thread)));
-  if (bad === null) return PASS_THROUGH;
+  const badOffset = disk.firstUnreadable(stats, from, totalLength(into(thread)));
+  if (badOffset === null) return PASS_THROUGH;
   // Linux returns the bytes before the bad block, and fails the next read.
-  return bad > from && into === singleBuffer ? thread.native({ 2: bad - from }) : ERRNO.EIO;
+  return badOffset > from && into === singleBuffer ? thread.native({ 2: badOffset - from }) : ERRNO.EIO;
 }
 
-export const READ_CALLS: Answers = {
+export const READ_CALLS: HandlerTable = {
   pread64: (thread) => readFile(thread, singleBuffer, thread.long(3)),
-  preadv: (thread) => readFile(thread, inPieces, thread.long(3)),
+  preadv: (thread) => readFile(thread, iovecBuffers, thread.long(3)),
   read(thread) {
     const { description } = thread;
     if (description === undefined) return readFile(thread, singleBuffer, null);
@@ -38,18 +38,18 @@ export const READ_CALLS: Answers = {
   },
   readv(thread) {
     const { description } = thread;
-    if (description === undefined) return readFile(thread, inPieces, null);
-    return readFrom(thread, description, inPieces(thread));
+    if (description === undefined) return readFile(thread, iovecBuffers, null);
+    return readFrom(thread, description, iovecBuffers(thread));
   },
   write(thread) {
     const { description } = thread;
     if (description === undefined) return writeFile(thread, singleBuffer(thread), { at: null });
-    thread.process.stretch.use(thread.int(0));
+    thread.process.timeSlice.use(thread.int(0));
     return writeTo(thread, description, singleBuffer(thread));
   },
   writev(thread) {
     const { description } = thread;
-    const from = inPieces(thread);
+    const from = iovecBuffers(thread);
     return description === undefined
       ? writeFile(thread, from, { at: null })
       : writeTo(thread, description, from);
@@ -58,8 +58,8 @@ export const READ_CALLS: Answers = {
     const { description } = thread;
     const CURRENT_POSITION = -1;
     if (description === undefined)
-      return readFile(thread, inPieces, thread.long(3) === CURRENT_POSITION ? null : thread.long(3));
+      return readFile(thread, iovecBuffers, thread.long(3) === CURRENT_POSITION ? null : thread.long(3));
     if (thread.long(3) !== CURRENT_POSITION) return ERRNO.ESPIPE;
-    return readFrom(thread, description, inPieces(thread));
+    return readFrom(thread, description, iovecBuffers(thread));
   },
 };

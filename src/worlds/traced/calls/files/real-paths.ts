@@ -1,11 +1,11 @@
 import { readlinkSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import type { ChangeOfFile } from '../../disk/copies.ts';
+import type { FileChangeKind } from '../../disk/copies.ts';
 import { O_CREAT, O_EXCL, O_NOFOLLOW } from '../../kernel/files/open-flags.ts';
 import type { FoundPath } from '../../kernel/files/paths.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { AT_FDCWD, CALL, numbersOf } from '../../trace/calls.ts';
-import type { PathQuestion } from '../../trace/stat-cache.ts';
+import type { PathQuery } from '../../trace/stat-cache.ts';
 
 /** The `*at` calls, in which a directory descriptor precedes each path argument. */
 const AT_CALLS: ReadonlySet<number> = new Set([
@@ -14,7 +14,7 @@ const AT_CALLS: ReadonlySet<number> = new Set([
   ...[CALL.fchownat, CALL.execveat, CALL.faccessat2],
 ]);
 
-/** The index of the argument with the symlink's target text, by call. */
+/** Maps each call that creates a symlink to the index of its target argument. */
 const LINK_TARGET_ARGUMENT: ReadonlyMap<number, number> = new Map([
   [CALL.symlink, 0],
   [CALL.symlinkat, 0],
@@ -54,20 +54,20 @@ function followsLast(thread: Thread, path: string): boolean {
   if (call === CALL.linkat) return (thread.int(4) & AT_SYMLINK_FOLLOW) !== 0;
   if (call === CALL.open || call === CALL.openat) {
     const how = thread.int(call === CALL.open ? 1 : 2);
-    const NEW = O_CREAT | O_EXCL;
-    return (how & O_NOFOLLOW) === 0 && (how & NEW) !== NEW;
+    const EXCLUSIVE_CREATE = O_CREAT | O_EXCL;
+    return (how & O_NOFOLLOW) === 0 && (how & EXCLUSIVE_CREATE) !== EXCLUSIVE_CREATE;
   }
   const flags = FLAGS_ARGUMENT.get(call);
   return flags === undefined || (thread.int(flags) & AT_SYMLINK_NOFOLLOW) === 0;
 }
 
 /** Whether an argument is the target text of a new symlink, which must not be resolved. */
-export function isContent({ call }: Thread, pathArg: number): boolean {
+export function isSymlinkTarget({ call }: Thread, pathArg: number): boolean {
   return LINK_TARGET_ARGUMENT.get(call) === pathArg;
 }
 
-/** The real directory at which a relative path argument starts. Null for a bad descriptor, which the real kernel will reject. */
-function folderOf(thread: Thread, pathArg: number): string | null {
+/** Returns the real directory at which a relative path starts, or null for a bad descriptor, which the real kernel will reject. */
+function startDirectory(thread: Thread, pathArg: number): string | null {
   const from = AT_CALLS.has(thread.call) && pathArg > 0 ? thread.int(pathArg - 1) : AT_FDCWD;
   const { tracee, process } = thread;
   try {
@@ -82,60 +82,60 @@ function folderOf(thread: Thread, pathArg: number): string | null {
 }
 
 /** Cache of the current call's path arguments, which several parts of a handler need. */
-interface GivenPaths {
+interface PathArguments {
   /** The machine's call count, which identifies the current call. */
-  readonly of: number;
+  readonly callCount: number;
   /** By the index of the argument. */
-  readonly paths: (GivenPath | undefined)[];
+  readonly paths: (PathArgument | undefined)[];
 }
 
-interface GivenPath {
+interface PathArgument {
   readonly text: string;
   /** The real directory at which a relative path starts. Empty for an absolute or empty path, and null for a bad descriptor. */
-  readonly folder: string | null;
+  readonly directory: string | null;
   /** The cached resolution, valid until the call changes something. */
   found: FoundPath | undefined;
 }
 
-const GIVEN = new WeakMap<Thread, GivenPaths>();
+const PATH_ARGUMENTS = new WeakMap<Thread, PathArguments>();
 
-function givenPaths(thread: Thread): GivenPaths {
+function pathArguments(thread: Thread): PathArguments {
   const { calls } = thread.process.machine;
-  let given = GIVEN.get(thread);
-  if (given?.of !== calls) GIVEN.set(thread, (given = { of: calls, paths: [] }));
-  return given;
+  let entry = PATH_ARGUMENTS.get(thread);
+  if (entry?.callCount !== calls) PATH_ARGUMENTS.set(thread, (entry = { callCount: calls, paths: [] }));
+  return entry;
 }
 
-/** Clears the cache. Required before a free call, which does not advance the machine's call count. */
+/** Clears the cache. A free call (`looks.ts`) must do this first, because it does not advance the machine's call count. */
 export function forgetPaths(thread: Thread): void {
-  GIVEN.delete(thread);
+  PATH_ARGUMENTS.delete(thread);
 }
 
-function givenPath(thread: Thread, pathArg: number): GivenPath {
-  const given = givenPaths(thread);
-  const known = given.paths[pathArg];
-  if (known !== undefined) return known;
+function pathArgument(thread: Thread, pathArg: number): PathArgument {
+  const entry = pathArguments(thread);
+  const cached = entry.paths[pathArg];
+  if (cached !== undefined) return cached;
   const text = thread.text(thread.argument(pathArg));
-  const folder = text === '' || text.startsWith('/') ? '' : folderOf(thread, pathArg);
-  const path = { text, folder, found: undefined };
-  given.paths[pathArg] = path;
+  const directory = text === '' || text.startsWith('/') ? '' : startDirectory(thread, pathArg);
+  const path = { text, directory, found: undefined };
+  entry.paths[pathArg] = path;
   return path;
 }
 
 /** Offers the result of a path query to the fast path, since the program may soon repeat it. `flags` is the index of the flags argument. */
-export function noteAnswer(
+export function cacheForFastPath(
   thread: Thread,
-  answer: Pick<PathQuestion, 'call' | 'result' | 'attributes'>,
+  answer: Pick<PathQuery, 'call' | 'result' | 'attributes'>,
   flags: number,
 ): void {
-  const { text: path } = givenPath(thread, 1);
+  const { text: path } = pathArgument(thread, 1);
   // Cache only absolute paths outside /proc, /sys and /dev, whose content can change at any time.
   if (/^\/(?!(proc|sys|dev)\/)/.test(path))
-    thread.process.stretch.ask({ ...answer, flags: thread.int(flags), path });
+    thread.process.timeSlice.ask({ ...answer, flags: thread.int(flags), path });
 }
 
-/** A base for a bad descriptor. No path below it exists. */
-const NO_FOLDER = '/dev/null';
+/** The base directory that is used for a bad descriptor. No path below it exists. */
+const BAD_DIRECTORY = '/dev/null';
 
 /** Calls whose path resolution can be cached until the real kernel executes them. */
 const LOOKUP_CALLS = numbersOf(
@@ -150,69 +150,77 @@ const LOOKUP_CALLS = numbersOf(
 );
 
 /** Resolves a path argument to an absolute virtual path without symlinks. */
-export function seenPath(thread: Thread, pathArg: number): string {
-  return foundPath(thread, pathArg).path;
+export function virtualPathOf(thread: Thread, pathArg: number): string {
+  return lookUpPath(thread, pathArg).path;
 }
 
-/** Like `seenPath`, but returns the whole lookup result. */
-export function foundPath(thread: Thread, pathArg: number): FoundPath {
+/** Like `virtualPathOf`, but returns the whole lookup result. */
+export function lookUpPath(thread: Thread, pathArg: number): FoundPath {
   const { machine, id } = thread.process;
-  const given = givenPath(thread, pathArg);
-  const isCacheable = LOOKUP_CALLS.has(thread.call) && !thread.isMade;
-  if (isCacheable && given.found !== undefined) return given.found;
+  const entry = pathArgument(thread, pathArg);
+  const isCacheable = LOOKUP_CALLS.has(thread.call) && !thread.wasExecuted;
+  if (isCacheable && entry.found !== undefined) return entry.found;
   const path = absolutePath(thread, pathArg);
   const found = machine.files.find(path, { last: followsLast(thread, path), by: id });
-  if (isCacheable) given.found = found;
+  if (isCacheable) entry.found = found;
   return found;
 }
 
-/** The number of directories above the one at which a relative path starts. They need no search permission. */
+/** Returns the depth of the directory at which a relative path starts. The directories above it need no search permission. */
 export function depthOfBase(thread: Thread, pathArg: number): number {
   return (baseOf(thread, pathArg) ?? '').split('/').filter((name) => name !== '').length;
 }
 
 /** The directory at which a relative path starts, as the program sees it; null for an absolute path. */
 function baseOf(thread: Thread, pathArg: number): string | null {
-  const { text, folder } = givenPath(thread, pathArg);
+  const { text, directory } = pathArgument(thread, pathArg);
   if (text.startsWith('/')) return null;
-  return thread.process.machine.files.seen((text === '' ? folderOf(thread, pathArg) : folder) ?? NO_FOLDER);
+  return thread.process.machine.files.seen(
+    (text === '' ? startDirectory(thread, pathArg) : directory) ?? BAD_DIRECTORY,
+  );
 }
 
-/** Translates path arguments to real paths in the shared page. Returns their addresses by argument index, only for arguments that must change. */
+/**
+ * Translates path arguments to real paths and writes them to the shared page. Returns the new addresses by argument index, only for
+ * arguments that must change.
+ */
 export function realPaths(thread: Thread, ...pathArgs: readonly number[]): Record<number, number> {
   const { files, page } = thread.process.machine;
-  const changed: Record<number, number> = {};
+  const overrides: Record<number, number> = {};
   for (const [slot, pathArg] of pathArgs.entries()) {
-    const { text: path, folder } = givenPath(thread, pathArg);
-    if (isContent(thread, pathArg)) {
-      const content = files.contentOfLink(path);
-      if (content !== path) changed[pathArg] = page.say(content, slot);
+    const { text: path, directory } = pathArgument(thread, pathArg);
+    if (isSymlinkTarget(thread, pathArg)) {
+      const content = files.realLinkTarget(path);
+      if (content !== path) overrides[pathArg] = page.putString(content, slot);
       continue;
     }
     const isAbsolute = path.startsWith('/');
-    if (folder === null || path === '') continue;
-    const { real, isSame } = foundPath(thread, pathArg);
-    const whole = withSuffixOf(real, path);
+    if (directory === null || path === '') continue;
+    const { real, isSame } = lookUpPath(thread, pathArg);
+    const fullPath = withSuffixOf(real, path);
     // The argument can stay if the real kernel would resolve it to the same file.
-    const isAlreadyReal = whole === `${folder}${isAbsolute ? '' : '/'}${path}`;
-    if (!isAlreadyReal && !(isAbsolute && isSame)) changed[pathArg] = page.say(whole, slot);
+    const isAlreadyReal = fullPath === `${directory}${isAbsolute ? '' : '/'}${path}`;
+    if (!isAlreadyReal && !(isAbsolute && isSame)) overrides[pathArg] = page.putString(fullPath, slot);
   }
-  return changed;
+  return overrides;
 }
 
-/** The real file that a path argument names, or null if the real kernel must decide. `isLink`: a final symlink is not followed. `isFile`: it is known to be a regular file. */
-export function meantFile(
+/**
+ * Returns the real file that a path argument names, or null if the real kernel must decide. `isLink` means that a final symlink is
+ * not followed. `isFile` means that the file is known to be a regular file.
+ */
+export function resolvedFile(
   thread: Thread,
   pathArg: number,
 ): { readonly real: string; readonly isLink: boolean; readonly isFile: boolean } | null {
-  const { text, folder } = givenPath(thread, pathArg);
-  if (text === '' || folder === null) return null;
-  const { real, about } = foundPath(thread, pathArg);
-  const whole = withSuffixOf(real, text);
+  const { text, directory } = pathArgument(thread, pathArg);
+  if (text === '' || directory === null) return null;
+  const { real, stats } = lookUpPath(thread, pathArg);
+  const fullPath = withSuffixOf(real, text);
   return {
-    real: whole,
+    real: fullPath,
     isLink: !followsLast(thread, text),
-    isFile: whole === real && about?.isFile() === true,
+    isFile: fullPath === real && stats?.isFile() === true,
   };
 }
 
@@ -224,20 +232,20 @@ function withSuffixOf(real: string, path: string): string {
   return `${real.endsWith('/') ? real : `${real}/`}${end === '/' ? '' : '.'}`;
 }
 
-/** Copies the file of a path argument on write. Call it before the call changes anything there. */
-export function change(thread: Thread, pathArg: number, how?: ChangeOfFile): void {
-  if (isContent(thread, pathArg)) return;
+/** Makes a private copy of the file that a path argument names (copy-on-write). Call it before the system call changes the file. */
+export function change(thread: Thread, pathArg: number, how?: FileChangeKind): void {
+  if (isSymlinkTarget(thread, pathArg)) return;
   const { files } = thread.process.machine;
-  const path = seenPath(thread, pathArg);
+  const path = virtualPathOf(thread, pathArg);
   // The machine's own disk needs no copies.
   if (!files.hasRoot && path.startsWith('/node/')) return;
   files.change(path, how);
-  for (const given of givenPaths(thread).paths) if (given !== undefined) given.found = undefined;
+  for (const entry of pathArguments(thread).paths) if (entry !== undefined) entry.found = undefined;
 }
 
 /** A path argument as an absolute virtual path, with its symlinks unresolved. */
 export function absolutePath(thread: Thread, pathArg: number): string {
-  const { text } = givenPath(thread, pathArg);
+  const { text } = pathArgument(thread, pathArg);
   const base = baseOf(thread, pathArg);
   return base === null ? text : `${base}/${text}`;
 }

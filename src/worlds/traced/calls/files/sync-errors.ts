@@ -1,12 +1,13 @@
 import { readdirSync, type Stats } from 'node:fs';
-import { lookBehind } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/look-at.ts';
 import { idOf } from '../../disk/volatile-names.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 
 /**
- * Linux reports a failed write-back once to every descriptor that had the file open (`errseq_t`, since 4.13). Without that, a second
- * process would see its fsync succeed for data that the first process's fsync dropped. For each process, this maps the descriptors that have yet
- * to report an error to their file IDs.
+ * Maps, for each process, the descriptors with an unreported write-back error to their file IDs.
+ *
+ * Linux reports a failed write-back once to every descriptor that had the file open (`errseq_t`, since 4.13). Otherwise a second
+ * process would see its fsync succeed for data that the first process's fsync dropped.
  */
 const unreported = new WeakMap<Thread['process'], Map<number, string>>();
 
@@ -15,9 +16,9 @@ export function recordSyncError(thread: Thread, stats: Stats): void {
   const id = idOf(stats);
   for (const process of thread.process.machine.processes.values()) {
     const [first] = process.threads;
-    const folder = `/proc/${first?.tracee.tid}/fd`;
-    for (const fd of descriptorsIn(folder)) {
-      const file = lookBehind(`${folder}/${fd}`);
+    const fdDirectory = `/proc/${first?.tracee.tid}/fd`;
+    for (const fd of descriptorsIn(fdDirectory)) {
+      const file = tryStat(`${fdDirectory}/${fd}`);
       if (file === null || idOf(file) !== id) continue;
       unreported.set(process, (unreported.get(process) ?? new Map<number, string>()).set(fd, id));
     }
@@ -39,9 +40,9 @@ export function takeSyncError({ process }: Thread, fd: number | null, stats?: St
   return taken.some(([, file]) => file === id);
 }
 
-function descriptorsIn(folder: string): number[] {
+function descriptorsIn(fdDirectory: string): number[] {
   try {
-    return readdirSync(folder).map(Number);
+    return readdirSync(fdDirectory).map(Number);
   } catch {
     return [];
   }

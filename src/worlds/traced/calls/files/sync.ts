@@ -2,31 +2,31 @@ import type { Stats } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { syncDuration } from '../../../../core/faults/disk.ts';
 import type { ByteRange } from '../../../../core/faults/storage/disk-event.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/look-at.ts';
 import { sharedMappings } from '../../disk/mappings.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { endOversleeping } from '../../kernel/time/short-sleeps.ts';
-import type { Answers, Handler } from '../handler.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import { drawIoError } from './io-errors.ts';
 import { recordSyncError, takeSyncError } from './sync-errors.ts';
 
 /** A file, or a range of it, that a call syncs. */
 export interface SyncTarget {
   readonly path: string;
-  readonly about: Stats;
+  readonly stats: Stats;
   /** Null for a mapping. */
   readonly fd: number | null;
   readonly dataOnly: boolean;
   readonly range?: ByteRange | undefined;
 }
 
-/** Begins a sync, which covers what has been written so far. Its duration is drawn; the real disk is not involved. */
+/** Begins a sync of everything written so far. The sync takes a random virtual time, and the real disk is not synced. */
 export function beginSync(thread: Thread, targets: readonly SyncTarget[]): Outcome {
   const { machine } = thread.process;
   const { disk, schedule } = machine;
-  for (const { path, about, range } of targets)
-    thread.mark = outside(() => disk.beginSync(path, about, range));
+  for (const { path, stats, range } of targets)
+    thread.mark = outside(() => disk.beginSync(path, stats, range));
   thread.isSyncing = true;
   endOversleeping(thread.process);
   return thread.waitFor(
@@ -40,11 +40,11 @@ export function finishSync(thread: Thread, targets: readonly SyncTarget[]): numb
   const { disk } = thread.process.machine;
   const fails = !disk.isForgiving && drawIoError(thread, targets[0]!.fd ?? targets[0]!.path);
   let failedBefore = false;
-  for (const { path, about, fd, dataOnly, range } of targets)
+  for (const { path, stats, fd, dataOnly, range } of targets)
     outside(() => {
-      if (fails) recordSyncError(thread, about);
-      failedBefore = takeSyncError(thread, fd, about) || failedBefore;
-      disk.finishSync(path, about, { upTo: thread.mark, dataOnly, range }, fails);
+      if (fails) recordSyncError(thread, stats);
+      failedBefore = takeSyncError(thread, fd, stats) || failedBefore;
+      disk.finishSync(path, stats, { upTo: thread.mark, dataOnly, range }, fails);
     });
   return fails || failedBefore ? ERRNO.EIO : 0;
 }
@@ -56,11 +56,11 @@ const sync =
     const fd = thread.int(0);
     const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
     if (thread.process.table.get(fd) !== undefined) return ERRNO.EINVAL;
-    const about = outside(() => lookBehind(path));
-    if (about === null) return ERRNO.EBADF;
-    if (about.isCharacterDevice()) return ERRNO.EINVAL;
-    const targets = [{ path, about, fd, dataOnly }];
-    if (thread.isLate) return finishSync(thread, targets);
+    const stats = outside(() => tryStat(path));
+    if (stats === null) return ERRNO.EBADF;
+    if (stats.isCharacterDevice()) return ERRNO.EINVAL;
+    const targets = [{ path, stats, fd, dataOnly }];
+    if (thread.hasTimedOut) return finishSync(thread, targets);
     if (disk.isForgiving && disk.policy.eio > 0 && schedule.chance(disk.policy.eio)) return ERRNO.EIO;
     return beginSync(thread, targets);
   };
@@ -70,9 +70,9 @@ const MS_SYNC = 4;
 
 /** With `MS_SYNC`, msync is an fdatasync of the mapped ranges. `MS_ASYNC` does nothing on Linux. */
 const msync: Handler = (thread) => {
-  if (thread.isSyncing && !thread.isLate) return WAITS;
+  if (thread.isSyncing && !thread.hasTimedOut) return WAITS;
   const flags = thread.int(2);
-  if (!thread.isLate) {
+  if (!thread.hasTimedOut) {
     // The real kernel checks the arguments, but must not wait for the real disk.
     const result = thread.native({ 2: (flags & MS_ASYNC) === 0 ? flags & ~MS_SYNC : flags });
     if (result < 0 || (flags & MS_SYNC) === 0) return result;
@@ -83,13 +83,13 @@ const msync: Handler = (thread) => {
     sharedMappings(thread.tracee.tid).flatMap(({ start, end, offset, inode, path: name }): SyncTarget[] => {
       if (start >= to || end <= from || !disk.holds(name)) return [];
       const path = disk.pathOfInode(inode) ?? name;
-      const about = lookBehind(path);
+      const stats = tryStat(path);
       const range: ByteRange = [offset + Math.max(0, from - start), offset + Math.min(end, to) - start];
-      return about === null ? [] : [{ path, about, fd: null, dataOnly: true, range }];
+      return stats === null ? [] : [{ path, stats, fd: null, dataOnly: true, range }];
     }),
   );
   if (targets.length === 0) return 0;
-  return thread.isLate ? finishSync(thread, targets) : beginSync(thread, targets);
+  return thread.hasTimedOut ? finishSync(thread, targets) : beginSync(thread, targets);
 };
 
 const syncAll: Handler = (thread) => {
@@ -97,7 +97,7 @@ const syncAll: Handler = (thread) => {
   return 0;
 };
 
-export const SYNC_CALLS: Answers = {
+export const SYNC_CALLS: HandlerTable = {
   fsync: sync(false),
   fdatasync: sync(true),
   msync,
@@ -106,9 +106,9 @@ export const SYNC_CALLS: Answers = {
   sync_file_range(thread) {
     const KNOWN_FLAGS = 7;
     const [begin, length] = [thread.long(1), thread.long(2)];
-    const about = outside(() => lookBehind(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
-    if (about === null) return ERRNO.EBADF;
+    const stats = outside(() => tryStat(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
+    if (stats === null) return ERRNO.EBADF;
     if ((thread.int(3) & ~KNOWN_FLAGS) !== 0 || begin < 0 || length < 0) return ERRNO.EINVAL;
-    return about.isFile() || about.isDirectory() || about.isBlockDevice() ? 0 : ERRNO.ESPIPE;
+    return stats.isFile() || stats.isDirectory() || stats.isBlockDevice() ? 0 : ERRNO.ESPIPE;
   },
 };

@@ -10,7 +10,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { O_APPEND, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { accessOf } from '../open-descriptor.ts';
 import { readFrom, waitToRead, waitToWrite } from './bytes.ts';
 import { putInFile } from './file-writes.ts';
@@ -19,7 +19,7 @@ import { gather, readIovecs } from './pieces.ts';
 /** The maximum number of bytes per transfer. */
 const MAX_BYTES = 1 << 18;
 
-/** The largest file offset that a double can represent below 2^63. */
+/** The largest double below 2^63, which is the limit of file offsets. */
 const MAX_OFFSET = 2 ** 63 - 1_024;
 
 /** The source or the destination of a transfer. */
@@ -126,16 +126,17 @@ const channelOf = ({ description }: End) =>
 const appends = (thread: Thread, { description, fd }: End): boolean =>
   description === undefined && (outside(() => openState(thread, fd)).flags & O_APPEND) !== 0;
 
-const isFolder = (thread: Thread, { fd }: End): boolean =>
+const isDirectory = (thread: Thread, { fd }: End): boolean =>
   outside(() => statSync(`/proc/${thread.tracee.tid}/fd/${fd}`)).isDirectory();
 
 const SPLICE_F_NONBLOCK = 2;
 
-export const TRANSFER_CALLS: Answers = {
+export const TRANSFER_CALLS: HandlerTable = {
   sendfile(thread) {
     const from = endOf(thread, thread.int(1), thread.argument(2), 'reads');
     const to = endOf(thread, thread.int(0), 0, 'writes');
-    if (from.description !== undefined || isFolder(thread, from) || appends(thread, to)) return ERRNO.EINVAL;
+    if (from.description !== undefined || isDirectory(thread, from) || appends(thread, to))
+      return ERRNO.EINVAL;
     return transfer(thread, from, to, thread.argument(3));
   },
   splice(thread) {
@@ -172,7 +173,7 @@ export const TRANSFER_CALLS: Answers = {
     const to = endOf(thread, thread.int(2), thread.argument(3), 'writes');
     if (from.description !== undefined || to.description !== undefined || thread.int(5) !== 0)
       return ERRNO.EINVAL;
-    if (isFolder(thread, from)) return ERRNO.EISDIR;
+    if (isDirectory(thread, from)) return ERRNO.EISDIR;
     return transfer(thread, from, to, thread.argument(4));
   },
 };

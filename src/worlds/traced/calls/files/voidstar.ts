@@ -9,9 +9,10 @@ import { openReal } from '../open-descriptor.ts';
 const LIBRARY = /\/libvoidstar\.so[.\d]*$/;
 
 /**
- * Antithesis's SDKs report to `libvoidstar.so` if it exists, and then ignore `ANTITHESIS_SDK_LOCAL_OUTPUT`. Instrumented images contain a stub that
- * discards everything, and may be linked against it. So a program that opens the library gets a copy that reports to Momus. Returns null for any other
- * file. `path` has no symbolic links.
+ * Handles an open of `libvoidstar.so`, and returns null for any other file. `path` must have no symbolic links.
+ *
+ * Antithesis's SDKs report to this library if it exists, and then ignore `ANTITHESIS_SDK_LOCAL_OUTPUT`. Instrumented images contain
+ * a stub that discards everything, and may be linked against it. So the program gets a patched copy that reports to Momus.
  */
 export function openVoidstar(thread: Thread, path: string, flags: number): number | null {
   const { process } = thread;

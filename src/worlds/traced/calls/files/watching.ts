@@ -20,7 +20,7 @@ import {
   IN_OPEN,
   Watcher,
 } from '../../descriptors/watcher.ts';
-import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { idOf } from '../../disk/volatile-names.ts';
 import { ERRNO } from '../../kernel/errno.ts';
@@ -28,9 +28,9 @@ import { O_ACCMODE, O_CREAT, O_PATH, O_TRUNC } from '../../kernel/files/open-fla
 import { type Kernel, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
 import { bindDescription } from '../descriptors.ts';
-import type { Answers, Handler } from '../handler.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import { isOpen } from '../open-descriptor.ts';
-import { seenPath } from './real-paths.ts';
+import { virtualPathOf } from './real-paths.ts';
 import { UTIME_OMIT } from './set-times.ts';
 
 const initHandler =
@@ -42,7 +42,7 @@ const initHandler =
     return bindDescription(thread, thread.native(), watcher, flags === null ? 0 : thread.int(flags));
   };
 
-export const WATCHING_CALLS: Answers = {
+export const WATCHING_CALLS: HandlerTable = {
   inotify_init: initHandler(null),
   inotify_init1: initHandler(0),
   inotify_add_watch(thread) {
@@ -51,10 +51,10 @@ export const WATCHING_CALLS: Answers = {
     thread.copy(thread.argument(1), 1);
     const mask = thread.int(2);
     if ((mask & IN_ALL_EVENTS) === 0) return ERRNO.EINVAL;
-    const path = outside(() => resolvePath(thread, seenPath(thread, 1), (mask & IN_DONT_FOLLOW) !== 0));
+    const path = outside(() => resolvePath(thread, virtualPathOf(thread, 1), (mask & IN_DONT_FOLLOW) !== 0));
     if (path === null) return ERRNO.ENOENT;
-    const isFolder = outside(() => statOf(thread, path))?.isDirectory() ?? false;
-    return (mask & IN_ONLYDIR) !== 0 && !isFolder ? ERRNO.ENOTDIR : watcher.add(path, mask);
+    const isDirectory = outside(() => statOf(thread, path))?.isDirectory() ?? false;
+    return (mask & IN_ONLYDIR) !== 0 && !isDirectory ? ERRNO.ENOTDIR : watcher.add(path, mask);
   },
   inotify_rm_watch(thread) {
     const watcher = watcherOf(thread);
@@ -82,7 +82,7 @@ function resolvePath(thread: Thread, path: string, keepsLink = false): string | 
 
 /** Resolves the directory of a path argument. Its last component may be missing or be a symlink. */
 function resolveEntry(thread: Thread, argIndex: number): string {
-  const path = seenPath(thread, argIndex);
+  const path = virtualPathOf(thread, argIndex);
   return join(resolvePath(thread, dirname(path)) ?? dirname(path), basename(path));
 }
 
@@ -92,10 +92,10 @@ type Report = (path: string, event: number, cookie?: number) => void;
 type Change = (thread: Thread, report: Report) => () => void;
 
 const create =
-  (argIndex: number, isFolder = false): Change =>
+  (argIndex: number, isDirectory = false): Change =>
   (thread, report) => {
     const path = resolveEntry(thread, argIndex);
-    return () => report(path, IN_CREATE | (isFolder ? IN_ISDIR : 0));
+    return () => report(path, IN_CREATE | (isDirectory ? IN_ISDIR : 0));
   };
 
 const remove =
@@ -103,17 +103,17 @@ const remove =
   (thread, report) => {
     const path = resolveEntry(thread, argIndex);
     const file = statOf(thread, path);
-    const isFolder = file?.isDirectory() ?? false;
+    const isDirectory = file?.isDirectory() ?? false;
     const { machine } = thread.process;
     const reportItself = (event: number) => {
       for (const watcher of machine.watchers) watcher.report(path, event);
     };
     return () => {
-      // A directory is now gone, whereas a file only has a lower link count.
-      reportItself(isFolder ? IN_DELETE_SELF : IN_ATTRIB);
-      report(path, IN_DELETE | (isFolder ? IN_ISDIR : 0));
-      const isLast = file?.nlink === (file && machine.disk.pinned.has(idOf(file)) ? 2 : 1);
-      if (!isFolder && isLast && !isOpenSomewhere(machine, file!)) reportItself(IN_DELETE_SELF);
+      // Removing a directory deletes it. Unlinking a file only lowers its link count.
+      reportItself(isDirectory ? IN_DELETE_SELF : IN_ATTRIB);
+      report(path, IN_DELETE | (isDirectory ? IN_ISDIR : 0));
+      const isLastLink = file?.nlink === (file && machine.disk.pinned.has(idOf(file)) ? 2 : 1);
+      if (!isDirectory && isLastLink && !isOpenSomewhere(machine, file!)) reportItself(IN_DELETE_SELF);
     };
   };
 
@@ -123,7 +123,7 @@ const rename =
     const [before, after] = [resolveEntry(thread, from), resolveEntry(thread, to)];
     const kind = statOf(thread, before)?.isDirectory() ? IN_ISDIR : 0;
     return () => {
-      const cookie = ++thread.process.machine.lastMove;
+      const cookie = ++thread.process.machine.lastRenameCookie;
       report(before, IN_MOVED_FROM | kind, cookie);
       report(after, IN_MOVED_TO | kind, cookie);
       for (const watcher of thread.process.machine.watchers) watcher.follow(before, after);
@@ -135,7 +135,7 @@ const open =
   (thread, report) => {
     const openFlags = flags === null ? O_CREAT | O_TRUNC : thread.int(flags);
     if ((openFlags & O_PATH) !== 0) return () => {};
-    const path = resolvePath(thread, seenPath(thread, argIndex)) ?? resolveEntry(thread, argIndex);
+    const path = resolvePath(thread, virtualPathOf(thread, argIndex)) ?? resolveEntry(thread, argIndex);
     const before = statOf(thread, path);
     return () => {
       if (before === null) report(path, IN_CREATE);
@@ -152,7 +152,7 @@ const byPath =
     return () => report(path, event | kind);
   };
 
-/** A change through the descriptor in argument `argIndex`. `readOnlyEvent` is reported instead if it was opened read-only. */
+/** Describes a call on the descriptor in argument `argIndex`. A read-only descriptor reports `readOnlyEvent` instead of `event`. */
 const byDescriptor =
   (event: number, readOnlyEvent = event, argIndex = 0): Change =>
   (thread, report) => {
@@ -193,7 +193,7 @@ function isOpenSomewhere(
       const open = `/proc/${thread?.tracee.tid ?? process.realId}/fd`;
       return readdirSync(open).some((fd) => {
         if (closing?.process === process && Number(fd) === closing.int(0)) return false;
-        const stats = lookBehind(`${open}/${fd}`);
+        const stats = tryStat(`${open}/${fd}`);
         return stats?.ino === ino && stats.dev === dev;
       });
     }),
@@ -207,7 +207,7 @@ const transfer =
     const changes = [byDescriptor(IN_ACCESS, IN_ACCESS, from), byDescriptor(IN_MODIFY, IN_MODIFY, to)];
     const reportEvents = changes.map((change) => change(thread, report));
     return () => {
-      for (const act of reportEvents) act();
+      for (const reportOne of reportEvents) reportOne();
     };
   };
 
@@ -225,11 +225,11 @@ const setTimes =
 
 /** Process exit, which closes all descriptors. */
 const closeAll: Change = ({ process, tracee }, report) => {
-  const folder = `/proc/${tracee.tid}/fd`;
-  const open = readdirSync(folder)
+  const fdDirectory = `/proc/${tracee.tid}/fd`;
+  const open = readdirSync(fdDirectory)
     .filter((fd) => process.table.get(Number(fd)) === undefined)
     .map((fd) => ({
-      path: process.machine.files.seen(readlinkSync(`${folder}/${fd}`)),
+      path: process.machine.files.seen(readlinkSync(`${fdDirectory}/${fd}`)),
       isWritten: (openState({ tracee }, Number(fd)).flags & O_ACCMODE) !== 0,
     }));
   return () => {
@@ -280,7 +280,7 @@ const CHANGES: Readonly<Partial<Record<CallName, Change>>> = {
   fchmodat: byPath(1, IN_ATTRIB),
 };
 
-const BY_NUMBER = new Map(
+const CHANGES_BY_NUMBER = new Map(
   Object.entries(CHANGES).map(([name, change]) => [CALL[name as CallName] as number, change]),
 );
 
@@ -301,7 +301,7 @@ export function reportChange(
 /** Runs a handler, and reports the call's effects to inotify and dnotify watchers. */
 export function withWatchers(thread: Thread, handler: Handler): Outcome {
   const { watchers } = thread.process.machine;
-  const change = watchers.size === 0 ? undefined : BY_NUMBER.get(thread.call);
+  const change = watchers.size === 0 ? undefined : CHANGES_BY_NUMBER.get(thread.call);
   if (change === undefined) return handler(thread);
   const report: Report = (path, event, cookie) => reportChange(watchers, path, event, cookie);
   let reportEvents: () => void = () => {};
@@ -311,16 +311,16 @@ export function withWatchers(thread: Thread, handler: Handler): Outcome {
     // A bad descriptor or a missing path. The call itself will report the error.
   }
   const result = handler(thread);
-  const isTransfer = MOVING_BYTES.has(thread.call);
+  const isTransfer = TRANSFER_NUMBERS.has(thread.call);
   const outcome = result === PASS_THROUGH && isTransfer ? thread.native() : result;
-  const isDone =
+  const succeeded =
     typeof outcome === 'number' ? outcome > 0 || (outcome === 0 && !isTransfer) : outcome !== WAITS;
-  if (isDone) reportEvents();
+  if (succeeded) reportEvents();
   return outcome;
 }
 
 /** Calls that cause no event if they transfer no bytes. */
-const MOVING_BYTES = numbersOf(
+const TRANSFER_NUMBERS = numbersOf(
   'read',
   'readv',
   'preadv2',
@@ -336,5 +336,5 @@ const MOVING_BYTES = numbersOf(
 );
 
 function statOf(thread: Thread, path: string) {
-  return lookAt(thread.process.machine.files.real(path));
+  return tryLstat(thread.process.machine.files.real(path));
 }

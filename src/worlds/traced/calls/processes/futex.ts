@@ -2,7 +2,7 @@ import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { isTime } from '../../kernel/time/clock.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { unsupported } from '../refusals.ts';
 
 const FUTEX_PRIVATE_FLAG = 128;
@@ -26,18 +26,19 @@ const FUTEX_OWNER_DIED = 0x4000_0000;
 const FUTEX_WAITERS = 0x8000_0000;
 
 /** The arguments of futex(2) are uaddr, op, val, timeout or val2, uaddr2 and val3. */
-export const FUTEX_CALLS: Answers = {
+export const FUTEX_CALLS: HandlerTable = {
   futex(thread) {
     const { futexes } = thread.process.machine;
     const address = thread.argument(0);
-    const other = thread.argument(4);
+    const address2 = thread.argument(4);
     const value = thread.int(2);
     const isPrivate = (thread.int(1) & FUTEX_PRIVATE_FLAG) !== 0;
     if (address % 4 !== 0) return ERRNO.EINVAL;
     const operation = thread.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
     // Linux looks up the page of a shared futex, so a bad address fails with EFAULT.
     if (!isPrivate) thread.readInt(address);
-    if (!isPrivate && (operation === FUTEX_REQUEUE || operation === FUTEX_CMP_REQUEUE)) thread.readInt(other);
+    if (!isPrivate && (operation === FUTEX_REQUEUE || operation === FUTEX_CMP_REQUEUE))
+      thread.readInt(address2);
     switch (operation) {
       case FUTEX_WAIT:
       case FUTEX_WAIT_BITSET:
@@ -54,9 +55,9 @@ export const FUTEX_CALLS: Answers = {
       case FUTEX_REQUEUE:
         return requeue(thread, isPrivate);
       case FUTEX_WAKE_OP: {
-        const isTrue = operate(thread, other, thread.int(5));
+        const isTrue = applyWakeOp(thread, address2, thread.int(5));
         const woken = futexes.wake(thread, address, value, { isPrivate });
-        return isTrue ? woken + futexes.wake(thread, other, thread.int(3), { isPrivate }) : woken;
+        return isTrue ? woken + futexes.wake(thread, address2, thread.int(3), { isPrivate }) : woken;
       }
       case FUTEX_LOCK_PI:
       case FUTEX_LOCK_PI2:
@@ -72,41 +73,43 @@ export const FUTEX_CALLS: Answers = {
 };
 
 const FUTEX_WAITV_MAX = 128;
-const WORD_BYTES = 24;
+const FUTEX_WAITV_BYTES = 24;
 
 /** futex_waitv(2), with the arguments waiters, count, flags, timeout and clock. Returns the index of the futex that was woken. */
 function waitForAny(thread: Thread): Outcome {
   const { machine } = thread.process;
   const { futexes } = machine;
-  if (thread.isLate) {
+  if (thread.hasTimedOut) {
     futexes.remove(thread);
     return ERRNO.ETIMEDOUT;
   }
   if (futexes.isWaiting(thread)) return WAITS;
-  const [count, until, clock] = [thread.argument(1), thread.argument(3), thread.int(4)];
+  const [count, timeoutAddress, clock] = [thread.argument(1), thread.argument(3), thread.int(4)];
   if (thread.int(2) !== 0 || count < 1 || count > FUTEX_WAITV_MAX || thread.argument(0) === 0)
     return ERRNO.EINVAL;
-  const time = until === 0 ? null : thread.copy(until, 16);
+  const time = timeoutAddress === 0 ? null : thread.copy(timeoutAddress, 16);
   if (time !== null && (!isTime(time) || (clock !== 0 && clock !== 1))) return ERRNO.EINVAL;
-  const all = thread.copy(thread.argument(0), WORD_BYTES * count);
-  const words = Array.from({ length: count }, (_, i) => wordAt(all.subarray(WORD_BYTES * i)));
+  const entries = thread.copy(thread.argument(0), FUTEX_WAITV_BYTES * count);
+  const words = Array.from({ length: count }, (_, i) =>
+    decodeWaiter(entries.subarray(FUTEX_WAITV_BYTES * i)),
+  );
   for (const { address, expected } of words) if (thread.readInt(address) !== expected) return ERRNO.EAGAIN;
-  for (const [i, word] of words.entries()) queue(thread, word, { result: i });
+  for (const [i, word] of words.entries()) enqueue(thread, word, { result: i });
   return thread.waitFor([], time && thread.within(() => machine.when(clock, time)));
 }
 
 /** A futex to wait on, and its expected value. */
-interface Word {
+interface FutexWaiter {
   readonly address: number;
   readonly expected: number;
   readonly isPrivate: boolean;
 }
 
-function wordAt(entry: Buffer): Word {
+function decodeWaiter(entry: Buffer): FutexWaiter {
   const [FUTEX2_SIZE_MASK, FUTEX_32] = [3, 2];
   const [address, flags] = [Number(entry.readBigUInt64LE(8)), entry.readUInt32LE(16)];
-  const isKnown = (flags & ~FUTEX_PRIVATE_FLAG) === FUTEX_32 && (flags & FUTEX2_SIZE_MASK) === FUTEX_32;
-  if (!isKnown || entry.readUInt32LE(20) !== 0 || address % 4 !== 0) throw new CallError(ERRNO.EINVAL);
+  const hasValidFlags = (flags & ~FUTEX_PRIVATE_FLAG) === FUTEX_32 && (flags & FUTEX2_SIZE_MASK) === FUTEX_32;
+  if (!hasValidFlags || entry.readUInt32LE(20) !== 0 || address % 4 !== 0) throw new CallError(ERRNO.EINVAL);
   return {
     address,
     expected: Number(entry.readBigUInt64LE(0)) | 0,
@@ -116,7 +119,7 @@ function wordAt(entry: Buffer): Word {
 
 function wait(thread: Thread, isPrivate: boolean): Outcome {
   const { machine } = thread.process;
-  if (thread.isLate) {
+  if (thread.hasTimedOut) {
     machine.futexes.remove(thread);
     return ERRNO.ETIMEDOUT;
   }
@@ -126,22 +129,25 @@ function wait(thread: Thread, isPrivate: boolean): Outcome {
   if (thread.readInt(address) !== thread.int(2)) return ERRNO.EAGAIN;
   const isBitset = (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) === FUTEX_WAIT_BITSET;
   if (isBitset && thread.int(5) === 0) return ERRNO.EINVAL;
-  const until = thread.argument(3);
-  const span = until === 0 ? null : thread.readDuration(until);
+  const timeoutAddress = thread.argument(3);
+  const duration = timeoutAddress === 0 ? null : thread.readDuration(timeoutAddress);
   const deadline =
-    span === null
+    duration === null
       ? null
       : thread.within(() => {
-          if (!isBitset) return machine.after(span);
-          return machine.when((operation & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0, thread.copy(until, 16));
+          if (!isBitset) return machine.after(duration);
+          return machine.when(
+            (operation & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0,
+            thread.copy(timeoutAddress, 16),
+          );
         });
-  queue(thread, { address, isPrivate }, { bits: isBitset ? thread.int(5) : FUTEX_BITSET_MATCH_ANY });
+  enqueue(thread, { address, isPrivate }, { bits: isBitset ? thread.int(5) : FUTEX_BITSET_MATCH_ANY });
   return thread.waitFor([], deadline);
 }
 
-function queue(
+function enqueue(
   thread: Thread,
-  { address, isPrivate }: Pick<Word, 'address' | 'isPrivate'>,
+  { address, isPrivate }: Pick<FutexWaiter, 'address' | 'isPrivate'>,
   { bits = FUTEX_BITSET_MATCH_ANY, result = 0 } = {},
 ): void {
   const { process } = thread;
@@ -154,7 +160,7 @@ function queue(
 function lock(thread: Thread, isPrivate: boolean): Outcome {
   const { futexes } = thread.process.machine;
   const operation = thread.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
-  if (thread.isLate) {
+  if (thread.hasTimedOut) {
     futexes.remove(thread);
     return ERRNO.ETIMEDOUT;
   }
@@ -169,11 +175,13 @@ function lock(thread: Thread, isPrivate: boolean): Outcome {
   }
   if (operation === FUTEX_TRYLOCK_PI) return ERRNO.EAGAIN;
   thread.putInt(address, word | FUTEX_WAITERS);
-  const until = thread.argument(3);
+  const timeoutAddress = thread.argument(3);
   const clock = operation === FUTEX_LOCK_PI2 && (thread.int(1) & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0;
   const deadline =
-    until === 0 ? null : thread.within(() => thread.process.machine.when(clock, thread.copy(until, 16)));
-  queue(thread, { address, isPrivate });
+    timeoutAddress === 0
+      ? null
+      : thread.within(() => thread.process.machine.when(clock, thread.copy(timeoutAddress, 16)));
+  enqueue(thread, { address, isPrivate });
   return thread.waitFor([], deadline);
 }
 
@@ -197,12 +205,12 @@ function requeue(thread: Thread, isPrivate: boolean): number {
 }
 
 /** FUTEX_WAKE_OP. Applies the operation in `encoded` to the word at `address`, and returns the result of the encoded comparison with its old value. */
-function operate(thread: Thread, address: number, encoded: number): boolean {
+function applyWakeOp(thread: Thread, address: number, encoded: number): boolean {
   const before = thread.readInt(address);
   const [operation, comparison] = [(encoded >>> 28) & 15, (encoded >>> 24) & 15];
   const signed = (bits: number) => (bits << 20) >> 20;
-  const given = signed(encoded >>> 12);
-  const operand = (operation & 8) === 0 ? given : 1 << given;
+  const oparg = signed(encoded >>> 12);
+  const operand = (operation & 8) === 0 ? oparg : 1 << oparg;
   const comparand = signed(encoded);
   const after = [operand, before + operand, before | operand, before & ~operand, before ^ operand][
     operation & 7

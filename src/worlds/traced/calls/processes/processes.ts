@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { isBelow } from '../../kernel/files/paths.ts';
 import { INIT } from '../../kernel/files/process-files.ts';
-import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '../../kernel/kernel.ts';
+import { HANDLED, type Outcome, PASS_THROUGH, type Process, type Thread } from '../../kernel/kernel.ts';
 import { SIGRTMAX } from '../../kernel/signals.ts';
-import { type Credentials, forProgram } from '../../kernel/users/credentials.ts';
+import { type Credentials, credentialsForExec } from '../../kernel/users/credentials.ts';
 import { S_ISGID, S_ISUID } from '../../kernel/users/permissions.ts';
 import { Registers } from '../../processors/registers.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
@@ -15,9 +15,9 @@ import { ADDR_NO_RANDOMIZE } from '../../trace/launch.ts';
 import { type Stop, Tracee } from '../../trace/tracee.ts';
 import { controlCapabilities } from '../capabilities.ts';
 import { pathOf } from '../files/file-names.ts';
-import { absolutePath, realPaths, seenPath } from '../files/real-paths.ts';
-import type { Answers, Handler } from '../handler.ts';
-import { executablePath, inRoot, interpreted } from './scripts.ts';
+import { absolutePath, realPaths, virtualPathOf } from '../files/real-paths.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
+import { executablePath, imageExecArguments, scriptExecArguments } from './scripts.ts';
 
 // Flags of clone(2).
 const CLONE_VFORK = 0x4000;
@@ -26,16 +26,20 @@ const CLONE_THREAD = 0x10000;
 const CLONE_PARENT_SETTID = 0x100000;
 const CLONE_CHILD_CLEARTID = 0x200000;
 const CLONE_CHILD_SETTID = 0x1000000;
-/** Removed from the flags, because the child must be traced. */
+/** Momus removes this flag, because the child must be traced. */
 const CLONE_UNTRACED = 0x800000;
 
-/** Runs clone(2) to its next stop. Retries if a pending CPU-time interruption makes the kernel abort the call, which must not show in the run. */
+/**
+ * Runs clone(2) to its next ptrace stop. A pending CPU-time signal can make the kernel abort the call. That depends on real time, so
+ * the call is retried.
+ */
 function beginClone({ tracee, call }: Thread): Stop {
   const ERESTARTNOINTR = -513;
   const saved = new Registers().copy(tracee.registers);
   for (;;) {
     let stop = tracee.resume('syscall');
-    if (stop !== 'syscall' || tracee.look().long(PROCESSOR.registers.result) !== ERESTARTNOINTR) return stop;
+    if (stop !== 'syscall' || tracee.readRegisters().long(PROCESSOR.registers.result) !== ERESTARTNOINTR)
+      return stop;
     tracee.change().copy(saved);
     tracee.rewind(call);
     while (stop !== 'call' && stop !== 'ended') stop = tracee.resume();
@@ -53,13 +57,13 @@ const clone: Handler = (thread) => {
   process.machine.showClock();
   const stop = beginClone(thread);
   const finish = (result: number): void => {
-    tracee.look();
+    tracee.readRegisters();
     tracee.registers.copy(before);
     thread.finish(result);
   };
   if (stop !== 'clone' && stop !== 'fork' && stop !== 'vfork') {
-    finish(tracee.look().long(registers.result));
-    return TAKEN;
+    finish(tracee.readRegisters().long(registers.result));
+    return HANDLED;
   }
   const child = new Tracee(tracee.message);
   child.alsoBlocked = tracee.alsoBlocked;
@@ -73,7 +77,7 @@ const clone: Handler = (thread) => {
   // Like Linux, ignore a bad address.
   if ((flags & CLONE_PARENT_SETTID) !== 0) thread.write(parentTidAddress, id);
   if ((flags & CLONE_CHILD_SETTID) !== 0) childThread.write(childTidAddress, id);
-  if ((flags & CLONE_CHILD_CLEARTID) !== 0) childThread.clearAddress = childTidAddress;
+  if ((flags & CLONE_CHILD_CLEARTID) !== 0) childThread.clearChildTid = childTidAddress;
   const resumeParent = () => {
     if (thread.hasEnded) return;
     tracee.resume('syscall');
@@ -82,55 +86,55 @@ const clone: Handler = (thread) => {
   // With CLONE_THREAD, the child's exec or exit leaves no parent to resume.
   if ((flags & CLONE_VFORK) !== 0) childThread.process.released = isThread ? () => {} : resumeParent;
   else resumeParent();
-  return TAKEN;
+  return HANDLED;
 };
 
 // Modes of PR_SET_TSC (prctl(2)).
 const PR_TSC_ENABLE = 1;
 const PR_TSC_SIGSEGV = 2;
 
-/** S_ISGID makes an executable set-group-ID only together with this bit. */
+/** S_ISGID makes an executable set-group-ID only if this bit is set too. */
 const S_IXGRP = 0o010;
 
 /** execve(2) and execveat(2). `pathArg` is the index of the path argument. */
 function execute(thread: Thread, pathArg: number): Outcome {
   const { disk, files } = thread.process.machine;
   if (files.hasRoot) {
-    if (thread.process.isNew) return thread.execute({}, credentialsFrom(thread, null));
-    const path = outside(() => seenPath(thread, pathArg));
+    if (thread.process.isNew) return thread.execute({}, credentialsAfterExec(thread, null));
+    const path = outside(() => virtualPathOf(thread, pathArg));
     const real = outside(() => files.place(path));
     outside(() => disk.running(real));
-    const command = inRoot(thread, pathArg, path);
+    const command = imageExecArguments(thread, pathArg, path);
     const isScript = command[pathArg + 1] !== undefined;
-    return thread.execute(command, credentialsFrom(thread, isScript ? null : real));
+    return thread.execute(command, credentialsAfterExec(thread, isScript ? null : real));
   }
   const real = outside(() => pathOf(thread, pathArg));
   outside(() => disk.running(real));
   thread.process.machine.onExecute?.(real);
   if (!isBelow(real, dirname(files.folder))) thread.process.machine.runState.inputs.opened.add(real);
-  const script = interpreted(thread, pathArg, real);
-  const credentials = credentialsFrom(thread, script === null ? real : null);
+  const script = scriptExecArguments(thread, pathArg, real);
+  const credentials = credentialsAfterExec(thread, script === null ? real : null);
   if (script !== null) return thread.execute(script, credentials);
   if (files.host === null) return thread.execute(realPaths(thread, pathArg), credentials);
   // A new process already has its real path.
-  const changed = thread.process.isNew ? {} : realPaths(thread, pathArg);
-  if (changed[pathArg] === undefined) return thread.execute(changed, credentials);
+  const overrides = thread.process.isNew ? {} : realPaths(thread, pathArg);
+  if (overrides[pathArg] === undefined) return thread.execute(overrides, credentials);
   const path = executablePath(absolutePath(thread, pathArg), files);
-  return thread.execute({ [pathArg]: thread.process.machine.page.say(path) }, credentials);
+  return thread.execute({ [pathArg]: thread.process.machine.page.putString(path) }, credentials);
 }
 
 /** The thread's credentials after executing a real file. `program` is null for a script, whose set-ID bits are ignored. */
-function credentialsFrom({ process, credentials }: Thread, program: string | null): Credentials {
+function credentialsAfterExec({ process, credentials }: Thread, program: string | null): Credentials {
   const { owners } = process.machine.files;
   if (owners === null) return credentials;
-  const file = program === null ? null : outside(() => lookBehind(program));
-  const given = file === null ? null : owners.of(file);
-  const isGiven = (bits: number) => given !== null && (given.mode & bits) === bits;
-  return forProgram(
+  const file = program === null ? null : outside(() => tryStat(program));
+  const ownership = file === null ? null : owners.of(file);
+  const hasModeBits = (bits: number) => ownership !== null && (ownership.mode & bits) === bits;
+  return credentialsForExec(
     credentials,
     {
-      user: isGiven(S_ISUID) ? given!.user : null,
-      group: isGiven(S_ISGID | S_IXGRP) ? given!.group : null,
+      user: hasModeBits(S_ISUID) ? ownership!.user : null,
+      group: hasModeBits(S_ISGID | S_IXGRP) ? ownership!.group : null,
     },
     process.hasNoNewPrivileges,
   );
@@ -142,7 +146,7 @@ function targetProcess(thread: Thread): Process | undefined {
   return id === 0 ? thread.process : thread.process.machine.processes.get(id);
 }
 
-/** Whether the first argument is the PID of the fake init. */
+/** Whether the first argument is the PID of the init process, which Momus only pretends to run. */
 function isInit(thread: Thread): boolean {
   return thread.int(0) === INIT && thread.process.machine.outerId === INIT;
 }
@@ -152,7 +156,7 @@ function membersOf({ machine }: Process, group: number): Process[] {
   return [...machine.processes.values()].filter((member) => member.group === group);
 }
 
-export const PROCESS_CALLS: Answers = {
+export const PROCESS_CALLS: HandlerTable = {
   clone,
   fork: clone,
   vfork: clone,
@@ -160,18 +164,18 @@ export const PROCESS_CALLS: Answers = {
   execveat: (thread) => execute(thread, 1),
   exit(thread) {
     thread.process.leave(thread);
-    return TAKEN;
+    return HANDLED;
   },
   exit_group(thread) {
     const code = thread.int(0) & 0xff;
     if (code !== 0) thread.process.machine.runState.beforeDeath?.(thread, { exitCode: code });
     thread.process.releaseLocks();
-    thread.tracee.letGo();
+    thread.tracee.resumeWithoutWaiting();
     thread.process.end(code);
-    return TAKEN;
+    return HANDLED;
   },
   set_tid_address(thread) {
-    thread.clearAddress = thread.argument(0);
+    thread.clearChildTid = thread.argument(0);
     thread.native();
     return thread.id;
   },
@@ -188,15 +192,15 @@ export const PROCESS_CALLS: Answers = {
     return process.id;
   },
   setpgid(thread) {
-    const { process: own } = thread;
+    const { process: caller } = thread;
     const process = targetProcess(thread);
     if (thread.int(1) < 0) return ERRNO.EINVAL;
-    if (process === undefined || (process !== own && process.parent !== own)) return ERRNO.ESRCH;
-    if (process !== own && process.hasExecuted) return ERRNO.EACCES;
+    if (process === undefined || (process !== caller && process.parent !== caller)) return ERRNO.ESRCH;
+    if (process !== caller && process.hasExecuted) return ERRNO.EACCES;
     const group = thread.int(1) || process.id;
-    const [member] = membersOf(own, group);
-    if (process.session !== own.session || process.session === process.id) return ERRNO.EPERM;
-    if (group !== process.id && member?.session !== own.session) return ERRNO.EPERM;
+    const [member] = membersOf(caller, group);
+    if (process.session !== caller.session || process.session === process.id) return ERRNO.EPERM;
+    if (group !== process.id && member?.session !== caller.session) return ERRNO.EPERM;
     process.group = group;
     return 0;
   },
@@ -206,10 +210,10 @@ export const PROCESS_CALLS: Answers = {
     switch (option) {
       case 1: // PR_SET_PDEATHSIG
         if (value < 0 || value > SIGRTMAX) return ERRNO.EINVAL;
-        process.orphanSignal = value;
+        process.parentDeathSignal = value;
         return 0;
       case 2: // PR_GET_PDEATHSIG
-        thread.putInt(thread.argument(1), process.orphanSignal);
+        thread.putInt(thread.argument(1), process.parentDeathSignal);
         return 0;
       case 4: // PR_SET_DUMPABLE is ignored, because Momus could no longer read the process's memory.
         return value === 0 || value === 1 ? 0 : ERRNO.EINVAL;
@@ -218,11 +222,11 @@ export const PROCESS_CALLS: Answers = {
           ? ERRNO.EACCES
           : PASS_THROUGH;
       case 25: // PR_GET_TSC
-        thread.putInt(thread.argument(1), process.refusesTicks ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
+        thread.putInt(thread.argument(1), process.isTscDisabled ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
         return 0;
       case 26: // PR_SET_TSC
         if (value !== PR_TSC_ENABLE && value !== PR_TSC_SIGSEGV) return ERRNO.EINVAL;
-        process.refusesTicks = value === PR_TSC_SIGSEGV;
+        process.isTscDisabled = value === PR_TSC_SIGSEGV;
         return 0;
       case 38: {
         // PR_SET_NO_NEW_PRIVS. The real flag is always set, so track the program's own.
@@ -236,7 +240,7 @@ export const PROCESS_CALLS: Answers = {
         return result < 0 ? result : Number(process.hasNoNewPrivileges);
       }
       case 36: // PR_SET_CHILD_SUBREAPER
-        process.adopts = value !== 0;
+        process.isSubreaper = value !== 0;
         return PASS_THROUGH;
       default:
         return (process.machine.files.owners === null ? null : controlCapabilities(thread)) ?? PASS_THROUGH;
@@ -244,7 +248,7 @@ export const PROCESS_CALLS: Answers = {
   },
   personality(thread) {
     const QUERY = 0xffffffff;
-    const wanted = thread.argument(0);
-    return wanted === QUERY ? PASS_THROUGH : thread.native({ 0: wanted | ADDR_NO_RANDOMIZE });
+    const persona = thread.argument(0);
+    return persona === QUERY ? PASS_THROUGH : thread.native({ 0: persona | ADDR_NO_RANDOMIZE });
   },
 };

@@ -2,7 +2,7 @@ import { closeSync, readSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { openAnyway } from '../../../local/disk/open-anyway.ts';
 import type { Executable } from '../../disk/executables.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/look-at.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
@@ -36,32 +36,32 @@ export function interpreterOf(real: string, files: MachineFiles): Interpreter | 
   const [, named, option] = /^#![ \t]*(\/[^ \t\n]*)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(line) ?? [];
   if (named === undefined) return null;
   const view = files.hasRoot ? undefined : files.host?.view;
-  if (view !== undefined && outside(() => files.isOfHost(named))) outside(() => view.addProgram(named));
+  if (view !== undefined && outside(() => files.isHostFile(named))) outside(() => view.addProgram(named));
   const path = view?.seen(named) ?? named;
   const interpreter = files.real(path);
   if (!files.hasRoot && outside(() => isSameFile(interpreter, path))) return null;
-  return { real: padded(interpreter, files), args: option ? [path, option] : [path] };
+  return { real: padPath(interpreter, files), args: option ? [path, option] : [path] };
 }
 
-/** The file that the real kernel is to run for a program of an image. */
-interface RootCommand extends Executable {
+/** The file that the real kernel must execute to run a program from an image. */
+interface ImageCommand extends Executable {
   /** For a script, the arguments that replace `argv[0]`. Null for any other file. */
-  readonly before: readonly string[] | null;
+  readonly argvPrefix: readonly string[] | null;
 }
 
-/** Resolves a program in an image through its interpreters. `path` is the resolved form of the invoked path `given`. */
-function commandInRoot(path: string, given: string, files: MachineFiles): RootCommand {
+/** Resolves a program in an image, following shebang lines. `given` is the path as invoked, and `path` is its resolved form. */
+function commandInImage(path: string, given: string, files: MachineFiles): ImageCommand {
   let found = path;
-  let called = given.startsWith('/') ? given : path;
-  let before: string[] | null = null;
+  let invokedPath = given.startsWith('/') ? given : path;
+  let argvPrefix: string[] | null = null;
   for (let scripts = 0; scripts < MAX_SCRIPTS; scripts++) {
     const interpreter = interpreterOf(files.place(found), files);
     if (interpreter === null) break;
-    before = [...interpreter.args, ...(before ?? [given])];
-    called = interpreter.args[0]!;
-    found = files.find(called, { last: true }).path;
+    argvPrefix = [...interpreter.args, ...(argvPrefix ?? [given])];
+    invokedPath = interpreter.args[0]!;
+    found = files.find(invokedPath, { last: true }).path;
   }
-  return { ...files.executable(found, called), before };
+  return { ...files.executable(found, invokedPath), argvPrefix };
 }
 
 /** Resolves the first program of a command for the real kernel. Returns an error message if it cannot run. */
@@ -73,10 +73,13 @@ export function firstCommand(
   const name = files.seen(path);
   const program = files.find(name, { last: true });
   if (files.hasRoot) {
-    const { foreign, before, ...found } = commandInRoot(program.path, name, files);
+    const { foreign, argvPrefix, ...found } = commandInImage(program.path, name, files);
     if (foreign !== null)
       return `${name} can't be run: it is a program for ${foreign}, and this machine runs those for ${PROCESSOR.name}\n`;
-    return { path: padded(found.path, files), args: before === null ? args : [...before, ...args.slice(1)] };
+    return {
+      path: padPath(found.path, files),
+      args: argvPrefix === null ? args : [...argvPrefix, ...args.slice(1)],
+    };
   }
   const interpreter = interpreterOf(program.real, files);
   return interpreter === null
@@ -84,20 +87,24 @@ export function firstCommand(
     : { path: interpreter.real, args: [...interpreter.args, name, ...args.slice(1)] };
 }
 
-/** The replacement arguments of execve(2) for a program in an image. `pathArg` is the index of the path argument, which `argv` follows. */
-export function inRoot(thread: Thread, pathArg: number, path: string): Record<number, number> {
+/** Returns the replacement arguments of execve(2) for a program in an image. `pathArg` is the index of the path argument. */
+export function imageExecArguments(thread: Thread, pathArg: number, path: string): Record<number, number> {
   const { machine } = thread.process;
   const given = pathArg === 0 ? thread.text(thread.argument(pathArg)) : path;
-  const { foreign, before, ...command } = outside(() => commandInRoot(path, given, machine.files));
+  const { foreign, argvPrefix, ...command } = outside(() => commandInImage(path, given, machine.files));
   if (foreign !== null) {
     throw new CallError(miss(thread, `${path}, a program for ${foreign}`, ERRNO.ENOEXEC));
   }
-  if (before === null) return { [pathArg]: machine.page.say(padded(command.path, machine.files)) };
-  return withArguments(thread, pathArg, padded(command.path, machine.files), before);
+  if (argvPrefix === null) return { [pathArg]: machine.page.putString(padPath(command.path, machine.files)) };
+  return withArguments(thread, pathArg, padPath(command.path, machine.files), argvPrefix);
 }
 
-/** The replacement arguments of execve(2) for a script that needs `interpreterOf`, or null. `pathArg` is the index of the path argument. */
-export function interpreted(thread: Thread, pathArg: number, real: string): Record<number, number> | null {
+/** Returns the replacement arguments of execve(2) for a script whose shebang path must be translated, and otherwise null. */
+export function scriptExecArguments(
+  thread: Thread,
+  pathArg: number,
+  real: string,
+): Record<number, number> | null {
   const { disk, files } = thread.process.machine;
   const interpreter = interpreterOf(real, files);
   if (interpreter === null) return null;
@@ -112,17 +119,17 @@ function withArguments(
   thread: Thread,
   pathArg: number,
   path: string,
-  before: readonly string[],
+  argvPrefix: readonly string[],
 ): Record<number, number> {
   const { page } = thread.process.machine;
-  const texts = [path, ...before];
+  const texts = [path, ...argvPrefix];
   const strings = texts.map((text) => Buffer.from(`${text}\0`));
-  // Drop the original `argv[0]`, since `before` ends with the script's path.
-  const rest = argumentsAt(thread, thread.argument(pathArg + 1)).slice(1);
-  const words = Buffer.alloc(8 * (texts.length + rest.length));
-  const begin = page.put(Buffer.concat([words, ...strings]));
+  // Drop the original `argv[0]`, because `argvPrefix` ends with the script's path.
+  const rest = readArgv(thread, thread.argument(pathArg + 1)).slice(1);
+  const pointers = Buffer.alloc(8 * (texts.length + rest.length));
+  const begin = page.put(Buffer.concat([pointers, ...strings]));
   const addresses: number[] = [];
-  let at = begin + words.length;
+  let at = begin + pointers.length;
   for (const { length } of strings) {
     addresses.push(at);
     at += length;
@@ -134,12 +141,12 @@ function withArguments(
 
 /** Whether both paths lead to one file, as `/bin/sh` and `/usr/bin/sh` do. */
 function isSameFile(first: string, second: string): boolean {
-  const [a, b] = [lookBehind(first), lookBehind(second)];
+  const [a, b] = [tryStat(first), tryStat(second)];
   return first === second || (a !== null && a?.ino === b?.ino && a?.dev === b?.dev);
 }
 
 /** Reads the pointers of an `argv` array. Fails with E2BIG if there are too many, after which programs such as xargs retry with fewer. */
-function argumentsAt(thread: Thread, address: number): bigint[] {
+function readArgv(thread: Thread, address: number): bigint[] {
   const found: bigint[] = [];
   for (let at = address; at !== 0; at += 8) {
     const word = thread.copy(at, 8).readBigUInt64LE(0);
@@ -151,7 +158,7 @@ function argumentsAt(thread: Thread, address: number): bigint[] {
 
 /** The first bytes of an executable file. Empty for any other file, which the real kernel will reject. */
 function firstLine(path: string): string {
-  const stats = lookBehind(path);
+  const stats = tryStat(path);
   if (!stats?.isFile() || (stats.mode & EXECUTABLE) === 0) return '';
   const file = openAnyway(path, 'r');
   try {
@@ -162,18 +169,21 @@ function firstLine(path: string): string {
   }
 }
 
-/** The length to which `padded` extends paths. */
+/** The length to which `padPath` extends paths. */
 const PADDED_BYTES = 512;
 
-/** Extends a real path with leading slashes. The kernel copies it onto a new program's stack, so its length would shift every address there. */
-function padded(real: string, files: MachineFiles): string {
+/**
+ * Pads a real path to a fixed length with leading slashes. The kernel copies the path onto a new program's stack, so a varying
+ * length would shift every stack address.
+ */
+function padPath(real: string, files: MachineFiles): string {
   if (files.host === null || files.seen(real) === real) return real;
   return '/'.repeat(Math.max(1, PADDED_BYTES - Buffer.byteLength(real))) + real;
 }
 
-/** The real path by which to execute the program at an absolute virtual path. A final symlink is kept if possible, since it names the process. */
+/** Returns the real path with which to execute a virtual path. A final symlink is kept if possible, because it names the process. */
 export function executablePath(path: string, files: MachineFiles): string {
   const target = files.realTarget(path);
   const named = outside(() => files.host!.behindLink(files.real(path)));
-  return padded(outside(() => isSameFile(named, target)) ? named : target, files);
+  return padPath(outside(() => isSameFile(named, target)) ? named : target, files);
 }

@@ -7,7 +7,7 @@ import { CAP_IPC_OWNER } from '../../kernel/users/capabilities.ts';
 import { has, identityOf } from '../../kernel/users/credentials.ts';
 import { grantedTo, R_OK, W_OK } from '../../kernel/users/permissions.ts';
 import { CALL } from '../../trace/calls.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { openReal } from '../open-descriptor.ts';
 
 const IPC_PRIVATE = 0;
@@ -28,7 +28,7 @@ const IPC_SET = 1;
 const IPC_INFO = 3;
 const SHM_INFO = 14;
 /** IPC_STAT, SHM_STAT and SHM_STAT_ANY, which fill a `struct shmid_ds`. The last two take a table index, which here equals the segment ID. */
-const STATUS = [2, 13, 15];
+const STAT_COMMANDS = [2, 13, 15];
 const [SHM_LOCK, SHM_UNLOCK] = [11, 12];
 const SHM_LOCKED = 0o2000;
 
@@ -48,7 +48,7 @@ function mayUse({ credentials }: Thread, { creator, mode }: SharedSegment, how: 
 }
 
 /** System V shared memory (shmget(2)), emulated by mapping files. */
-export const SHARED_MEMORY_CALLS: Answers = {
+export const SHARED_MEMORY_CALLS: HandlerTable = {
   shmget(thread) {
     const { machine } = thread.process;
     const { sharedMemory } = machine;
@@ -58,8 +58,8 @@ export const SHARED_MEMORY_CALLS: Answers = {
       const segment = segmentOf(thread, existingId);
       if ((flags & IPC_CREAT) !== 0 && (flags & IPC_EXCL) !== 0) return ERRNO.EEXIST;
       if (size > segment.size) return ERRNO.EINVAL;
-      const wanted = (flags & ACCESSPERMS) >> 6;
-      return mayUse(thread, segment, wanted) ? existingId : ERRNO.EACCES;
+      const requested = (flags & ACCESSPERMS) >> 6;
+      return mayUse(thread, segment, requested) ? existingId : ERRNO.EACCES;
     }
     if (key !== IPC_PRIVATE && (flags & IPC_CREAT) === 0) return ERRNO.ENOENT;
     if (size <= 0) return ERRNO.EINVAL;
@@ -72,10 +72,10 @@ export const SHARED_MEMORY_CALLS: Answers = {
     const { process } = thread;
     const { machine } = process;
     const segment = segmentOf(thread, thread.int(0));
-    const [wanted, flags] = [thread.argument(1), thread.int(2)];
+    const [requested, flags] = [thread.argument(1), thread.int(2)];
     const isReadOnly = (flags & SHM_RDONLY) !== 0;
     if (!mayUse(thread, segment, isReadOnly ? R_OK : R_OK | W_OK)) return ERRNO.EACCES;
-    const address = (flags & SHM_RND) !== 0 ? wanted - (wanted % PAGE_SIZE) : wanted;
+    const address = (flags & SHM_RND) !== 0 ? requested - (requested % PAGE_SIZE) : requested;
     if (address % PAGE_SIZE !== 0 || (address === 0 && (flags & SHM_REMAP) !== 0)) return ERRNO.EINVAL;
     const [MAP_SHARED, MAP_FIXED, MAP_FIXED_NOREPLACE] = [1, 0x10, 0x100000];
     const placementFlags = address === 0 ? 0 : (flags & SHM_REMAP) !== 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
@@ -110,13 +110,13 @@ export const SHARED_MEMORY_CALLS: Answers = {
     const [id, command] = [thread.int(0), thread.int(1)];
     if (command === IPC_INFO || command === SHM_INFO) {
       const result = thread.native({ 0: 0 });
-      if (command === SHM_INFO && result >= 0) thread.put(thread.argument(2), usage(machine));
+      if (command === SHM_INFO && result >= 0) thread.put(thread.argument(2), encodeShmInfo(machine));
       return result < 0 ? result : Math.max(0, ...machine.sharedMemory.all.keys());
     }
     const segment = segmentOf(thread, id);
-    if (STATUS.includes(command)) {
-      thread.put(thread.argument(2), status(machine, segment));
-      return command === STATUS[0] ? 0 : id;
+    if (STAT_COMMANDS.includes(command)) {
+      thread.put(thread.argument(2), encodeShmidDs(machine, segment));
+      return command === STAT_COMMANDS[0] ? 0 : id;
     }
     const isChange = command === IPC_RMID || command === IPC_SET;
     if (isChange && segment.creator.user !== thread.credentials.user.effective) return ERRNO.EPERM;
@@ -129,24 +129,24 @@ export const SHARED_MEMORY_CALLS: Answers = {
       return 0;
     }
     if (command !== IPC_SET) return ERRNO.EINVAL;
-    const mode = thread.copy(thread.argument(2), STATUS_BYTES).readUInt32LE(MODE_AT);
+    const mode = thread.copy(thread.argument(2), SHMID_DS_BYTES).readUInt32LE(MODE_OFFSET);
     segment.mode = (segment.mode & ~ACCESSPERMS) | (mode & ACCESSPERMS);
     segment.times.changed = secondsNow(machine);
     return 0;
   },
 };
 
-const STATUS_BYTES = 112;
-const MODE_AT = 20;
+const SHMID_DS_BYTES = 112;
+const MODE_OFFSET = 20;
 
 /** `struct shmid_ds` (asm-generic/shmbuf.h). */
-function status(machine: Kernel, segment: SharedSegment): Buffer {
-  const bytes = Buffer.alloc(STATUS_BYTES);
+function encodeShmidDs(machine: Kernel, segment: SharedSegment): Buffer {
+  const bytes = Buffer.alloc(SHMID_DS_BYTES);
   const { key, size, mode, creator, lastUser, times } = segment;
   bytes.writeInt32LE(key, 0);
   for (const owner of [4, 12]) bytes.writeInt32LE(creator.user | 0, owner);
   for (const group of [8, 16]) bytes.writeInt32LE(creator.group | 0, group);
-  bytes.writeUInt32LE(mode, MODE_AT);
+  bytes.writeUInt32LE(mode, MODE_OFFSET);
   const words = [BigInt(size), times.attached, times.detached, times.changed];
   for (const [i, word] of words.entries()) bytes.writeBigInt64LE(word, 48 + 8 * i);
   bytes.writeInt32LE(creator.id, 80);
@@ -156,7 +156,7 @@ function status(machine: Kernel, segment: SharedSegment): Buffer {
 }
 
 /** `struct shm_info` (shmctl(2)): the number of segments and of their pages. */
-function usage({ sharedMemory: { all } }: Kernel): Buffer {
+function encodeShmInfo({ sharedMemory: { all } }: Kernel): Buffer {
   const bytes = Buffer.alloc(48);
   bytes.writeInt32LE(all.size, 0);
   const pages = [...all.values()].reduce((sum, { size }) => sum + Math.ceil(size / PAGE_SIZE), 0);

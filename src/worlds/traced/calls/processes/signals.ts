@@ -1,7 +1,7 @@
 import { SignalDescription } from '../../descriptors/signals.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { INIT } from '../../kernel/files/process-files.ts';
-import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '../../kernel/kernel.ts';
+import { HANDLED, type Outcome, PASS_THROUGH, type Process, type Thread } from '../../kernel/kernel.ts';
 import { RLIMIT_SIGPENDING } from '../../kernel/resource-limits.ts';
 import {
   bitOf,
@@ -16,14 +16,14 @@ import {
 import { CAP_KILL } from '../../kernel/users/capabilities.ts';
 import { has, identityOf } from '../../kernel/users/credentials.ts';
 import { bindDescription } from '../descriptors.ts';
-import type { Answers, Handler } from '../handler.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import { timeoutAt, within } from '../time-outs.ts';
 
-const NONE = -1;
+const NEW_SIGNALFD = -1;
 const MASK_BYTES = 8;
 
 /** Reads a `sigset_t`. Returns null for a bad address. */
-function maskAt(thread: Thread, address: number): bigint | null {
+function readSigset(thread: Thread, address: number): bigint | null {
   const bytes = thread.read(address, MASK_BYTES);
   return bytes.length < MASK_BYTES ? null : bytes.readBigUInt64LE(0);
 }
@@ -33,10 +33,10 @@ function signalfdHandler(flags: number | null): Handler {
   return (thread) => {
     const { process } = thread;
     const { signalReaders: readers } = process;
-    const mask = maskAt(thread, thread.argument(1));
+    const mask = readSigset(thread, thread.argument(1));
     if (mask === null) return ERRNO.EFAULT;
     const result = thread.native();
-    if (thread.int(0) !== NONE) {
+    if (thread.int(0) !== NEW_SIGNALFD) {
       const existing = process.table.get(thread.int(0));
       if (existing instanceof SignalDescription) existing.mask = mask & ~UNBLOCKABLE;
       return result;
@@ -50,7 +50,7 @@ function signalfdHandler(flags: number | null): Handler {
 }
 
 /** Dequeues a signal in `wanted` that is pending for the thread or its process. */
-function take({ pending, process }: Thread, wanted: bigint): Signal | null {
+function dequeue({ pending, process }: Thread, wanted: bigint): Signal | null {
   const signal = pending.first(wanted) ?? process.signals.pending.first(wanted);
   if (signal === null) return null;
   pending.remove(signal);
@@ -61,11 +61,11 @@ function take({ pending, process }: Thread, wanted: bigint): Signal | null {
 /** read(2) on a signalfd: dequeues as many signals as fit, or blocks. */
 export function readSignals(thread: Thread, description: SignalDescription): Outcome {
   const SIZE = 128;
-  const room = Math.floor(thread.argument(2) / SIZE);
-  if (room === 0) return ERRNO.EINVAL;
+  const capacity = Math.floor(thread.argument(2) / SIZE);
+  if (capacity === 0) return ERRNO.EINVAL;
   let read = 0;
-  for (; read < room; read++) {
-    const signal = take(thread, description.mask);
+  for (; read < capacity; read++) {
+    const signal = dequeue(thread, description.mask);
     if (signal === null) break;
     thread.put(thread.argument(1) + SIZE * read, signalfdInfo(signal));
   }
@@ -96,29 +96,29 @@ function isSignal(signal: number): boolean {
   return signal >= 0 && signal <= SIGRTMAX;
 }
 
-/** Sends a signal to a process, or to its thread `options.alone`. `to` is null if no such PID exists. */
+/** Sends a signal to a process, or only to `options.targetThread`. `to` is null if no such PID exists. */
 function send(
   thread: Thread,
   to: Process | null,
   signal: number,
-  options: { readonly alone?: Thread; readonly info?: Signal } = {},
+  options: { readonly targetThread?: Thread; readonly info?: Signal } = {},
 ): Outcome {
   if (!isSignal(signal)) return ERRNO.EINVAL;
   if (to === null) return ERRNO.ESRCH;
   const { process, credentials } = thread;
-  if (!maySignal(thread, options.alone ?? to, signal)) return ERRNO.EPERM;
+  if (!maySignal(thread, options.targetThread ?? to, signal)) return ERRNO.EPERM;
   // PID 1 of a container ignores even SIGKILL and SIGSTOP from inside (pid_namespaces(7)).
   if (to.id === INIT && (bitOf(signal) & UNBLOCKABLE) !== 0n) return 0;
   // RLIMIT_SIGPENDING applies to real-time signals, except those from kill(2), which carry no data.
-  const isQueued = signal >= SIGRTMIN && (options.alone !== undefined || options.info !== undefined);
-  if (isQueued && pendingOf(to) >= to.limits.get(RLIMIT_SIGPENDING)!.soft) return ERRNO.EAGAIN;
-  const code = options.alone === undefined ? CODE.SI_USER : CODE.SI_TKILL;
+  const isQueued = signal >= SIGRTMIN && (options.targetThread !== undefined || options.info !== undefined);
+  if (isQueued && pendingCount(to) >= to.limits.get(RLIMIT_SIGPENDING)!.soft) return ERRNO.EAGAIN;
+  const code = options.targetThread === undefined ? CODE.SI_USER : CODE.SI_TKILL;
   if (signal !== 0)
     to.signals.receive(
       options.info ?? signalFrom(identityOf({ id: process.id, credentials }), signal, code),
-      options.alone,
+      options.targetThread,
     );
-  return thread.hasEnded ? TAKEN : 0;
+  return thread.hasEnded ? HANDLED : 0;
 }
 
 /** Whether `thread` has permission to signal a process or a thread (kill(2)). */
@@ -132,7 +132,7 @@ function maySignal(thread: Thread, to: Process | Thread, signal: number): boolea
   return other === process || [real, effective].some((id) => id === targetUid || id === saved);
 }
 
-function pendingOf({ signals, threads }: Process): number {
+function pendingCount({ signals, threads }: Process): number {
   return [...threads].reduce((sum, { pending }) => sum + pending.count, signals.pending.count);
 }
 
@@ -142,7 +142,7 @@ export function liveProcessById(thread: Thread, id: number): Process | undefined
 }
 
 /** Like `liveProcessById`, but returns 'zombie' for an unreaped process, on which signals have no effect. */
-function processBy(thread: Thread, id: number): Process | null | 'zombie' {
+function processOrZombie(thread: Thread, id: number): Process | null | 'zombie' {
   const { processes } = thread.process.machine;
   const process = liveProcessById(thread, id);
   if (process !== undefined) return process;
@@ -166,19 +166,19 @@ function sendToThread(
   if (id <= 0 || (pid ?? 1) <= 0) return ERRNO.EINVAL;
   const to = threadById(thread, id, pid);
   return send(thread, to?.process ?? null, signal, {
-    ...(to !== null && { alone: to }),
+    ...(to !== null && { targetThread: to }),
     ...(info && { info }),
   });
 }
 
-/** Reads the `siginfo_t` of rt_sigqueueinfo(2). A program may not pose as the kernel. */
-function givenInfo(thread: Thread, signal: number, address: number): Signal | number {
+/** Reads the `siginfo_t` of rt_sigqueueinfo(2). Returns EPERM if its `si_code` claims that the kernel sent the signal. */
+function readSiginfo(thread: Thread, signal: number, address: number): Signal | number {
   const info = thread.copy(address, 128);
   info.writeInt32LE(signal, 0);
   return info.readInt32LE(8) >= 0 ? ERRNO.EPERM : { number: signal, info };
 }
 
-export const SIGNAL_CALLS: Answers = {
+export const SIGNAL_CALLS: HandlerTable = {
   rt_sigaction(thread) {
     const [signal, action] = [thread.int(0), thread.argument(1)];
     const result = thread.native();
@@ -197,14 +197,14 @@ export const SIGNAL_CALLS: Answers = {
     thread.put(thread.argument(0), mask);
     return 0;
   },
-  // `LinuxThread.follow` intercepts the returns from handlers that it knows about.
+  // `LinuxThread.follow` has already intercepted the return from any handler that Momus started.
   rt_sigreturn: () => PASS_THROUGH,
   kill(thread) {
     const [id, signal] = [thread.int(0), thread.int(1)];
     const { process } = thread;
     if (id === INIT && process.machine.outerId === INIT) return isSignal(signal) ? ERRNO.EPERM : ERRNO.EINVAL;
     if (id > 0) {
-      const to = processBy(thread, id);
+      const to = processOrZombie(thread, id);
       if (to === null && isSignal(signal) && process.machine.signalOthers(id, signal)) return 0;
       return to === 'zombie' ? send(thread, process, 0) : send(thread, to, signal);
     }
@@ -217,8 +217,8 @@ export const SIGNAL_CALLS: Answers = {
       ...all.filter((other) => other !== process),
       ...all.filter((other) => other === process),
     ];
-    const hasOthers = id < -1 && isSignal(signal) && process.machine.signalOthers(id, signal);
-    let result: Outcome = hasOthers ? 0 : send(thread, null, signal);
+    const reachedSimulated = id < -1 && isSignal(signal) && process.machine.signalOthers(id, signal);
+    let result: Outcome = reachedSimulated ? 0 : send(thread, null, signal);
     // The call succeeds if at least one process can be signalled.
     for (const to of inOrder) {
       const sent = send(thread, to, signal);
@@ -229,35 +229,35 @@ export const SIGNAL_CALLS: Answers = {
   tkill: (thread) => sendToThread(thread, null, thread.int(0), thread.int(1)),
   tgkill: (thread) => sendToThread(thread, thread.int(0), thread.int(1), thread.int(2)),
   rt_sigqueueinfo(thread) {
-    const info = givenInfo(thread, thread.int(1), thread.argument(2));
+    const info = readSiginfo(thread, thread.int(1), thread.argument(2));
     if (typeof info === 'number') return info;
-    const to = processBy(thread, thread.int(0));
+    const to = processOrZombie(thread, thread.int(0));
     return send(thread, to === 'zombie' ? thread.process : to, to === 'zombie' ? 0 : thread.int(1), { info });
   },
   rt_tgsigqueueinfo(thread) {
-    const info = givenInfo(thread, thread.int(2), thread.argument(3));
+    const info = readSiginfo(thread, thread.int(2), thread.argument(3));
     return typeof info === 'number'
       ? info
       : sendToThread(thread, thread.int(0), thread.int(1), thread.int(2), info);
   },
   rt_sigsuspend(thread) {
-    if (maskAt(thread, thread.argument(0)) === null) return ERRNO.EFAULT;
-    thread.blockMeanwhile(thread.argument(0));
+    if (readSigset(thread, thread.argument(0)) === null) return ERRNO.EFAULT;
+    thread.setTemporaryMask(thread.argument(0));
     return thread.waitFor([]);
   },
   signalfd: signalfdHandler(null),
   signalfd4: signalfdHandler(3),
   pause: (thread) => thread.waitFor([]),
   rt_sigtimedwait(thread) {
-    const wanted = maskAt(thread, thread.argument(0));
+    const wanted = readSigset(thread, thread.argument(0));
     if (wanted === null) return ERRNO.EFAULT;
-    const signal = take(thread, wanted & ~UNBLOCKABLE);
+    const signal = dequeue(thread, wanted & ~UNBLOCKABLE);
     if (signal !== null) {
       if (thread.argument(1) !== 0) thread.put(thread.argument(1), signal.info);
       return signal.number;
     }
     const timeout = timeoutAt(thread, thread.argument(2));
-    if (thread.isLate || timeout === 0) return ERRNO.EAGAIN;
+    if (thread.hasTimedOut || timeout === 0) return ERRNO.EAGAIN;
     thread.wanted = wanted & ~UNBLOCKABLE;
     return thread.waitFor([], within(thread, timeout));
   },

@@ -4,9 +4,9 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
 import { durationOf, isTime, timespec, timespecOf } from '../../kernel/time/clock.ts';
 import { sleepDeadline } from '../../kernel/time/short-sleeps.ts';
-import { isProcessorClock } from '../../kernel/time/timers.ts';
+import { isCpuClock } from '../../kernel/time/timers.ts';
 import { writeTimer } from '../descriptors.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { forbidden } from '../refusals.ts';
 import { liveProcessById } from './signals.ts';
 
@@ -23,12 +23,12 @@ const CLOCK_SGI_CYCLE = 10;
 const ITIMER_REAL = 0;
 const ITIMER_PROF = 2;
 
-export const TIME_CALLS: Answers = {
+export const TIME_CALLS: HandlerTable = {
   clock_gettime(thread) {
     const { machine } = thread.process;
     const clock = thread.int(0);
     if (clock > CLOCK_TAI) return ERRNO.EINVAL;
-    if (!isProcessorClock(clock)) thread.put(thread.argument(1), machine.readClock(clock));
+    if (!isCpuClock(clock)) thread.put(thread.argument(1), machine.readClock(clock));
     else {
       const process = processOf(thread, clock);
       if (process === undefined) return ERRNO.EINVAL;
@@ -51,12 +51,17 @@ export const TIME_CALLS: Answers = {
     if (thread.argument(0) !== 0) thread.put(thread.argument(0), time);
     return Number(time.readBigInt64LE(0));
   },
-  nanosleep: (thread) => sleep(thread, { clock: null, time: thread.argument(0), rest: thread.argument(1) }),
+  nanosleep: (thread) =>
+    sleep(thread, { clock: null, time: thread.argument(0), remainingAddress: thread.argument(1) }),
   clock_nanosleep(thread) {
     const isAbsolute = (thread.int(1) & TIMER_ABSTIME) !== 0;
     checkClock(thread.int(0));
     const clock = isAbsolute ? thread.int(0) : null;
-    return sleep(thread, { clock, time: thread.argument(2), rest: isAbsolute ? 0 : thread.argument(3) });
+    return sleep(thread, {
+      clock,
+      time: thread.argument(2),
+      remainingAddress: isAbsolute ? 0 : thread.argument(3),
+    });
   },
   alarm(thread) {
     const alarm = thread.process.intervalTimers[ITIMER_REAL]!;
@@ -67,12 +72,12 @@ export const TIME_CALLS: Answers = {
   setitimer(thread) {
     const [kind, address] = [thread.int(0), thread.argument(1)];
     if (kind < ITIMER_REAL || kind > ITIMER_PROF) return ERRNO.EINVAL;
-    const wanted = address === 0 ? Buffer.alloc(32) : thread.copy(address, 32);
-    const [interval, first] = [timespan(wanted), timespan(wanted.subarray(16))];
-    if (interval === null || first === null) return ERRNO.EINVAL;
+    const itimerval = address === 0 ? Buffer.alloc(32) : thread.copy(address, 32);
+    const [interval, initial] = [decodeTimeval(itimerval), decodeTimeval(itimerval.subarray(16))];
+    if (interval === null || initial === null) return ERRNO.EINVAL;
     const timer = thread.process.intervalTimers[kind]!;
     if (thread.argument(2) !== 0) writeTimer(thread, thread.argument(2), timer, 1_000);
-    timer.set(first, interval);
+    timer.set(initial, interval);
     return 0;
   },
   getitimer(thread) {
@@ -100,20 +105,22 @@ interface Sleep {
   readonly clock: number | null;
   readonly time: number;
   /** The address for the remaining time if a signal interrupts the sleep, or 0. */
-  readonly rest: number;
+  readonly remainingAddress: number;
 }
 
-function sleep(thread: Thread, { clock, time, rest }: Sleep): Outcome {
-  if (thread.isLate) return 0;
-  const span = thread.readDuration(time);
+function sleep(thread: Thread, { clock, time, remainingAddress }: Sleep): Outcome {
+  if (thread.hasTimedOut) return 0;
+  const duration = thread.readDuration(time);
   const deadline = thread.within(() =>
-    clock === null ? sleepDeadline(thread, span) : thread.process.machine.when(clock, thread.copy(time, 16)),
+    clock === null
+      ? sleepDeadline(thread, duration)
+      : thread.process.machine.when(clock, thread.copy(time, 16)),
   );
-  thread.restAt = rest;
+  thread.remainingAddress = remainingAddress;
   return thread.waitFor([], deadline);
 }
 
 /** Decodes a `struct timeval` to ns. Returns null if it is invalid. */
-function timespan(time: Buffer): Nanos | null {
+function decodeTimeval(time: Buffer): Nanos | null {
   return isTime(time, 1e6) ? durationOf(time, 1_000) : null;
 }

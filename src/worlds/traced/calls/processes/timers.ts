@@ -4,15 +4,15 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Kernel, ProcessTimer, Thread } from '../../kernel/kernel.ts';
 import { SIGALRM } from '../../kernel/signals.ts';
 import { durationOf, isTime } from '../../kernel/time/clock.ts';
-import { isProcessorClock, type Notice, SignalTimer } from '../../kernel/time/timers.ts';
+import { isCpuClock, type Notice, SignalTimer } from '../../kernel/time/timers.ts';
 import { writeTimer } from '../descriptors.ts';
-import type { Answers, Handler } from '../handler.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import { checkClock } from './time.ts';
 
 const TIMER_ABSTIME = 1;
 
 /** Reads a `struct sigevent`. Returns null for SIGEV_NONE, and undefined if it is invalid. */
-function noticeAt(thread: Thread, address: number, id: number): Notice | null | undefined {
+function readSigevent(thread: Thread, address: number, id: number): Notice | null | undefined {
   if (address === 0) {
     const value = Buffer.alloc(8);
     value.writeInt32LE(id);
@@ -30,28 +30,28 @@ function noticeAt(thread: Thread, address: number, id: number): Notice | null | 
 
 /** Builds the handler of a call on an existing timer. */
 const withTimer =
-  (act: (thread: Thread, timer: ProcessTimer) => void): Handler =>
+  (action: (thread: Thread, timer: ProcessTimer) => void): Handler =>
   (thread) => {
     const timer = thread.process.timers.get(thread.int(0));
     if (timer === undefined) return ERRNO.EINVAL;
-    act(thread, timer);
+    action(thread, timer);
     return 0;
   };
 
-/** The time until a clock reaches `time`. Negative if it has passed. */
+/** Returns the time until a clock reaches `time`. The result is negative if that time has passed. */
 function timeUntil(machine: Kernel, clock: number, time: Buffer): Nanos {
   const deadline = machine.when(clock, time);
-  const late = machine.when(clock, machine.readClock(clock)).at - deadline.at;
-  return late > 0 ? -late : machine.trueTimeUntil(deadline);
+  const overdue = machine.when(clock, machine.readClock(clock)).at - deadline.at;
+  return overdue > 0 ? -overdue : machine.trueTimeUntil(deadline);
 }
 
-export const TIMER_CALLS: Answers = {
+export const TIMER_CALLS: HandlerTable = {
   timer_create(thread) {
     const { timers } = thread.process;
     const clock = thread.int(0);
-    if (!isProcessorClock(clock)) checkClock(clock);
+    if (!isCpuClock(clock)) checkClock(clock);
     const id = Math.max(-1, ...timers.keys()) + 1;
-    const notice = noticeAt(thread, thread.argument(1), id);
+    const notice = readSigevent(thread, thread.argument(1), id);
     if (notice === undefined) return ERRNO.EINVAL;
     thread.putInt(thread.argument(2), id);
     timers.set(id, new SignalTimer(thread.process, id, clock, notice));
@@ -59,17 +59,17 @@ export const TIMER_CALLS: Answers = {
   },
   timer_settime: withTimer((thread, timer) => {
     const { machine } = thread.process;
-    const wanted = thread.copy(thread.argument(2), 32);
-    if (!isTime(wanted) || !isTime(wanted.subarray(16))) throw new CallError(ERRNO.EINVAL);
+    const itimerspec = thread.copy(thread.argument(2), 32);
+    if (!isTime(itimerspec) || !isTime(itimerspec.subarray(16))) throw new CallError(ERRNO.EINVAL);
     if (thread.argument(3) !== 0) writeTimer(thread, thread.argument(3), timer);
     timer.stop();
-    const [interval, first] = [durationOf(wanted), durationOf(wanted.subarray(16))];
-    if (first === 0) return;
+    const [interval, initial] = [durationOf(itimerspec), durationOf(itimerspec.subarray(16))];
+    if (initial === 0) return;
     const isAbsolute = (thread.int(1) & TIMER_ABSTIME) !== 0;
-    if (isProcessorClock(timer.clock))
-      timer.start(isAbsolute ? first - thread.process.processor.used : first, interval);
-    else if (isAbsolute) timer.start(timeUntil(machine, timer.clock, wanted.subarray(16)), interval);
-    else timer.start(machine.trueTimeUntil(machine.after(first)), interval);
+    if (isCpuClock(timer.clock))
+      timer.start(isAbsolute ? initial - thread.process.processor.used : initial, interval);
+    else if (isAbsolute) timer.start(timeUntil(machine, timer.clock, itimerspec.subarray(16)), interval);
+    else timer.start(machine.trueTimeUntil(machine.after(initial)), interval);
   }),
   timer_gettime: withTimer((thread, timer) => writeTimer(thread, thread.argument(1), timer)),
   timer_getoverrun: (thread) => thread.process.timers.get(thread.int(0))?.overruns ?? ERRNO.EINVAL,

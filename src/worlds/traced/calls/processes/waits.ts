@@ -3,7 +3,7 @@ import type { Outcome, Process, Thread, Zombie } from '../../kernel/kernel.ts';
 import { CODE, endOf, signalOfChild } from '../../kernel/signals.ts';
 import { type Identity, identityOf } from '../../kernel/users/credentials.ts';
 import { CALL } from '../../trace/calls.ts';
-import type { Answers } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 
 // Options of wait(2).
 const WNOHANG = 1;
@@ -29,24 +29,24 @@ interface Change {
   readonly value: number;
 }
 
-type Wanted = (child: { readonly id: number; readonly group: number }) => boolean;
+type ChildFilter = (child: { readonly id: number; readonly group: number }) => boolean;
 
 /** Waits for a child to change state, and passes the change to `report`. */
 function waitFor(
   thread: Thread,
-  wanted: Wanted,
+  matches: ChildFilter,
   options: number,
   report: (change: Change) => number,
 ): Outcome {
   const { process } = thread;
-  const zombie = [...process.zombies].find(([id, { group }]) => wanted({ id, group }));
+  const zombie = [...process.zombies].find(([id, { group }]) => matches({ id, group }));
   if (zombie !== undefined && (options & WEXITED) !== 0) {
     if ((options & WNOWAIT) === 0) reap(thread, ...zombie);
     const [, { identity: child, status }] = zombie;
     return report({ child, status, ...endOf(status) });
   }
   const children = [...process.machine.processes.values()].filter(
-    (child) => child.parent === process && wanted(child),
+    (child) => child.parent === process && matches(child),
   );
   for (const child of children) {
     const change = stopOrContinueOf(child, options);
@@ -76,16 +76,16 @@ function reap(thread: Thread, id: number, { realId, used }: Zombie): void {
   thread.native({ 0: realId, 1: 0, 2: __WALL | WNOHANG, 3: 0 }, CALL.wait4);
 }
 
-export const WAIT_CALLS: Answers = {
+export const WAIT_CALLS: HandlerTable = {
   wait4(thread) {
     const [id, options] = [thread.int(0), thread.int(2)];
     const INT_MIN = -(2 ** 31);
     if (id === INT_MIN) return ERRNO.ESRCH;
     if ((options & ~(WNOHANG | WSTOPPED | WCONTINUED | 0xe0000000)) !== 0) return ERRNO.EINVAL;
     const ownGroup = thread.process.group;
-    const wanted: Wanted = (child) =>
+    const matches: ChildFilter = (child) =>
       id > 0 ? child.id === id : id === -1 || child.group === (id === 0 ? ownGroup : -id);
-    return waitFor(thread, wanted, options | WEXITED, (change) => {
+    return waitFor(thread, matches, options | WEXITED, (change) => {
       const [status, usage] = [thread.argument(1), thread.argument(3)];
       if (status !== 0) thread.putInt(status, change.status);
       if (usage !== 0) thread.put(usage, Buffer.alloc(144));
@@ -93,21 +93,26 @@ export const WAIT_CALLS: Answers = {
     });
   },
   waitid(thread) {
-    const [kind, id, into, options] = [thread.int(0), thread.int(1), thread.argument(2), thread.int(3)];
+    const [kind, id, infoAddress, options] = [
+      thread.int(0),
+      thread.int(1),
+      thread.argument(2),
+      thread.int(3),
+    ];
     if (
       (options & (WSTOPPED | WEXITED | WCONTINUED)) === 0 ||
       (kind !== P_ALL && kind !== P_PID && kind !== P_PGID)
     )
       return ERRNO.EINVAL;
     const ownGroup = thread.process.group;
-    const wanted: Wanted = (child) =>
+    const matches: ChildFilter = (child) =>
       kind === P_ALL || (kind === P_PID ? child.id === id : child.group === (id || ownGroup));
-    const result = waitFor(thread, wanted, options, ({ child, code, value }) => {
-      if (into !== 0) thread.put(into, signalOfChild(child, code, value).info);
+    const result = waitFor(thread, matches, options, ({ child, code, value }) => {
+      if (infoAddress !== 0) thread.put(infoAddress, signalOfChild(child, code, value).info);
       return 1;
     });
     // With WNOHANG and no state change, the `siginfo_t` is zeroed.
-    if (result === 0 && into !== 0) thread.put(into, Buffer.alloc(128));
+    if (result === 0 && infoAddress !== 0) thread.put(infoAddress, Buffer.alloc(128));
     return result === 1 ? 0 : result;
   },
 };

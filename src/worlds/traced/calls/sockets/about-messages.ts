@@ -60,48 +60,48 @@ export function setHeaderField(
   { level, type, content }: ControlMessage,
   once = false,
 ): void {
-  const chosen = HEADER_OPTIONS.get(keyOf(level, type));
-  if (chosen === undefined || content.length === 0) return;
-  const { version, field } = chosen;
+  const header = HEADER_OPTIONS.get(keyOf(level, type));
+  if (header === undefined || content.length === 0) return;
+  const { version, field } = header;
   const value = content.length < 4 ? content[0]! : content.readInt32LE(0);
   const marks = once ? socket.nextMarks : socket.marks[version];
   marks[field] = value < 0 ? UNMARKED[field] : value;
 }
 
 /** Applies the IP header fields in the control messages of an outgoing datagram. */
-export function markNext(thread: Thread, socket: DatagramDescription, control: Control): void {
+export function applyHeaderFields(thread: Thread, socket: DatagramDescription, control: Control): void {
   for (const message of controlMessages(thread, control)) setHeaderField(socket, message, true);
 }
 
 /** Writes the requested ancillary data for the message just received (ip(7), ipv6(7), unix(7)). */
-export function describeMessage(thread: Thread, socket: Socket, control: ControlWriter): void {
+export function writeAncillaryData(thread: Thread, socket: Socket, control: ControlWriter): void {
   const { ancillaryOptions } = socket;
   if (ancillaryOptions === undefined) return;
   const { machine } = thread.process;
   if (socket.family === AF_UNIX && ancillaryOptions.has(keyOf(SOL_SOCKET, SO_PASSCRED)))
-    control.put(SOL_SOCKET, SCM_CREDENTIALS, bytesOfIdentity(socket.sender ?? socket.peer));
+    control.put(SOL_SOCKET, SCM_CREDENTIALS, encodeUcred(socket.sender ?? socket.peer));
   if (!(socket instanceof DatagramDescription) || socket.last === null) return;
   const { last } = socket;
-  putTime(machine, socket, control);
+  putTimestamp(machine, socket, control);
   const wants = (level: number, option: number) => ancillaryOptions.has(keyOf(level, option));
   const { service, hops } = last.marks;
-  const interfaceIndex = bytesOf(interfaceIndexOf(machine, last.to));
+  const interfaceIndex = encodeInts(interfaceIndexOf(machine, last.to));
   if (socket.family === AF_INET6 && wants(SOL_IPV6, IPV6_RECVPKTINFO))
     control.put(SOL_IPV6, 50, Buffer.concat([bytesOfAddress(AF_INET6, last.to), interfaceIndex]));
   if (isVersion6(last.to)) {
-    if (wants(SOL_IPV6, IPV6_RECVHOPLIMIT)) control.put(SOL_IPV6, 52, bytesOf(hops));
-    if (wants(SOL_IPV6, IPV6_RECVTCLASS)) control.put(SOL_IPV6, 67, bytesOf(service));
+    if (wants(SOL_IPV6, IPV6_RECVHOPLIMIT)) control.put(SOL_IPV6, 52, encodeInts(hops));
+    if (wants(SOL_IPV6, IPV6_RECVTCLASS)) control.put(SOL_IPV6, 67, encodeInts(service));
     return;
   }
   const address = bytesOfAddress(AF_INET, last.to);
   if (wants(SOL_IP, IP_PKTINFO))
     control.put(SOL_IP, IP_PKTINFO, Buffer.concat([interfaceIndex, address, address]));
-  if (wants(SOL_IP, IP_RECVTTL)) control.put(SOL_IP, 2, bytesOf(hops));
+  if (wants(SOL_IP, IP_RECVTTL)) control.put(SOL_IP, 2, encodeInts(hops));
   if (wants(SOL_IP, IP_RECVTOS)) control.put(SOL_IP, 1, Uint8Array.of(service));
 }
 
 /** Writes the arrival time on the machine's clock (SO_TIMESTAMP, SO_TIMESTAMPNS). */
-function putTime(
+function putTimestamp(
   machine: Kernel,
   { ancillaryOptions, last }: DatagramDescription,
   control: ControlWriter,
@@ -123,9 +123,9 @@ function interfaceIndexOf({ network }: Kernel, to: Datagram['to']): number {
 }
 
 /** `struct ucred` (unix(7)). */
-export function bytesOfIdentity(who: Identity | null | undefined): Uint8Array {
-  return bytesOf(who?.id ?? 0, who?.user ?? USER, who?.group ?? USER);
+export function encodeUcred(identity: Identity | null | undefined): Uint8Array {
+  return encodeInts(identity?.id ?? 0, identity?.user ?? USER, identity?.group ?? USER);
 }
 
-const bytesOf = (...numbers: readonly number[]): Uint8Array =>
+const encodeInts = (...numbers: readonly number[]): Uint8Array =>
   new Uint8Array(Int32Array.from(numbers).buffer);

@@ -9,7 +9,7 @@ const IFREQ_BYTES = 40;
 
 const SIOCGIFCONF = 0x8912;
 
-function number(value: number): Buffer {
+function encodeInt(value: number): Buffer {
   return Buffer.from(Int32Array.of(value).buffer);
 }
 
@@ -20,43 +20,43 @@ function address(bytes: Uint8Array, family = AF_INET): Buffer {
 }
 
 /** The ioctl(2) queries about one interface, by request number (netdevice(7)). */
-const QUERIES: Readonly<Record<number, (card: NetworkInterface) => Buffer>> = {
+const QUERIES: Readonly<Record<number, (device: NetworkInterface) => Buffer>> = {
   35091: ({ flags }) => Buffer.from(Uint16Array.of(flags).buffer), // SIOCGIFFLAGS
-  35093: (card) => address(card.address), // SIOCGIFADDR
-  35097: (card) => address(broadcastOf(card)), // SIOCGIFBRDADDR
-  35099: (card) => address(maskOf(card)), // SIOCGIFNETMASK
-  35105: ({ mtu }) => number(mtu), // SIOCGIFMTU
-  35111: (card) => address(card.hardwareAddress, card.kind), // SIOCGIFHWADDR
-  35123: ({ index }) => number(index), // SIOCGIFINDEX
+  35093: (device) => address(device.address), // SIOCGIFADDR
+  35097: (device) => address(broadcastOf(device)), // SIOCGIFBRDADDR
+  35099: (device) => address(maskOf(device)), // SIOCGIFNETMASK
+  35105: ({ mtu }) => encodeInt(mtu), // SIOCGIFMTU
+  35111: (device) => address(device.hardwareAddress, device.kind), // SIOCGIFHWADDR
+  35123: ({ index }) => encodeInt(index), // SIOCGIFINDEX
 };
 
 /** Handles a socket ioctl(2) that queries the machine's network interfaces. */
 export function interfaceIoctl(thread: Thread): Outcome {
   const [request, at] = [thread.argument(1), thread.argument(2)];
-  const cards = networkInterfaces(thread.process.machine.network.address);
-  if (request === SIOCGIFCONF) return listCards(thread, cards);
-  const answer = QUERIES[request];
-  if (answer === undefined) return PASS_THROUGH;
+  const devices = networkInterfaces(thread.process.machine.network.address);
+  if (request === SIOCGIFCONF) return listInterfaces(thread, devices);
+  const query = QUERIES[request];
+  if (query === undefined) return PASS_THROUGH;
   const name = thread.text(at);
-  const card = cards.find((candidate) => candidate.name === name);
-  if (card === undefined) return ERRNO.ENODEV;
-  thread.put(at + IFNAMSIZ, answer(card));
+  const device = devices.find((candidate) => candidate.name === name);
+  if (device === undefined) return ERRNO.ENODEV;
+  thread.put(at + IFNAMSIZ, query(device));
   return 0;
 }
 
 /** SIOCGIFCONF. Its `struct ifconf` holds the size and the address of the output buffer. */
-function listCards(thread: Thread, cards: readonly NetworkInterface[]): number {
+function listInterfaces(thread: Thread, devices: readonly NetworkInterface[]): number {
   const at = thread.argument(2);
   const list = thread.copy(at, 16);
   const into = Number(list.readBigUInt64LE(8));
   const all = Buffer.concat(
-    cards.map((card) =>
-      Buffer.concat([Buffer.from(card.name.padEnd(IFNAMSIZ, '\0')), address(card.address)], IFREQ_BYTES),
+    devices.map((device) =>
+      Buffer.concat([Buffer.from(device.name.padEnd(IFNAMSIZ, '\0')), address(device.address)], IFREQ_BYTES),
     ),
   );
-  const room = Math.floor(list.readInt32LE(0) / IFREQ_BYTES) * IFREQ_BYTES;
-  const given = into === 0 ? all : all.subarray(0, room);
-  if (into !== 0) thread.put(into, given);
-  thread.put(at, number(given.length));
+  const capacity = Math.floor(list.readInt32LE(0) / IFREQ_BYTES) * IFREQ_BYTES;
+  const returned = into === 0 ? all : all.subarray(0, capacity);
+  if (into !== 0) thread.put(into, returned);
+  thread.put(at, encodeInt(returned.length));
   return 0;
 }

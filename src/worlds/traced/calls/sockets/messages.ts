@@ -17,13 +17,13 @@ import {
   totalLength,
   UIO_MAXIOV,
 } from '../files/pieces.ts';
-import type { Answers } from '../handler.ts';
-import { missPart } from '../refusals.ts';
+import type { HandlerTable } from '../handler.ts';
+import { rejectFeature } from '../refusals.ts';
 import { timeoutAt, within } from '../time-outs.ts';
-import { describeMessage, markNext } from './about-messages.ts';
+import { applyHeaderFields, writeAncillaryData } from './about-messages.ts';
 import { addressAt, isMissing, writeAddress } from './addresses.ts';
 import { ControlWriter } from './control-messages.ts';
-import { ofSocket } from './of-socket.ts';
+import { socketHandler } from './of-socket.ts';
 import { MSG_CMSG_CLOEXEC, passedDescriptors, takeDescriptors } from './passing.ts';
 
 // Flags of messages (recv(2), send(2)).
@@ -60,7 +60,7 @@ function receive(thread: Thread, socket: Socket, into: readonly IoBuffer[], flag
   const isDropped =
     (flags & MSG_TRUNC) !== 0 && socket instanceof StreamDescription && socket.family !== AF_UNIX;
   if (!isDropped) scatter(thread, into, bytes);
-  thread.process.stretch.wasRead(thread.int(0));
+  thread.process.timeSlice.wasRead(thread.int(0));
   // With MSG_TRUNC, return the full length, so that the program can size its buffer.
   return (flags & MSG_TRUNC) !== 0 && !isStream(socket) ? length : bytes.length;
 }
@@ -100,14 +100,14 @@ function send(
     if (written > 0 && thread.done === 0 && passed.length > 0) socket.passages?.there.add(passed, written);
     return written;
   };
-  if ((flags & MSG_OOB) !== 0) return missPart(thread, 'urgentData');
-  thread.process.stretch.use(thread.int(0));
+  if ((flags & MSG_OOB) !== 0) return rejectFeature(thread, 'urgentData');
+  thread.process.timeSlice.use(thread.int(0));
   const result = writeTo(thread, socket, from, { quiet: (flags & MSG_NOSIGNAL) !== 0, write });
   return typeof result !== 'number' && (flags & MSG_DONTWAIT) !== 0 ? thread.done || ERRNO.EAGAIN : result;
 }
 
-/** `struct msghdr`. */
-function messageAt(thread: Thread, address: number) {
+/** Reads a `struct msghdr`. `finish` writes back the fields that recvmsg(2) returns. */
+function readMsghdr(thread: Thread, address: number) {
   const header = thread.copy(address, 56);
   const word = (i: number) => Number(header.readBigUInt64LE(8 * i));
   if (header.readInt32LE(8) < 0) throw new CallError(ERRNO.EINVAL);
@@ -115,7 +115,7 @@ function messageAt(thread: Thread, address: number) {
   return {
     name: word(0),
     nameLength: header.readUInt32LE(8),
-    pieces: readIovecs(thread, word(2), word(3)),
+    buffers: readIovecs(thread, word(2), word(3)),
     control: { address: word(4), length: word(5) },
     finish(nameLength: number, controlLength: number, flags: number) {
       header.writeUInt32LE(nameLength, 8);
@@ -127,17 +127,17 @@ function messageAt(thread: Thread, address: number) {
 }
 
 function receiveMessage(thread: Thread, socket: Socket, address: number, flags: number): Outcome {
-  const message = messageAt(thread, address);
-  const isTruncated = !isStream(socket) && socket.readable > totalLength(message.pieces);
-  const result = receive(thread, socket, message.pieces, flags);
+  const message = readMsghdr(thread, address);
+  const isTruncated = !isStream(socket) && socket.readable > totalLength(message.buffers);
+  const result = receive(thread, socket, message.buffers, flags);
   if (typeof result !== 'number' || result < 0) return result;
   const from = socket.lastFrom;
   if (from !== null && message.name !== 0) thread.put(message.name, from.subarray(0, message.nameLength));
   const control = new ControlWriter(thread, message.control);
-  describeMessage(thread, socket, control);
+  writeAncillaryData(thread, socket, control);
   if ((flags & MSG_PEEK) === 0) takeDescriptors(thread, socket, control, { length: result, flags });
-  const answered = control.flags | (flags & MSG_CMSG_CLOEXEC) | (isTruncated ? MSG_TRUNC : 0);
-  message.finish(from?.length ?? 0, control.written, answered);
+  const messageFlags = control.flags | (flags & MSG_CMSG_CLOEXEC) | (isTruncated ? MSG_TRUNC : 0);
+  message.finish(from?.length ?? 0, control.written, messageFlags);
   return result;
 }
 
@@ -166,42 +166,45 @@ function sendMessages(thread: Thread, socket: Socket): Outcome {
 /** recvmmsg(2). As in Linux, the timeout is checked only after each message, and not while waiting. */
 function receiveMessages(thread: Thread, socket: Socket): Outcome {
   const { machine } = thread.process;
-  const [vector, count, given] = [thread.argument(1), thread.int(2), thread.int(3) & ~MSG_WAITALL];
-  const end = within(thread, timeoutAt(thread, thread.argument(4)));
+  const [vector, count, callFlags] = [thread.argument(1), thread.int(2), thread.int(3) & ~MSG_WAITALL];
+  const deadline = within(thread, timeoutAt(thread, thread.argument(4)));
   while (thread.done < count) {
     const at = vector + MMSGHDR_BYTES * thread.done;
-    const flags = thread.done > 0 && (given & MSG_WAITFORONE) !== 0 ? given | MSG_DONTWAIT : given;
+    const flags =
+      thread.done > 0 && (callFlags & MSG_WAITFORONE) !== 0 ? callFlags | MSG_DONTWAIT : callFlags;
     const result = receiveMessage(thread, socket, at, flags);
     if (typeof result !== 'number') return result;
     if (result < 0) return thread.done || result;
     thread.putInt(at + MSG_LEN_OFFSET, result);
     thread.done++;
-    if (end !== null && machine.trueTimeUntil(end) === 0) break;
+    if (deadline !== null && machine.trueTimeUntil(deadline) === 0) break;
   }
   return thread.done;
 }
 
 const sendMessage = (thread: Thread, socket: Socket, address: number, flags: number): Outcome => {
-  const { pieces: from, name, nameLength, control } = messageAt(thread, address);
-  if (socket instanceof DatagramDescription) markNext(thread, socket, control);
+  const { buffers: from, name, nameLength, control } = readMsghdr(thread, address);
+  if (socket instanceof DatagramDescription) applyHeaderFields(thread, socket, control);
   const passed = passedDescriptors(thread, socket, control);
   if (typeof passed === 'number') return passed;
   return send(thread, socket, { from, flags, to: addressAt(thread, name, nameLength), passed });
 };
 
-export const MESSAGE_CALLS: Answers = {
-  recvfrom: ofSocket((thread, socket) => {
+export const MESSAGE_CALLS: HandlerTable = {
+  recvfrom: socketHandler((thread, socket) => {
     const result = receive(thread, socket, singleBuffer(thread), thread.int(3));
     if (typeof result === 'number' && result >= 0 && thread.argument(4) !== 0)
       writeAddress(thread, 4, socket.lastFrom);
     return result;
   }),
-  sendto: ofSocket((thread, socket) => {
+  sendto: socketHandler((thread, socket) => {
     const to = addressAt(thread, thread.argument(4), thread.int(5));
     return send(thread, socket, { from: singleBuffer(thread), to, flags: thread.int(3) });
   }),
-  recvmsg: ofSocket((thread, socket) => receiveMessage(thread, socket, thread.argument(1), thread.int(2))),
-  sendmsg: ofSocket((thread, socket) => sendMessage(thread, socket, thread.argument(1), thread.int(2))),
-  recvmmsg: ofSocket(receiveMessages),
-  sendmmsg: ofSocket(sendMessages),
+  recvmsg: socketHandler((thread, socket) =>
+    receiveMessage(thread, socket, thread.argument(1), thread.int(2)),
+  ),
+  sendmsg: socketHandler((thread, socket) => sendMessage(thread, socket, thread.argument(1), thread.int(2))),
+  recvmmsg: socketHandler(receiveMessages),
+  sendmmsg: socketHandler(sendMessages),
 };

@@ -8,15 +8,15 @@ import type { Handler } from '../handler.ts';
  * Builds the handler of a call whose first argument is a socket. All sockets are emulated, so any other descriptor is passed to the real
  * kernel, which reports the error.
  */
-export const ofSocket =
-  (act: (thread: Thread, socket: Socket) => Outcome): Handler =>
+export const socketHandler =
+  (handle: (thread: Thread, socket: Socket) => Outcome): Handler =>
   (thread) => {
     const socket = thread.description;
     if (socket === undefined) return PASS_THROUGH;
-    return isSocket(socket) ? act(thread, socket) : ERRNO.ENOTSOCK;
+    return isSocket(socket) ? handle(thread, socket) : ERRNO.ENOTSOCK;
   };
 
-/** The effective identity of the process that creates a socket. */
+/** Returns the effective identity of the calling process, which a new socket records as its creator. */
 export function creatorOf({ process: { id }, credentials }: Thread): Identity {
   return identityOf({ id, credentials }, 'effective');
 }

@@ -24,7 +24,7 @@ export function passedDescriptors(thread: Thread, socket: Socket, control: Contr
     if (level !== SOL_SOCKET || type !== SCM_RIGHTS) continue;
     for (let at = 0; at + 4 <= content.length; at += 4) {
       const fd = content.readInt32LE(at);
-      const description = thread.process.table.get(fd) ?? fileOf(thread, fd);
+      const description = thread.process.table.get(fd) ?? reopenFile(thread, fd);
       if (description === null) return ERRNO.EBADF;
       passed.push(description);
     }
@@ -41,23 +41,27 @@ export function takeDescriptors(
 ): void {
   const passed = socket.passages?.back.take(length) ?? [];
   if (passed.length === 0) return;
-  const how = (flags & MSG_CMSG_CLOEXEC) === 0 ? 0 : O_CLOEXEC;
+  const openFlags = (flags & MSG_CMSG_CLOEXEC) === 0 ? 0 : O_CLOEXEC;
   const fds = passed
     .slice(0, control.room >> 2)
-    .map((description) => newDescriptor(thread, description, how));
+    .map((description) => newDescriptor(thread, description, openFlags));
   for (const description of passed) description.release();
-  if (fds.length < passed.length) control.cut();
+  if (fds.length < passed.length) control.markTruncated();
   if (fds.length > 0) control.put(SOL_SOCKET, SCM_RIGHTS, new Uint8Array(Int32Array.from(fds).buffer));
 }
 
 /** Reopens a program's real file in Momus's process. Returns null if the descriptor is not open. */
-function fileOf(thread: Thread, fd: number): PassedFile | null {
+function reopenFile(thread: Thread, fd: number): PassedFile | null {
   const CREATION_FLAGS = O_CREAT | O_TRUNC | 0o200;
   return outside(() => {
     try {
       const { flags, position } = openState(thread, fd);
-      const how = flags & ~CREATION_FLAGS;
-      return new PassedFile(openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, how), how, position);
+      const openFlags = flags & ~CREATION_FLAGS;
+      return new PassedFile(
+        openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, openFlags),
+        openFlags,
+        position,
+      );
     } catch {
       return null;
     }
@@ -65,19 +69,19 @@ function fileOf(thread: Thread, fd: number): PassedFile | null {
 }
 
 /** Creates the real descriptor for a received description. A socket gets a real socket of the same type, because programs query the type. */
-function newDescriptor(thread: Thread, description: Description, how: number): number {
+function newDescriptor(thread: Thread, description: Description, openFlags: number): number {
   const { table } = thread.process;
   if (description instanceof PassedFile) {
     const { path, flags, position } = description;
-    const open = () => openReal(thread, path, (flags & ~O_CLOEXEC) | how);
+    const open = () => openReal(thread, path, (flags & ~O_CLOEXEC) | openFlags);
     const file = outside(() => withPermission(path, open));
     if (file >= 0 && position > 0) thread.native({ 0: file, 1: position, 2: 0 }, CALL.lseek);
     return file;
   }
   const type = description instanceof DatagramDescription ? 2 : 1;
   const fd = isSocket(description)
-    ? thread.native({ 0: description.family, 1: type | how, 2: 0 }, CALL.socket)
-    : openReal(thread, '/dev/null', O_RDWR | how);
-  if (fd >= 0) table.set(fd, description, how !== 0);
+    ? thread.native({ 0: description.family, 1: type | openFlags, 2: 0 }, CALL.socket)
+    : openReal(thread, '/dev/null', O_RDWR | openFlags);
+  if (fd >= 0) table.set(fd, description, openFlags !== 0);
   return fd;
 }

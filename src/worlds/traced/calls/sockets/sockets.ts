@@ -5,10 +5,10 @@ import { POLLIN } from '../../descriptors/description.ts';
 import { AF_NETLINK, NetlinkSocket } from '../../descriptors/netlink.ts';
 import { SOCK_DGRAM, SOCK_SEQPACKET, SOCK_STREAM } from '../../descriptors/paired-socket.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { AF_INET, AF_INET6, AF_UNIX, AF_UNSPEC, isWithin } from '../../descriptors/socket-address.ts';
+import { AF_INET, AF_INET6, AF_UNIX, AF_UNSPEC, canReach } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { UnixDatagrams } from '../../descriptors/unix-datagrams.ts';
-import { lookAt } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { networkInterfaces } from '../../kernel/interfaces.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
@@ -17,29 +17,29 @@ import { AT_FDCWD, CALL } from '../../trace/calls.ts';
 import { bindDescription } from '../descriptors.ts';
 import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
-import { noteMaker } from '../files/owners.ts';
-import type { Answers, Handler } from '../handler.ts';
-import { missPart, unsupported } from '../refusals.ts';
-import { neededAddress, writeAddress } from './addresses.ts';
-import { creatorOf, ofSocket } from './of-socket.ts';
+import { recordCreator } from '../files/owners.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
+import { rejectFeature, unsupported } from '../refusals.ts';
+import { requiredAddress, writeAddress } from './addresses.ts';
+import { creatorOf, socketHandler } from './of-socket.ts';
 
 const SOCK_TYPE_MASK = 0xf;
 
 const accept = (flags: number | null): Handler =>
-  ofSocket((thread, socket) => {
+  socketHandler((thread, socket) => {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
-    const wanted = flags === null ? 0 : thread.int(flags);
+    const acceptFlags = flags === null ? 0 : thread.int(flags);
     const hasConnection = socket.isListening && (socket.ready & POLLIN) !== 0;
-    // Without a free descriptor the connection stays in the queue.
+    // Allocate the descriptor first, so that the connection stays in the queue if no descriptor is free.
     const fd = hasConnection
-      ? thread.native({ 0: socket.family, 1: SOCK_STREAM | wanted, 2: 0 }, CALL.socket)
+      ? thread.native({ 0: socket.family, 1: SOCK_STREAM | acceptFlags, 2: 0 }, CALL.socket)
       : 0;
     if (fd < 0) return fd;
     const accepted = socket.accept();
     if (typeof accepted === 'number')
       return accepted === ERRNO.EAGAIN && socket.blocks ? waitToRead(thread, socket) : accepted;
     accepted.owner = creatorOf(thread);
-    bindDescription(thread, fd, accepted, wanted);
+    bindDescription(thread, fd, accepted, acceptFlags);
     try {
       if (thread.argument(1) !== 0) writeAddress(thread, 1, accepted.remote);
     } catch (error) {
@@ -50,7 +50,7 @@ const accept = (flags: number | null): Handler =>
     return fd;
   });
 
-export const SOCKET_CALLS: Answers = {
+export const SOCKET_CALLS: HandlerTable = {
   socket(thread) {
     const [family, type, protocol] = [thread.int(0), thread.int(1), thread.int(2)];
     const NETLINK_ROUTE = 0;
@@ -64,11 +64,11 @@ export const SOCKET_CALLS: Answers = {
       );
     }
     if (![AF_UNIX, AF_INET, AF_INET6].includes(family)) {
-      const what = family === AF_NETLINK ? `netlink protocol ${protocol}` : `socket family ${family}`;
-      return unsupported(thread, what, ERRNO.EAFNOSUPPORT);
+      const feature = family === AF_NETLINK ? `netlink protocol ${protocol}` : `socket family ${family}`;
+      return unsupported(thread, feature, ERRNO.EAFNOSUPPORT);
     }
     const kind = type & SOCK_TYPE_MASK;
-    if (kind === SOCK_SEQPACKET && family === AF_UNIX) missPart(thread, 'packets');
+    if (kind === SOCK_SEQPACKET && family === AF_UNIX) rejectFeature(thread, 'packets');
     const fd = thread.native();
     if (fd < 0) return fd;
     if (kind === SOCK_STREAM || kind === SOCK_DGRAM)
@@ -77,14 +77,14 @@ export const SOCKET_CALLS: Answers = {
     if (kind === SOCK_SEQPACKET && family === AF_UNIX) return ERRNO.EOPNOTSUPP;
     return unsupported(thread, `socket type ${kind}`, ERRNO.EOPNOTSUPP);
   },
-  bind: ofSocket((thread, socket) => {
+  bind: socketHandler((thread, socket) => {
     if (socket instanceof NetlinkSocket) return 0;
-    const address = neededAddress(thread, socket);
+    const address = requiredAddress(thread, socket);
     if (socket.family !== AF_UNIX) {
       // Old programs omit the family when they bind to the wildcard address.
-      const isOfFamily =
+      const hasValidFamily =
         address.family !== AF_UNSPEC || (socket.family === AF_INET && address.address === ANY);
-      return isOfFamily ? socket.bind(address, isOnly6(thread, socket)) : ERRNO.EAFNOSUPPORT;
+      return hasValidFamily ? socket.bind(address, isV6Only(thread, socket)) : ERRNO.EAFNOSUPPORT;
     }
     if (socket.local.length > UNNAMED_LENGTH) return ERRNO.EINVAL;
     if (address.address === '') return autobind(socket);
@@ -94,7 +94,7 @@ export const SOCKET_CALLS: Answers = {
     }
     return socket.bind(address, false);
   }),
-  listen: ofSocket((thread, socket) => {
+  listen: socketHandler((thread, socket) => {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
     const result = socket.listen(thread.int(1));
     if (result === 0 && socket.family !== AF_UNIX) thread.process.listens();
@@ -102,8 +102,8 @@ export const SOCKET_CALLS: Answers = {
   }),
   accept: accept(null),
   accept4: accept(3),
-  connect: ofSocket((thread, socket) => {
-    const to = neededAddress(thread, socket);
+  connect: socketHandler((thread, socket) => {
+    const to = requiredAddress(thread, socket);
     if (thread.done > 0 && socket instanceof StreamDescription) {
       const { connected } = socket;
       return connected === ERRNO.EINPROGRESS ? waitToConnect(thread, socket) : connected;
@@ -111,7 +111,7 @@ export const SOCKET_CALLS: Answers = {
     if (to.family === AF_UNIX) {
       const error = checkUnixTarget(thread, socket, to.address);
       if (error !== 0) return error;
-    } else if (!isWithin(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
+    } else if (!canReach(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
     const result = socket.connect(to);
     // A blocking call that restarts after a signal waits for its earlier attempt.
     const isPending = result === ERRNO.EINPROGRESS || result === ERRNO.EALREADY;
@@ -119,16 +119,16 @@ export const SOCKET_CALLS: Answers = {
     thread.done = 1;
     return waitToConnect(thread, socket);
   }),
-  shutdown: ofSocket((thread, socket) => {
+  shutdown: socketHandler((thread, socket) => {
     const SHUT_RDWR = 2;
     const how = thread.int(1);
     return how < 0 || how > SHUT_RDWR ? ERRNO.EINVAL : socket.shutdown(how);
   }),
-  getsockname: ofSocket((thread, socket) => {
+  getsockname: socketHandler((thread, socket) => {
     writeAddress(thread, 1, socket.local);
     return 0;
   }),
-  getpeername: ofSocket((thread, socket) => {
+  getpeername: socketHandler((thread, socket) => {
     const { remote } = socket;
     if (remote === null) return ERRNO.ENOTCONN;
     writeAddress(thread, 1, remote);
@@ -150,7 +150,7 @@ function newSocket(thread: Thread, kind: number, family: number): Socket {
 
 /** Blocks until the socket connects or SO_SNDTIMEO expires. After a timeout, the attempt continues in the background. */
 function waitToConnect(thread: Thread, socket: Socket): Outcome {
-  return thread.isLate ? ERRNO.EINPROGRESS : waitToWrite(thread, socket);
+  return thread.hasTimedOut ? ERRNO.EINPROGRESS : waitToWrite(thread, socket);
 }
 
 /** The address length of an unnamed Unix socket. */
@@ -165,13 +165,16 @@ function autobind(socket: Socket): number {
   }
 }
 
-/** Checks a Unix socket address before connecting. Returns an errno if its file is missing or not writable, or has another socket type, and otherwise 0. */
+/**
+ * Checks the target of a Unix socket's connect(2). Returns an errno if its file is missing, read-only or of another socket type, and
+ * otherwise 0.
+ */
 function checkUnixTarget(thread: Thread, socket: Socket, path: string): number {
   const { files, mailboxes, network } = thread.process.machine;
   const isStream = socket instanceof StreamDescription;
   if (!path.startsWith('\0')) {
     const S_IWUSR = 0o200;
-    const stats = outside(() => lookAt(files.realTarget(path)));
+    const stats = outside(() => tryLstat(files.realTarget(path)));
     if (stats === null) return ERRNO.ENOENT;
     if (files.owners === null && (stats.mode & S_IWUSR) === 0) return ERRNO.EACCES;
     checkPath(thread, path, (permissions, file) => permissions.access(file, W_OK));
@@ -185,17 +188,20 @@ function checkUnixTarget(thread: Thread, socket: Socket, path: string): number {
 /** Creates the real file of a Unix socket. */
 function makeSocketFile(thread: Thread, path: string): number {
   const { files, mailboxes, page } = thread.process.machine;
-  const SOCKET = 0o140777;
+  const SOCKET_FILE_MODE = 0o140777;
   checkPath(thread, path, (permissions, file) => permissions.make(file));
   outside(() => files.change(path, 'made'));
   const real = files.real(path);
-  const result = thread.native({ 0: AT_FDCWD, 1: page.say(real), 2: SOCKET, 3: 0 }, CALL.mknodat);
+  const result = thread.native(
+    { 0: AT_FDCWD, 1: page.putString(real), 2: SOCKET_FILE_MODE, 3: 0 },
+    CALL.mknodat,
+  );
   if (result === 0) {
-    noteMaker(thread, real);
+    recordCreator(thread, real);
     mailboxes.madeFile(path);
   }
   return result === ERRNO.EEXIST ? ERRNO.EADDRINUSE : result;
 }
 
-const isOnly6 = (thread: Thread, socket: Socket): boolean =>
+const isV6Only = (thread: Thread, socket: Socket): boolean =>
   socket.family === AF_INET6 && thread.process.only6.has(thread.int(0));

@@ -10,7 +10,7 @@ import { loadedGoTable } from './module.ts';
 
 /** Offsets in `runtime.g` (runtime/runtime2.go): the bounds of the stack, and the saved context. */
 const G = { low: 0, high: 8, stack: 56, counter: 64, self: 72 };
-/** The offset of `goid`, which depends on the release. The status is the word before it. */
+/** The possible offsets of `goid`, which depend on the Go release. The status is the word before it. */
 const ID_OFFSETS = [160, 152];
 const STATES: Readonly<Record<number, string>> = {
   1: 'runnable',
@@ -40,10 +40,10 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
     const all = table === null ? [] : allGoroutines(memory, data);
     const idAt = ID_OFFSETS.find((offset) => all.length > 0 && memory.word(all[0]! + offset) === 1);
     if (table === null || idAt === undefined) return null;
-    const threads = [...process.threads].map((one) => shownRegisters(one.tracee, memory, regions));
+    const threads = [...process.threads].map((thread) => shownRegisters(thread.tracee, memory, regions));
     return all.flatMap((address) => {
       const g = memory.read(address, idAt + 8);
-      // The garbage collector sets higher bits.
+      // Read only the lowest byte of the status, because the garbage collector sets higher bits.
       const state = STATES[g.readUInt8(idAt - 8)];
       if (state === undefined) return [];
       const [low, high] = [wordAt(g, G.low), wordAt(g, G.high)];
@@ -68,7 +68,10 @@ function dataOf(memory: AddressSpace, regions: readonly Region[], executable: st
   return memory.read(start, Math.min(end - start, MAX_DATA_BYTES));
 }
 
-/** Finds `runtime.allgs` without a symbol, as the longest slice of pointers to structures that point to themselves as a `g` does. */
+/**
+ * Finds `runtime.allgs` without a symbol. It is the longest slice of pointers to structures that, like a `g`, contain their own
+ * address.
+ */
 function allGoroutines(memory: AddressSpace, data: Buffer): number[] {
   const isGoroutine = (address: number) => address !== 0 && memory.word(address + G.self) === address;
   let longest: number[] = [];
@@ -87,7 +90,7 @@ function unwind(table: GoTable, memory: AddressSpace, first: number, top: number
   for (let [counter, stack] = [first, top]; stack !== 0 && stack < high && frames.length < MAX_FRAMES; ) {
     const frame = table.frameAt(counter);
     if (frame === null || frame.name === 'runtime.goexit') break;
-    // A return address may be in the line after the call.
+    // Use the position of the preceding byte, because a return address may be in the line after the call.
     const before = table.frameAt(counter - 1);
     const { name, file, line } = before?.name === frame.name ? before : frame;
     frames.push({ name, file, line });

@@ -13,10 +13,13 @@ const CTRL_C = '\x03';
 
 const buffer = Buffer.allocUnsafeSlow(1 << 16);
 
-/** The packets of gdb's remote serial protocol, over TCP on 127.0.0.1. All calls block, since a breakpoint is hit in the middle of an event of the simulation. */
+/**
+ * Sends and receives the packets of gdb's remote serial protocol, over TCP on 127.0.0.1. All calls block, because a breakpoint is
+ * hit in the middle of a simulation event.
+ */
 export class Connection {
   readonly port: number;
-  /** Whether packets are acknowledged, as they are until gdb asks to stop that. */
+  /** Whether packets are acknowledged. gdb turns this off with `QStartNoAckMode`. */
   acknowledges = true;
   private readonly listener: number;
   private readonly parent = process.ppid;
@@ -47,7 +50,7 @@ export class Connection {
     enable(this.socket, IPPROTO_TCP, TCP_NODELAY);
   }
 
-  /** Waits for the next packet. Returns null once the client has gone. TCP makes the checksum redundant. */
+  /** Waits for the next packet, and returns null once the client has disconnected. The checksum is not checked, because TCP is reliable. */
   receive(): string | null {
     for (;;) {
       const found = /\$([^#]*)#../s.exec(this.input);
@@ -62,7 +65,7 @@ export class Connection {
     }
   }
 
-  /** Sends a packet whose characters are bytes. */
+  /** Sends a packet. Each character of `data` is one byte. */
   send(data: string): void {
     const escaped = data.replace(/[#$}*]/g, (byte) => `}${String.fromCharCode(byte.charCodeAt(0) ^ 0x20)}`);
     const sum = Buffer.from(escaped, 'latin1').reduce((a, b) => a + b, 0) % 256;
@@ -98,7 +101,8 @@ export class Connection {
 
   private waitFor(fd: number): void {
     do {
-      // Waiting for the user is not a hang. The event loop is blocked, so it cannot notice that the command has ended.
+      // Report progress to the watchdog, because waiting for the user is not a hang. Also exit if the parent process has ended, which the
+      // blocked event loop cannot notice.
       Atomics.add(THREAD.signs, EVENTS, 1);
       if (process.ppid !== this.parent) process.exit(1);
       buffer.writeInt32LE(fd, 0);

@@ -5,7 +5,7 @@ import { firstEntry, librariesOf } from '../libraries.ts';
 
 const TARGET = '<target><architecture>i386:x86-64</architecture><osabi>GNU/Linux</osabi></target>';
 
-/** The objects that gdb reads with `qXfer`. Paths are real ones, since gdb opens the files itself. */
+/** The objects that gdb reads with `qXfer`. They contain real paths, because gdb opens the files itself. */
 export const DOCUMENTS: Readonly<Record<string, (thread: Thread, memory: AddressSpace) => string | Buffer>> =
   {
     features: () => TARGET,

@@ -12,7 +12,7 @@ import {
   RSP,
 } from '../../processors/x86-64/layout.ts';
 
-/** More indexes of `struct user_regs_struct`. */
+/** Indexes in `struct user_regs_struct` that `layout.ts` does not export. */
 const [RBP, RBX, CS, SS, GS_BASE, DS, ES, FS, GS] = [4, 5, 17, 20, 22, 23, 24, 25, 26];
 export const FS_BASE = 21;
 

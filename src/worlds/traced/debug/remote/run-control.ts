@@ -34,12 +34,12 @@ export class RunControl implements TraceeControl {
   readonly watchpoints = new Watchpoints();
   private readonly memory: AddressSpace;
   private readonly listener: RunListener;
-  /** The thread that stops once it has left `from`. */
+  /** The pending single step: `tracee` stops once it has left the address `from`. */
   private stepping: { readonly tracee: Tracee; readonly from: number; readonly reason: Reason } | null = null;
-  /** If set, the debugger expects stops of this thread only. The others still run, as they must. */
-  private only: Tracee | null = null;
+  /** If set, the debugger expects stops of this thread only. Other threads still run, because holding them would change the run. */
+  private onlyThread: Tracee | null = null;
   /** The address at which each thread last stopped, until it moves on. A breakpoint there is not hit again. */
-  private readonly passed = new WeakMap<Tracee, number>();
+  private readonly lastStopAt = new WeakMap<Tracee, number>();
   private regions: readonly Region[] | null = null;
 
   constructor(memory: AddressSpace, listener: RunListener) {
@@ -48,12 +48,15 @@ export class RunControl implements TraceeControl {
   }
 
   /** Sets how the process continues after a stop. */
-  resume(stepped: Tracee | null, only: Tracee | null): void {
+  resume(stepped: Tracee | null, onlyThread: Tracee | null): void {
     this.stepping = stepped && { tracee: stepped, from: counterOf(stepped), reason: 'step' };
-    this.only = only;
+    this.onlyThread = onlyThread;
   }
 
-  /** Whether an address is mapped, and not inside a jump to a stub of the fast path, which a breakpoint would corrupt. */
+  /**
+   * Whether a breakpoint can be set at an address. It must be mapped, and not inside a jump to a fast-path stub, which `int3` would
+   * corrupt.
+   */
   canBreakAt(address: number): boolean {
     for (let jump = address - JMP_BYTES + 1; jump < address; jump++) {
       const code = this.memory.read(jump, JMP_BYTES);
@@ -76,27 +79,27 @@ export class RunControl implements TraceeControl {
   step(tracee: Tracee): Stop | null {
     return outside(() => {
       this.begin(tracee);
-      if (tracee.control !== null) this.reach(tracee);
+      if (tracee.control !== null) this.checkBreakpoint(tracee);
       return tracee.control === null ? tracee.stepDirectly() : this.stepOnce(tracee);
     });
   }
 
   private begin(tracee: Tracee): void {
     this.regions = null;
-    // An open /proc/PID/mem belongs to the old address space.
+    // After an execve(2), the open /proc/PID/mem still refers to the old address space, so the read fails.
     if (this.memory.read(SHARED_AT, 1).length === 0) this.listener.onExec();
     else this.listener.onResume(tracee);
   }
 
-  /** Runs to the next stop. Returns null if that was one of the debugger's. */
+  /** Runs to the next stop. Returns null if the debugger caused the stop and has handled it. */
   private advance(tracee: Tracee, signal: number): Stop | null {
     const at = counterOf(tracee);
-    if (this.passed.get(tracee) !== at) this.passed.delete(tracee);
+    if (this.lastStopAt.get(tracee) !== at) this.lastStopAt.delete(tracee);
     const traps = new Set(this.mayStop(tracee) ? this.breakpoints : []);
     const isStepping = this.stepping?.tracee === tracee;
     // A step that made a system call or got a signal ends when the thread returns from the kernel or the handler.
     if (isStepping && (signal !== 0 || this.hasStepped(tracee))) traps.add(at);
-    else if (signal === 0 && (isStepping || (traps.has(at) && this.passed.has(tracee)))) {
+    else if (signal === 0 && (isStepping || (traps.has(at) && this.lastStopAt.has(tracee)))) {
       const length = flagsLeakLength(this.memory.read(at, 2));
       if (length === 0) return this.stepOnce(tracee);
       traps.add(at + length).delete(at);
@@ -106,10 +109,10 @@ export class RunControl implements TraceeControl {
     const code = tracee.signalCode;
     if (code === SI_KERNEL && traps.has(counterOf(tracee) - INT3.length)) {
       tracee.change().set(RIP, counterOf(tracee) - INT3.length);
-      // Leaving the previous stop counts even if the thread has come back to its address.
-      if (signal === 0) this.passed.delete(tracee);
+      // The thread has left its previous stop, even if a loop has brought it back to the same address.
+      if (signal === 0) this.lastStopAt.delete(tracee);
       if (this.hasStepped(tracee)) this.stop(tracee, this.stepping!.reason);
-      else this.reach(tracee);
+      else this.checkBreakpoint(tracee);
     } else if (code === TRAP_HWBKPT) this.afterInstruction(tracee);
     else return stop;
     return null;
@@ -122,9 +125,9 @@ export class RunControl implements TraceeControl {
     for (const { address } of mapped) memory.write(address, INT3);
     this.watchpoints.load(tracee);
     let stop = tracee.runDirectly(signal);
-    // An interruption can overtake the signal of a trap that has already happened.
+    // A CPU-time interruption can be reported before the SIGTRAP of a trap that has already happened, so continue to that signal.
     while (stop === 'stop' && isTrapPending(tracee)) stop = tracee.runDirectly(0);
-    // The thread may have unmapped the code.
+    // Restore only the bytes that still hold `int3`, because the thread may have unmapped the code.
     for (const { address, byte } of mapped)
       if (memory.read(address, 1)[0] === INT3[0]) memory.write(address, byte);
     this.regions = null;
@@ -135,7 +138,7 @@ export class RunControl implements TraceeControl {
     this.watchpoints.load(tracee);
     const stop = tracee.stepDirectly();
     if (stop !== null) return stop;
-    if (this.passed.get(tracee) !== counterOf(tracee)) this.passed.delete(tracee);
+    if (this.lastStopAt.get(tracee) !== counterOf(tracee)) this.lastStopAt.delete(tracee);
     this.afterInstruction(tracee);
     return null;
   }
@@ -148,14 +151,14 @@ export class RunControl implements TraceeControl {
   }
 
   /** Stops if the thread is at a breakpoint. */
-  private reach(tracee: Tracee): void {
+  private checkBreakpoint(tracee: Tracee): void {
     const at = counterOf(tracee);
-    if (this.breakpoints.has(at) && this.passed.get(tracee) !== at && this.mayStop(tracee))
+    if (this.breakpoints.has(at) && this.lastStopAt.get(tracee) !== at && this.mayStop(tracee))
       this.stop(tracee, 'breakpoint');
   }
 
   private stop(tracee: Tracee, reason: Reason): void {
-    this.passed.set(tracee, counterOf(tracee));
+    this.lastStopAt.set(tracee, counterOf(tracee));
     this.listener.onStop(tracee, reason);
   }
 
@@ -166,7 +169,7 @@ export class RunControl implements TraceeControl {
   }
 
   private mayStop(tracee: Tracee): boolean {
-    return (this.only ?? tracee) === tracee;
+    return (this.onlyThread ?? tracee) === tracee;
   }
 
   private isInStub(address: number): boolean {
@@ -177,10 +180,13 @@ export class RunControl implements TraceeControl {
 }
 
 function counterOf(tracee: Tracee): number {
-  return tracee.look().get(RIP);
+  return tracee.readRegisters().get(RIP);
 }
 
-/** The length of a `syscall` or `pushf`, which would show the trap flag of a single step to the program. 0 for other instructions. */
+/**
+ * Returns the length of a `syscall` or `pushf`, and 0 for other instructions. Single-stepping these two would reveal the trap flag
+ * to the program.
+ */
 function flagsLeakLength(code: Buffer): number {
   if (code[0] === 0x0f && code[1] === 0x05) return 2;
   return code[0] === 0x9c ? 1 : 0;

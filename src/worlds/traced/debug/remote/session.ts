@@ -9,7 +9,7 @@ import { DOCUMENTS, hex } from './documents.ts';
 import { FS_BASE, registerPacket } from './register-packet.ts';
 import { type Reason, RunControl } from './run-control.ts';
 
-/** Without `multiprocess`, gdb knows no PID. It would look up the virtual one in the real /proc. */
+/** The features reported to gdb. `multiprocess` is left out on purpose: with it, gdb would look up the virtual PID in the real /proc. */
 const FEATURES = [
   ...['PacketSize=4000', 'QStartNoAckMode+', 'swbreak+', 'hwbreak+', 'vContSupported+'],
   ...Object.keys(DOCUMENTS).map((name) => `qXfer:${name}:read+`),
@@ -22,8 +22,8 @@ const [SIGINT, SIGTRAP] = [2, 5];
 const GDB_SIGNALS: Readonly<Record<number, number>> = { 7: 10, 10: 30, 12: 31, 29: 23, 30: 32, 31: 12 };
 const signalText = (signal: number) => hex(GDB_SIGNALS[signal] ?? signal).padStart(2, '0');
 
-const number = (text: string | undefined) => Number.parseInt(text ?? '', 16);
-const inHex = (text: string) => Buffer.from(text).toString('hex');
+const parseHex = (text: string | undefined) => Number.parseInt(text ?? '', 16);
+const hexEncodeText = (text: string) => Buffer.from(text).toString('hex');
 
 /** A connection of gdb to one process. gdb can read everything and write nothing, so the run stays the same. */
 export class GdbSession {
@@ -83,15 +83,15 @@ export class GdbSession {
 
   /** Prints a line in gdb's console. The process must be running. */
   print(line: string): void {
-    this.connection.send(`O${inHex(`${line}\n`)}`);
+    this.connection.send(`O${hexEncodeText(`${line}\n`)}`);
   }
 
   /** Reports the end of the process, with its wait status. */
   end(status: number, note: string): void {
     const signal = status & 0x7f;
-    const how = signal === 0 ? `W${hex(status >> 8).padStart(2, '0')}` : `X${signalText(signal)}`;
+    const exitPacket = signal === 0 ? `W${hex(status >> 8).padStart(2, '0')}` : `X${signalText(signal)}`;
     this.print(note);
-    this.connection.send(how);
+    this.connection.send(exitPacket);
     this.detach();
   }
 
@@ -106,9 +106,12 @@ export class GdbSession {
     this.connection.close();
   }
 
-  /** Each action is `c` or `s`, perhaps with a signal, which is ignored, and with the thread to which it applies. */
+  /**
+   * Handles `vCont`. Each action is `c` (continue) or `s` (step), optionally followed by a thread, as in `s:65`. A signal in an
+   * action is ignored.
+   */
   private resume(actions: readonly string[]): void {
-    const threads = actions.map((action) => this.threadNamed(action.split(':')[1])?.tracee ?? null);
+    const threads = actions.map((action) => this.threadById(action.split(':')[1])?.tracee ?? null);
     const step = actions.findIndex((action) => /^s/i.test(action));
     const stepped = step < 0 ? null : (threads[step] ?? this.selected.tracee);
     this.control.resume(stepped, actions.length === 1 ? threads[0]! : null);
@@ -132,17 +135,19 @@ export class GdbSession {
       case 'qC':
         return `QC${hex(selected.id)}`;
       case 'H':
-        if (rest[0] === 'g') this.selected = this.threadNamed(rest.slice(1)) ?? selected;
+        if (rest[0] === 'g') this.selected = this.threadById(rest.slice(1)) ?? selected;
         return OK;
       case 'T':
-        return this.threadNamed(rest) === undefined ? ERROR : OK;
+        return this.threadById(rest) === undefined ? ERROR : OK;
       case 'g':
         return registerPacket(
           shownRegisters(selected.tracee, memory, memory.regions()),
           selected.tracee.vectorRegisters,
         );
       case 'm':
-        return memory.read(number(args[0]), Math.min(number(args[1]) || 0, 1 << 16)).toString('hex') || ERROR;
+        return (
+          memory.read(parseHex(args[0]), Math.min(parseHex(args[1]) || 0, 1 << 16)).toString('hex') || ERROR
+        );
       case 'M':
       case 'G':
       case 'P':
@@ -155,16 +160,21 @@ export class GdbSession {
       case 'qGetTLSAddr':
         return this.threadLocal(args);
       case 'qRcmd':
-        return inHex(rest === inHex('time') ? `${this.now()}\n` : 'monitor time: print the virtual time\n');
+        return hexEncodeText(
+          rest === hexEncodeText('time') ? `${this.now()}\n` : 'monitor time: print the virtual time\n',
+        );
       default:
         return UNSUPPORTED;
     }
   }
 
-  /** Inserts or removes a breakpoint or watchpoint. x86-64 cannot watch reads alone; gdb then derives `rwatch` from `awatch`. */
+  /**
+   * Inserts or removes a breakpoint or watchpoint. Read watchpoints are not supported, because x86-64 has none; gdb then uses
+   * `awatch` for `rwatch`.
+   */
   private setPoint(inserts: boolean, [type, at, length]: readonly string[]): string | undefined {
     const { control } = this;
-    const address = number(at);
+    const address = parseHex(at);
     if (type === '0' || type === '1') {
       if (!inserts) control.breakpoints.delete(address);
       else if (control.canBreakAt(address)) control.breakpoints.add(address);
@@ -172,7 +182,11 @@ export class GdbSession {
       return OK;
     }
     if (type !== '2' && type !== '4') return undefined;
-    const watchpoint = { kind: type === '2' ? 'watch' : 'awatch', address, length: number(length) } as const;
+    const watchpoint = {
+      kind: type === '2' ? 'watch' : 'awatch',
+      address,
+      length: parseHex(length),
+    } as const;
     if (inserts) return control.watchpoints.add(watchpoint, this.selected.tracee) ? OK : ERROR;
     control.watchpoints.remove(watchpoint);
     return OK;
@@ -181,23 +195,23 @@ export class GdbSession {
   private transfer([object = '', action, , offset, length]: readonly string[]): string {
     if (action !== 'read' || !Object.hasOwn(DOCUMENTS, object)) return UNSUPPORTED;
     const bytes = Buffer.from(DOCUMENTS[object]!(this.selected, this.memory));
-    const end = number(offset) + number(length);
-    return `${end < bytes.length ? 'm' : 'l'}${bytes.toString('latin1', number(offset), end)}`;
+    const end = parseHex(offset) + parseHex(length);
+    return `${end < bytes.length ? 'm' : 'l'}${bytes.toString('latin1', parseHex(offset), end)}`;
   }
 
   /** The address of a thread-local variable of the executable, which is module 1 in glibc's dynamic thread vector. */
   private threadLocal([id, offset, module]: readonly string[]): string {
     const { memory } = this;
-    const thread = this.threadNamed(id);
-    if (thread === undefined || number(module) !== firstEntry(memory)) return ERROR;
-    const vector = memory.word(thread.tracee.look().get(FS_BASE) + 8);
+    const thread = this.threadById(id);
+    if (thread === undefined || parseHex(module) !== firstEntry(memory)) return ERROR;
+    const vector = memory.word(thread.tracee.readRegisters().get(FS_BASE) + 8);
     const block = memory.word(vector + 16);
-    return block === 0 ? ERROR : hex(block + number(offset));
+    return block === 0 ? ERROR : hex(block + parseHex(offset));
   }
 
-  /** Undefined for "any thread" and "all threads". */
-  private threadNamed(text: string | undefined): Thread | undefined {
-    const id = number(text);
+  /** Finds a thread by its hexadecimal ID. Returns undefined for 0 (any thread) and -1 (all threads). */
+  private threadById(text: string | undefined): Thread | undefined {
+    const id = parseHex(text);
     return [...this.process.threads].find((thread) => thread.id === id);
   }
 

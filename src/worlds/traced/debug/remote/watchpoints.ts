@@ -20,8 +20,8 @@ export interface Watchpoint {
 
 /** The hardware watchpoints of a process, in the debug registers of each of its threads. */
 export class Watchpoints {
-  /** Aligned ranges of at most 8 bytes, one for each debug register. */
-  private slots: readonly (Watchpoint & { readonly of: string })[] = [];
+  /** One aligned range of at most 8 bytes per debug register. `owner` identifies the watchpoint that the range belongs to. */
+  private slots: readonly (Watchpoint & { readonly owner: string })[] = [];
   private readonly loaded = new WeakMap<Tracee, object>();
 
   /** Returns false if too few debug registers are free, or if the kernel rejects the range for `tracee`. */
@@ -32,7 +32,7 @@ export class Watchpoints {
     for (let address = watchpoint.address; address < end; address += slots.at(-1)!.length) {
       if (slots.length === SLOTS) return false;
       const length = [8, 4, 2].find((size) => address % size === 0 && address + size <= end) ?? 1;
-      slots.push({ kind: watchpoint.kind, address, length, of: JSON.stringify(watchpoint) });
+      slots.push({ kind: watchpoint.kind, address, length, owner: JSON.stringify(watchpoint) });
     }
     this.slots = slots;
     if (this.load(tracee)) return true;
@@ -41,7 +41,7 @@ export class Watchpoints {
   }
 
   remove(watchpoint: Watchpoint): void {
-    this.slots = this.slots.filter(({ of }) => of !== JSON.stringify(watchpoint));
+    this.slots = this.slots.filter(({ owner }) => owner !== JSON.stringify(watchpoint));
   }
 
   clear(): void {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { accountFiles } from '../../../node/machine/system-files.ts';
 
-/** The user or group names in an account file of the real machine, except root. */
+/** Returns the user or group names in an account file of the real machine, except root. `onlySystem` also omits personal accounts. */
 function namesIn(file: string, onlySystem: boolean): string[] {
   const lines = outside(() => readFileSync(file, 'latin1')).split('\n');
   const entries = lines.map((line) => line.split(':'));

@@ -14,14 +14,14 @@ export interface FileTimes {
 }
 
 /** Virtual timestamps of the files that a run has changed (inode(7)). They hide the real timestamps, which come from the real clock. */
-export class TimesOfFiles {
+export class VirtualFileTimes {
   /** Keyed by real device and inode. */
   private readonly times = new Map<string, FileTimes>();
   private readonly now: () => FileTime;
-  private readonly initialTime: (written: bigint) => FileTime;
+  private readonly initialTime: (realMtime: bigint) => FileTime;
 
   /** `initialTime` maps the real mtime of an unchanged file, in seconds since 1970, to its virtual timestamp. */
-  constructor(now: () => FileTime, initialTime: (written: bigint) => FileTime) {
+  constructor(now: () => FileTime, initialTime: (realMtime: bigint) => FileTime) {
     this.now = now;
     this.initialTime = initialTime;
   }
@@ -48,7 +48,7 @@ export class TimesOfFiles {
   modified(file: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>): void {
     const now = this.now();
     this.times.set(`${file.dev}/${file.ino}`, {
-      accessed: this.last(file, 'accessed'),
+      accessed: this.current(file, 'accessed'),
       modified: now,
       changed: now,
     });
@@ -57,8 +57,8 @@ export class TimesOfFiles {
   /** Records a change of name, permissions or owner. */
   changed(file: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>): void {
     this.times.set(`${file.dev}/${file.ino}`, {
-      accessed: this.last(file, 'accessed'),
-      modified: this.last(file, 'modified'),
+      accessed: this.current(file, 'accessed'),
+      modified: this.current(file, 'modified'),
       changed: this.now(),
     });
   }
@@ -70,16 +70,16 @@ export class TimesOfFiles {
     modified: FileTime | 'now' | null,
   ): void {
     const now = this.now();
-    const chosen = (time: FileTime | 'now' | null, before: () => FileTime) =>
+    const resolve = (time: FileTime | 'now' | null, before: () => FileTime) =>
       time === 'now' ? now : (time ?? before());
     this.times.set(`${file.dev}/${file.ino}`, {
-      accessed: chosen(accessed, () => this.last(file, 'accessed')),
-      modified: chosen(modified, () => this.last(file, 'modified')),
+      accessed: resolve(accessed, () => this.current(file, 'accessed')),
+      modified: resolve(modified, () => this.current(file, 'modified')),
       changed: now,
     });
   }
 
-  private last(
+  private current(
     { dev, ino, mtimeMs }: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>,
     which: 'accessed' | 'modified',
   ): FileTime {

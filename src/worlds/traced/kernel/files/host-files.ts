@@ -3,16 +3,19 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { type PathView, PROJECT } from '../../../../core/runtime/path-view.ts';
 import { findProgram, inFolders } from '../../../local/programs/search-path.ts';
 import { SYSTEM_FOLDERS } from '../../../servers/program-folders.ts';
-import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/look-at.ts';
 import { isBelow } from './paths.ts';
 
-/** A directory that has a symlink for each program on the shell's PATH. It replaces that PATH, whose length would influence a run. */
+/**
+ * A directory with a symlink for each program on the shell's PATH. Programs get it as their PATH, because the length of the real
+ * PATH would influence a run.
+ */
 export const SHELL_PROGRAMS = '/_path';
 
-/** Python validates the bytecode of installed modules by the modification time of their source. */
+/** Matches installed Python modules. They keep their real mtime, because Python validates cached bytecode against it. */
 const INSTALLED_PYTHON = /\/(site-packages|dist-packages|lib(64)?\/(python|pypy)[\d.]*)\//;
 
-/** Names in a project that depend on the history of a checkout. */
+/** Entries of the project that listings omit, because they differ between checkouts. */
 const UNLISTED: ReadonlySet<string> = new Set(['.momus', '.git']);
 const BYTECODE = '__pycache__';
 
@@ -26,17 +29,17 @@ export class HostFiles {
   private readonly links: string;
   private readonly searchPath: () => readonly string[] | undefined;
 
-  /** `own` is the real directory for the machine's synthetic files. */
-  constructor(view: PathView, own: string, searchPath: () => readonly string[] | undefined) {
+  /** `syntheticDirectory` is the real directory for the machine's synthetic files. */
+  constructor(view: PathView, syntheticDirectory: string, searchPath: () => readonly string[] | undefined) {
     this.view = view;
-    this.links = join(own, SHELL_PROGRAMS);
+    this.links = join(syntheticDirectory, SHELL_PROGRAMS);
     this.searchPath = searchPath;
   }
 
-  /** The real path of a virtual path that exists only in this view; null for any other path. */
+  /** Returns the real path of a virtual path that exists only in this view, and null for any other path. */
   place(path: string): string | null {
     if (!path.startsWith('/_')) return null;
-    if (isBelow(path, SHELL_PROGRAMS)) return this.placeProgram(path.slice(SHELL_PROGRAMS.length + 1));
+    if (isBelow(path, SHELL_PROGRAMS)) return this.linkProgram(path.slice(SHELL_PROGRAMS.length + 1));
     if (path.includes(`/${BYTECODE}`) && hidesBytecode(path)) return NOWHERE;
     const real = this.view.real(path);
     return real === path ? null : real;
@@ -52,8 +55,8 @@ export class HostFiles {
   target(path: string, target: string): string {
     if (target.startsWith('/_')) return resolve(target);
     if (!path.startsWith('/_') || !target.startsWith('..')) return target;
-    const seen = this.view.seen(resolve(dirname(this.view.real(path)), target));
-    return seen === resolve(dirname(path), target) ? target : seen;
+    const virtualTarget = this.view.seen(resolve(dirname(this.view.real(path)), target));
+    return virtualTarget === resolve(dirname(path), target) ? target : virtualTarget;
   }
 
   /** Whether programs see the real modification time of an unchanged file. */
@@ -63,25 +66,25 @@ export class HostFiles {
 
   /** Gives the copy of a file the permissions that programs saw on the original. */
   onCopy(copy: string): void {
-    const stats = lookAt(copy);
+    const stats = tryLstat(copy);
     if (stats?.isFile()) chmodSync(copy, this.view.usualMode(stats.mode) & 0o7777);
   }
 
   /** The program that a real path names: the target of a symlink in `SHELL_PROGRAMS`, or else the path itself. */
   behindLink(real: string): string {
-    return dirname(real) === this.links && lookAt(real) !== null ? readlinkSync(real) : real;
+    return dirname(real) === this.links && tryLstat(real) !== null ? readlinkSync(real) : real;
   }
 
-  private placeProgram(name: string): string {
+  private linkProgram(name: string): string {
     const link = join(this.links, name);
     mkdirSync(this.links, { recursive: true });
-    if (name === '' || name !== basename(name) || lookAt(link) !== null) return link;
+    if (name === '' || name !== basename(name) || tryLstat(link) !== null) return link;
     const path = this.searchPath();
     const found = path === undefined ? findProgram(name) : inFolders(name, path);
     if (found === null) return link;
-    // `/bin/sh` and `/usr/bin/sh` are often one file, and shells list their directories in either order.
+    // Prefer the system's name for the same file: `/bin/sh` and `/usr/bin/sh` are often one file, and a PATH may list either first.
     const system = inFolders(name, SYSTEM_FOLDERS);
-    const file = system !== null && lookBehind(system)?.ino === lookBehind(found)?.ino ? system : found;
+    const file = system !== null && tryStat(system)?.ino === tryStat(found)?.ino ? system : found;
     this.view.addProgram(file);
     symlinkSync(file, link);
     return link;

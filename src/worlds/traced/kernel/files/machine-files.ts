@@ -3,7 +3,7 @@ import { basename, dirname, join, normalize } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { removeFile } from '../../../../core/runtime/remove.ts';
 import { LINES_FILE } from '../../../../core/world/program-lines.ts';
-import { type ChangeOfFile, Copies } from '../../disk/copies.ts';
+import { Copies, type FileChangeKind } from '../../disk/copies.ts';
 import { type Executable, Executables } from '../../disk/executables.ts';
 import { ProcLinks } from '../../disk/proc-links.ts';
 import { CallError } from '../call-error.ts';
@@ -11,36 +11,36 @@ import { ERRNO } from '../errno.ts';
 import { credentialsOf } from '../users/credentials.ts';
 import { FileOwners, ownedByRoot, type RealFile } from '../users/file-owners.ts';
 import type { Ownership } from '../users/permissions.ts';
-import { type FileTime, type FileTimes, TimesOfFiles } from './file-times.ts';
+import { type FileTime, type FileTimes, VirtualFileTimes } from './file-times.ts';
 import { HostFiles } from './host-files.ts';
 import type { MachineFilesOptions } from './machine-files-options.ts';
 import { mountTables, REAL_MOUNTS } from './mount-tables.ts';
 import {
-  FOLDERS_OF_SIMULATED,
-  isKernels,
   isOfRealDisk,
-  isOwn,
-  OWN_FOLDERS,
+  isOnPseudoFs,
+  isPrivatePath,
   onDisk,
+  PRIVATE_DIRECTORIES,
+  SIMULATED_DIRECTORIES,
   STABLE_PROC_FILES,
 } from './own-directories.ts';
-import { filesInRoot, fixedFiles, NEW_NAME, ownFiles, SHARED_MEMORY } from './own-files.ts';
-import { type Following, type FoundPath, isBelow, Paths } from './paths.ts';
-import { MADE_UP_INIT, ProcessFiles, type ShownProcess } from './process-files.ts';
+import { fixedFiles, SHARED_MEMORY, syntheticFiles, syntheticFilesOfImage, UUID_FILE } from './own-files.ts';
+import { type FoundPath, isBelow, type LookupOptions, Paths } from './paths.ts';
+import { FAKE_INIT, ProcessFiles, type ShownProcess } from './process-files.ts';
 import { RootFiles } from './root-files.ts';
 import { SOCKET_TABLES, type SocketHolder, socketTable } from './socket-tables.ts';
 
 /** Subdirectory for synthetic files, such as `/proc/meminfo`. */
-const OWN = 'own';
+const SYNTHETIC = 'own';
 
 const PROC = '/proc';
 const MOUNTS = '/proc/mounts';
 
-const MEMORY_FOLDER = '/dev/shm';
+const SHM_DIRECTORY = '/dev/shm';
 
 /** Virtual device numbers. */
-const DISK = 1;
-const MEMORY = 2;
+const DISK_DEVICE = 1;
+const TMPFS_DEVICE = 2;
 
 const SYSFS = '/sys';
 
@@ -55,10 +55,10 @@ export class MachineFiles {
   /** The real directories that correspond to the root directory, the most specific first. */
   private readonly prefixes: readonly string[];
   private readonly isShared: boolean;
-  private readonly own: ReadonlyMap<string, string>;
+  private readonly synthetic: ReadonlyMap<string, string>;
   private readonly inodes = new Map<string, number>();
   private lastInode = 0;
-  private readonly began = BigInt(Math.floor(outside(() => Date.now()) / 1e3)) - 1n;
+  private readonly realStart = BigInt(Math.floor(outside(() => Date.now()) / 1e3)) - 1n;
   private readonly date: bigint;
   readonly processes: ProcessFiles;
   private readonly paths: Paths;
@@ -68,14 +68,14 @@ export class MachineFiles {
   /** Virtual file ownership. Null if all programs run as one user, in which case only the real kernel checks permissions. */
   readonly owners: FileOwners | null;
   /** Timestamps of the files that the run has changed. */
-  readonly times: TimesOfFiles;
+  readonly times: VirtualFileTimes;
   /** Cleanup functions that run when the machine closes, before its directory is removed. */
   readonly atEnd: (() => void)[] = [];
-  /** Generates `/proc/sysvipc/shm`. */
+  /** Generates the content of `/proc/sysvipc/shm`. */
   sharedMemory = (): string => '';
   /** Generates a random UUID. */
-  newName = (): string => '';
-  private readonly holders: () => Iterable<SocketHolder>;
+  newUuid = (): string => '';
+  private readonly socketHolders: () => Iterable<SocketHolder>;
 
   /** `processes` lists the live processes. */
   constructor(
@@ -83,37 +83,41 @@ export class MachineFiles {
     processes: () => Iterable<ShownProcess & SocketHolder>,
   ) {
     this.folder = folder;
-    this.host = run ? new HostFiles(run.paths, join(folder, OWN), () => run.searchPath) : null;
+    this.host = run ? new HostFiles(run.paths, join(folder, SYNTHETIC), () => run.searchPath) : null;
     this.isShared = isShared ?? false;
-    this.times = new TimesOfFiles(now, (written) => this.timeBefore(written));
+    this.times = new VirtualFileTimes(now, (realMtime) => this.initialTime(realMtime));
     // Copies are on the simulated disk, so that disk faults affect them too.
     this.copies = new Copies(join(folder, 'node/.copies'));
-    this.prefixes = [this.copies.folder, join(folder, OWN), folder];
-    this.processes = new ProcessFiles(join(folder, OWN, PROC), processes, (path) => this.seen(path));
-    this.holders = processes;
+    this.prefixes = [this.copies.folder, join(folder, SYNTHETIC), folder];
+    this.processes = new ProcessFiles(join(folder, SYNTHETIC, PROC), processes, (path) => this.seen(path));
+    this.socketHolders = processes;
     this.date = BigInt(date) / 1_000n;
     const files = Object.entries({
-      ...(root ? filesInRoot(root.hostname, address, cores) : ownFiles(name, address, this.isShared, cores)),
+      ...(root
+        ? syntheticFilesOfImage(root.hostname, address, cores)
+        : syntheticFiles(name, address, this.isShared, cores)),
       ...(run && fixedFiles(root !== undefined, this.isShared)),
       ...root?.settings,
       [MOUNTS]: REAL_MOUNTS.mounts,
     });
-    this.own = new Map(files.map(([path]) => [path, join(folder, OWN, path)]));
+    this.synthetic = new Map(files.map(([path]) => [path, join(folder, SYNTHETIC, path)]));
     outside(() => {
-      const folders = this.isShared ? [...OWN_FOLDERS, ...FOLDERS_OF_SIMULATED.map(onDisk)] : OWN_FOLDERS;
+      const folders = this.isShared
+        ? [...PRIVATE_DIRECTORIES, ...SIMULATED_DIRECTORIES.map(onDisk)]
+        : PRIVATE_DIRECTORIES;
       for (const path of folders) mkdirSync(join(folder, path), { recursive: true });
       for (const [path, content] of files) {
-        const file = this.own.get(path)!;
+        const file = this.synthetic.get(path)!;
         mkdirSync(dirname(file), { recursive: true });
         writeFileSync(file, content);
       }
     });
     this.paths = new Paths(
       // Listing /proc generates the files of all processes. Merely traversing it must not.
-      (path) => (path === PROC ? join(folder, OWN, PROC) : this.place(path)),
-      (path, link) => this.textOfLink(path, link),
+      (path) => (path === PROC ? join(folder, SYNTHETIC, PROC) : this.place(path)),
+      (path, link) => this.virtualLinkTarget(path, link),
       root !== undefined,
-      (path) => this.isCommon(path),
+      (path) => this.isOnSharedVolume(path),
     );
     const isOfMachine = (real: string) => isBelow(real, folder);
     this.executables = new Executables(join(folder, 'programs'), isOfMachine);
@@ -128,12 +132,12 @@ export class MachineFiles {
       root === undefined || owners === null
         ? null
         : outside(() => new RootFiles({ root, disk, memory, follow, owners, onCopy }));
-    if (this.root !== null) this.beginRoot(this.root);
+    if (this.root !== null) this.setUpRoot(this.root);
   }
 
-  private beginRoot(root: RootFiles): void {
+  private setUpRoot(root: RootFiles): void {
     outside(() => root.begin());
-    this.processes.init = { ...MADE_UP_INIT, credentials: credentialsOf(0, 0) };
+    this.processes.init = { ...FAKE_INIT, credentials: credentialsOf(0, 0) };
     this.processes.mounts = mountTables(root.table);
     this.replace(MOUNTS, this.processes.mounts.mounts);
   }
@@ -147,15 +151,15 @@ export class MachineFiles {
   ownershipOf(path: string, file: RealFile): Ownership {
     if (path === LINES_FILE) return { user: 0, group: 0, mode: 0o666 };
     const owners = this.ownersAt(path);
-    const isSynthetic = this.own.has(path) || isBelow(path, SYSFS);
+    const isSynthetic = this.synthetic.has(path) || isBelow(path, SYSFS);
     return isSynthetic && !owners.knows(file)
       ? ownedByRoot(file)
-      : owners.of(file, this.root!.isBrought(path));
+      : owners.of(file, this.root!.isOnBindMount(path));
   }
 
   /** Whether a path is on a volume that is shared with other machines. */
-  isCommon(path: string): boolean {
-    return this.root?.isCommon(path) ?? false;
+  isOnSharedVolume(path: string): boolean {
+    return this.root?.isOnSharedVolume(path) ?? false;
   }
 
   /** The ownership table that covers a path. Requires `owners`. */
@@ -176,20 +180,20 @@ export class MachineFiles {
   }
 
   /** Translates the real target text of the symlink at `path` to its virtual form. */
-  textOfLink(path: string, link: string): string {
+  virtualLinkTarget(path: string, link: string): string {
     if (this.root !== null) return isBelow(path, PROC) ? this.seen(link) : link;
     return this.host?.target(path, this.seen(link)) ?? this.seen(link);
   }
 
   /** Translates the target of a new symlink to the text that is stored on the real disk. */
-  contentOfLink(link: string): string {
+  realLinkTarget(link: string): string {
     return link.startsWith('/') && this.root === null ? this.place(link) : link;
   }
 
   /** The virtual device number of a file. Some databases detect tmpfs, and then write and sync differently. */
   deviceOf(path: string): number {
     if (this.root !== null) return this.root.deviceOf(path);
-    return isBelow(path, MEMORY_FOLDER) ? MEMORY : DISK;
+    return isBelow(path, SHM_DIRECTORY) ? TMPFS_DEVICE : DISK_DEVICE;
   }
 
   /** Returns EBUSY if a call would remove a mount point, EXDEV if its paths are on different devices, and otherwise null. */
@@ -201,7 +205,7 @@ export class MachineFiles {
   }
 
   /** Resolves a virtual path. */
-  find(path: string, how: Following = {}): FoundPath {
+  find(path: string, how: LookupOptions = {}): FoundPath {
     const found = outside(() => this.paths.find(path, how));
     if (found.path === PROC) this.place(PROC);
     return found;
@@ -218,7 +222,7 @@ export class MachineFiles {
   }
 
   /** Cached ownership of directories, by virtual path. Clear it when an owner or mode changes. */
-  get folderOwners(): Map<string, Ownership> {
+  get directoryOwners(): Map<string, Ownership> {
     return this.paths.owners;
   }
 
@@ -230,79 +234,80 @@ export class MachineFiles {
   }
 
   /** Maps a resolved virtual path to a real path. Regenerates a synthetic file if its content can change. */
-  place(given: string): string {
-    const path = this.shared(given);
-    const own = this.own.get(path);
-    if (own !== undefined) {
+  place(rawPath: string): string {
+    const path = this.toDiskPath(rawPath);
+    const synthetic = this.synthetic.get(path);
+    if (synthetic !== undefined) {
       if (SOCKET_TABLES.includes(path)) this.writeSocketTable(path);
-      if (path === NEW_NAME) this.replace(path, `${this.newName()}\n`);
+      if (path === UUID_FILE) this.replace(path, `${this.newUuid()}\n`);
       if (path === SHARED_MEMORY) this.replace(path, this.sharedMemory());
-      return own;
+      return synthetic;
     }
-    if (isBelow(path, PROC)) return this.realProcess(path);
-    if (isBelow(path, SYSFS)) return join(this.folder, OWN, path);
+    if (isBelow(path, PROC)) return this.realProcPath(path);
+    if (isBelow(path, SYSFS)) return join(this.folder, SYNTHETIC, path);
     if (this.root !== null) return outside(() => this.root!.place(path));
     const real = this.host && outside(() => this.host!.place(path));
     if (real) return isBelow(real, this.folder) ? real : outside(() => this.copies.real(real));
-    if (isOwn(path)) return `${this.folder}${path}`;
-    return isKernels(path) ? path : outside(() => this.copies.real(path));
+    if (isPrivatePath(path)) return `${this.folder}${path}`;
+    return isOnPseudoFs(path) ? path : outside(() => this.copies.real(path));
   }
 
-  /** Copies a file on write. Call it before creating or changing anything at the path, so that the original is preserved. */
-  change(given: string, how: ChangeOfFile = 'changed'): void {
+  /** Copies a file on write. Call this before creating or changing anything at the path, so that the original is preserved. */
+  change(rawPath: string, how: FileChangeKind = 'changed'): void {
     try {
-      this.copy(given, how);
+      this.copy(rawPath, how);
     } catch (error) {
       // The real file belongs to another user and is not readable.
       throw (error as NodeJS.ErrnoException).code === 'EACCES' ? new CallError(ERRNO.EACCES) : error;
     }
   }
 
-  private copy(given: string, how: ChangeOfFile): void {
-    const path = this.shared(this.find(given).path);
+  private copy(rawPath: string, how: FileChangeKind): void {
+    const path = this.toDiskPath(this.find(rawPath).path);
     if (this.root !== null) {
       // Read-only, as in a container. If Momus runs as root, a write would change the real kernel's settings.
       if (isBelow(path, SYSCTL)) throw new CallError(ERRNO.EROFS);
-      if (!this.own.has(path) && !isBelow(path, PROC) && !isBelow(path, SYSFS)) this.root.change(path, how);
+      if (!this.synthetic.has(path) && !isBelow(path, PROC) && !isBelow(path, SYSFS))
+        this.root.change(path, how);
       return;
     }
-    if (this.own.has(path) || isOwn(path)) return;
+    if (this.synthetic.has(path) || isPrivatePath(path)) return;
     // Ordinary users may not write here. If Momus runs as root, a write would change the real kernel's settings.
     if (isBelow(path, SYSCTL)) throw new CallError(ERRNO.EACCES);
     const original = this.host?.view.real(path) ?? path;
-    if (isKernels(original)) return;
+    if (isOnPseudoFs(original)) return;
     const isOriginal = this.copies.real(original) === original;
     this.copies.change(original, how);
     if (isOriginal && this.copies.real(original) !== original) this.host?.onCopy(this.copies.real(original));
   }
 
   /** Whether a resolved virtual path is an unchanged file of the real machine. In an image, that is a file of a bind mount. */
-  isOfHost(path: string): boolean {
-    if (this.root !== null) return this.root.isBrought(path);
-    if (!path.startsWith('/') || isKernels(path) || this.own.has(path)) return false;
+  isHostFile(path: string): boolean {
+    if (this.root !== null) return this.root.isOnBindMount(path);
+    if (!path.startsWith('/') || isOnPseudoFs(path) || this.synthetic.has(path)) return false;
     return !isBelow(this.place(path), this.folder);
   }
 
   /** Moves the directories of simulated programs below `/node`, so that disk faults affect them. */
-  private shared(path: string): string {
-    const folder = this.isShared && FOLDERS_OF_SIMULATED.find((candidate) => isBelow(path, candidate));
+  private toDiskPath(path: string): string {
+    const folder = this.isShared && SIMULATED_DIRECTORIES.find((candidate) => isBelow(path, candidate));
     return folder && !isOfRealDisk(path, folder) ? onDisk(path) : path;
   }
 
-  /** The entry of a real directory that holds the copy-on-write files and must be hidden from programs, or null. */
+  /** Returns the entry of a real directory that programs must not see, which is the directory of copy-on-write files, or null. */
   hiddenIn(folder: string): string | null {
-    const { areAny, folder: copies } = this.copies;
-    return areAny && dirname(copies) === folder ? basename(copies) : null;
+    const { hasCopies, folder: copies } = this.copies;
+    return hasCopies && dirname(copies) === folder ? basename(copies) : null;
   }
 
   /** Replaces the content of a synthetic file. */
   replace(path: string, content: string): void {
-    outside(() => writeFileSync(this.own.get(path)!, content));
+    outside(() => writeFileSync(this.synthetic.get(path)!, content));
   }
 
   /** Stores content that programs read in place of the file at `path`. Returns its path on the real disk. */
   substitute(path: string, content: Buffer): string {
-    const file = join(this.folder, OWN, path);
+    const file = join(this.folder, SYNTHETIC, path);
     outside(() => {
       if (existsSync(file) && readFileSync(file).equals(content)) return;
       mkdirSync(dirname(file), { recursive: true });
@@ -317,53 +322,56 @@ export class MachineFiles {
     const inode = (real: bigint) => this.inode(0n, real);
     this.replace(
       path,
-      outside(() => socketTable(path, this.holders(), inode)),
+      outside(() => socketTable(path, this.socketHolders(), inode)),
     );
   }
 
   /** Maps a virtual path below /proc to a real path. */
-  private realProcess(path: string): string {
+  private realProcPath(path: string): string {
     const [, id, rest = ''] = /^\/proc\/(\d+)(\/.*)?$/.exec(path) ?? [];
     if (isBelow(rest, '/net')) return this.place(`/proc${rest}`);
     if (id !== undefined) return outside(() => this.processes.real(Number(id), rest));
     if (STABLE_PROC_FILES.test(path)) return path;
     if (path === PROC || path === `${PROC}/`) outside(() => this.processes.showAll());
-    return join(this.folder, OWN, path);
+    return join(this.folder, SYNTHETIC, path);
   }
 
   /** Translates a real path to a virtual path. */
-  seen(given: string): string {
-    // The paths of programs are padded with slashes (`padded`).
-    const path = this.host !== null && given.startsWith('//') ? given.replace(/^\/+/, '/') : given;
+  seen(rawPath: string): string {
+    // Remove the leading slashes that `padPath` adds to the path of a program.
+    const path = this.host !== null && rawPath.startsWith('//') ? rawPath.replace(/^\/+/, '/') : rawPath;
     if (this.root !== null) {
-      const own = join(this.folder, OWN);
-      if (isBelow(path, own)) return path.slice(own.length) || '/';
+      const synthetic = join(this.folder, SYNTHETIC);
+      if (isBelow(path, synthetic)) return path.slice(synthetic.length) || '/';
       return this.executables.nameOf(path) ?? this.root.seen(path) ?? path;
     }
     const folder = this.prefixes.find((candidate) => isBelow(path, candidate)) ?? '';
     const found = path.slice(folder.length) || '/';
     // Use the name that simulated programs use: `/data` instead of `/node/data`.
-    const short = this.isShared ? found.replace(/^\/node(?=\/)/, '') : found;
-    if (this.shared(short) === found && short !== found) return short;
+    const alias = this.isShared ? found.replace(/^\/node(?=\/)/, '') : found;
+    if (this.toDiskPath(alias) === found && alias !== found) return alias;
     return this.host !== null && folder !== this.folder ? this.host.view.seen(found) : found;
   }
 
-  /** The virtual timestamps of a file whose real mtime is `written`, in seconds since 1970. Files that Momus wrote for the run get the run's start date. */
-  timesOf(device: bigint, inode: bigint, written: bigint): FileTimes {
-    const time = this.timeBefore(written);
+  /**
+   * Returns the virtual timestamps of a file. `realMtime` is in seconds since 1970. Files that Momus wrote for the run get its start
+   * date.
+   */
+  timesOf(device: bigint, inode: bigint, realMtime: bigint): FileTimes {
+    const time = this.initialTime(realMtime);
     return this.times.of(device, inode) ?? { accessed: time, modified: time, changed: time };
   }
 
-  private timeBefore(written: bigint): FileTime {
-    return { seconds: written < this.began ? written : this.date, nanos: 0n };
+  private initialTime(realMtime: bigint): FileTime {
+    return { seconds: realMtime < this.realStart ? realMtime : this.date, nanos: 0n };
   }
 
   /** Maps a real inode to a deterministic virtual inode number. */
   inode(device: bigint, inode: bigint): number {
     const key = `${device}/${inode}`;
-    const known = this.inodes.get(key) ?? ++this.lastInode;
-    this.inodes.set(key, known);
-    return known;
+    const virtual = this.inodes.get(key) ?? ++this.lastInode;
+    this.inodes.set(key, virtual);
+    return virtual;
   }
 
   /** Records a new file. It gets a fresh virtual inode even if the real file system has reused the inode of a removed file. */
@@ -372,7 +380,7 @@ export class MachineFiles {
     this.times.created(stats);
   }
 
-  /** Notes that a snapshot has created these directories again, with other real inodes. They keep their numbers. */
+  /** Records that restoring a snapshot has recreated these directories with new real inodes. They keep their virtual inode numbers. */
   recreated(pairs: readonly (readonly [before: Stats, after: Stats])[]): void {
     const numbers = pairs.map(([{ dev, ino }]) => this.inodes.get(`${dev}/${ino}`));
     for (const [i, [before, after]] of pairs.entries()) {

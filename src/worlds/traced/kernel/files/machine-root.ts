@@ -42,6 +42,6 @@ export interface RootMount {
    * is visible at `target`, and a shared volume is not filled.
    */
   readonly content?: 'image' | 'none' | undefined;
-  /** The owner and mode of a directory in memory, or of a new volume whose mount point the image lacks. */
+  /** The owner and mode of a tmpfs mount, or of a new volume whose mount point is missing from the image. */
   readonly ownership?: Ownership | undefined;
 }

@@ -5,14 +5,14 @@ import { cpuFiles, cpuList } from './cpu-files.ts';
 import { SOCKET_TABLES } from './socket-tables.ts';
 
 /** The file that yields a new UUID at each read. */
-export const NEW_NAME = '/proc/sys/kernel/random/uuid';
+export const UUID_FILE = '/proc/sys/kernel/random/uuid';
 
 export const SHARED_MEMORY = '/proc/sysvipc/shm';
 
-const MEMORY =
+const MEMINFO =
   'MemTotal: 8388608 kB\nMemFree: 6291456 kB\nMemAvailable: 6291456 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n';
 
-const EMPTY = ['diskstats', 'interrupts', 'partitions', 'softirqs', 'vmstat'] as const;
+const EMPTY_PROC_FILES = ['diskstats', 'interrupts', 'partitions', 'softirqs', 'vmstat'] as const;
 const COUNTERS = [
   ...(['fs/aio-nr', 'fs/dentry-state', 'fs/file-nr', 'fs/inode-nr', 'fs/inode-state'] as const),
   ...(['kernel/hung_task_detect_count', 'kernel/ns_last_pid', 'kernel/pty/nr'] as const),
@@ -20,14 +20,14 @@ const COUNTERS = [
 ];
 
 /** The synthetic files of a machine, by path. They replace real files that vary over time or between machines. */
-export function ownFiles(
+export function syntheticFiles(
   name: string,
   address: string,
   isShared: boolean,
   cores: number,
 ): Readonly<Record<string, string>> {
   return {
-    ...filesOfHost(name, address),
+    ...hostnameFiles(name, address),
     // Programs on a host with simulated programs also query the simulated DNS server, as containers do.
     ...(!isShared && { '/etc/resolv.conf': '' }),
     '/etc/nsswitch.conf': `passwd: files\ngroup: files\nhosts: files${isShared ? ' dns' : ''}\nservices: files\nprotocols: files\n`,
@@ -38,17 +38,21 @@ export function ownFiles(
 }
 
 /** The synthetic files of a machine whose root is an image. */
-export function filesInRoot(name: string, address: string, cores: number): Readonly<Record<string, string>> {
+export function syntheticFilesOfImage(
+  name: string,
+  address: string,
+  cores: number,
+): Readonly<Record<string, string>> {
   return {
-    ...filesOfHost(name, address),
+    ...hostnameFiles(name, address),
     ...kernelFiles(name, cores),
-    ...CONTROL_GROUP,
+    ...CGROUP_FILES,
     '/sys/fs/cgroup/cpuset.cpus.effective': cpuList(cores),
   };
 }
 
 /** Files that a container gets when it starts. */
-function filesOfHost(name: string, address: string): Readonly<Record<string, string>> {
+function hostnameFiles(name: string, address: string): Readonly<Record<string, string>> {
   return {
     '/etc/hostname': `${name}\n`,
     '/etc/hosts': `127.0.0.1 localhost\n::1 localhost\n${address} ${name}\n`,
@@ -58,12 +62,12 @@ function filesOfHost(name: string, address: string): Readonly<Record<string, str
 
 function kernelFiles(name: string, cores: number): Readonly<Record<string, string>> {
   return {
-    '/proc/meminfo': MEMORY,
+    '/proc/meminfo': MEMINFO,
     ...cpuFiles(cores),
     '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
     '/proc/uptime': '10000.00 10000.00\n',
     '/proc/swaps': 'Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n',
-    ...Object.fromEntries(EMPTY.map((file) => [`/proc/${file}`, ''])),
+    ...Object.fromEntries(EMPTY_PROC_FILES.map((file) => [`/proc/${file}`, ''])),
     ...Object.fromEntries(COUNTERS.map((file) => [`/proc/sys/${file}`, '0\t0\t0\t0\t0\t0\n'])),
     [SHARED_MEMORY]: '',
     '/proc/net/dev': 'Inter-|   Receive                                                |  Transmit\n',
@@ -72,7 +76,7 @@ function kernelFiles(name: string, cores: number): Readonly<Record<string, strin
     ...Object.fromEntries(SOCKET_TABLES.map((path) => [path, ''])),
     '/proc/sys/kernel/hostname': `${name}\n`,
     '/proc/sys/kernel/random/boot_id': '00000000-0000-4000-8000-000000000001\n',
-    [NEW_NAME]: '',
+    [UUID_FILE]: '',
     '/sys/devices/system/cpu/online': cpuList(cores),
     '/sys/devices/system/cpu/possible': cpuList(cores),
     // Only a placeholder: `openSpecial` intercepts writes to this file.
@@ -81,7 +85,7 @@ function kernelFiles(name: string, cores: number): Readonly<Record<string, strin
 }
 
 /** The container's cgroup files (cgroups(7)), which report no limits. */
-const CONTROL_GROUP: Readonly<Record<string, string>> = Object.fromEntries(
+const CGROUP_FILES: Readonly<Record<string, string>> = Object.fromEntries(
   Object.entries({
     'cgroup.controllers': 'cpuset cpu io memory pids\n',
     'cpu.max': 'max 100000\n',
@@ -97,7 +101,7 @@ const CONTROL_GROUP: Readonly<Record<string, string>> = Object.fromEntries(
 export const KERNEL = { release: '6.1.0', version: '#1 SMP' } as const;
 
 /** Kernel settings that programs commonly read, with the usual defaults of Linux. */
-const SETTINGS: Readonly<Record<string, string | number>> = {
+const SYSCTLS: Readonly<Record<string, string | number>> = {
   'kernel/osrelease': KERNEL.release,
   'kernel/version': KERNEL.version,
   'kernel/core_pattern': 'core',
@@ -117,15 +121,15 @@ const SETTINGS: Readonly<Record<string, string | number>> = {
   'net/ipv4/tcp_fastopen': 1,
   'vm/overcommit_memory': 0,
   'vm/swappiness': 60,
-  // The default of current distributions. Elasticsearch rejects the kernel's own.
+  // The default of current distributions. Elasticsearch does not start with the kernel's default.
   'vm/max_map_count': 1_048_576,
 };
 
-/** Replacements for files that differ between real machines, but not between two runs on one machine. */
+/** Returns replacements for files that differ between real machines, but not between two runs on one machine. */
 export function fixedFiles(hasRoot: boolean, isShared: boolean): Readonly<Record<string, string>> {
   return {
     ...Object.fromEntries(
-      Object.entries(SETTINGS).map(([name, value]) => [`/proc/sys/${name}`, `${value}\n`]),
+      Object.entries(SYSCTLS).map(([name, value]) => [`/proc/sys/${name}`, `${value}\n`]),
     ),
     '/proc/version': `Linux version ${KERNEL.release} ${KERNEL.version}\n`,
     '/proc/cmdline': '\n',

@@ -22,7 +22,7 @@ export interface ShownProcess {
   /** The program name. Defaults to the real `comm`. */
   readonly executable?: string;
   readonly credentials: Credentials;
-  /** The main thread's signal masks and, on machines with users, capability masks, by their labels in `status`. */
+  /** The main thread's signal masks, keyed by their labels in `status`. A multi-user machine adds the capability masks. */
   readonly masks: Readonly<Record<string, bigint>>;
   /** Emulated limits, which override the real limits. */
   readonly limits?: ResourceLimits;
@@ -33,17 +33,17 @@ export const INIT = 1;
 
 const STATES = { R: 'running', S: 'sleeping', T: 'stopped' } as const;
 
-const MEMORY = `${PROCESSOR.mapping}Size:              16384 kB\nRss:               16384 kB\nPss:               16384 kB\nPrivate_Dirty:     16384 kB\n`;
+const SMAPS = `${PROCESSOR.mapping}Size:              16384 kB\nRss:               16384 kB\nPss:               16384 kB\nPrivate_Dirty:     16384 kB\n`;
 
 type FileMaker = (process: ShownProcess, name: string, thread: number) => string;
 
-/** The lines about users and groups in `status`. */
-function usersIn({ credentials: { user, group, groups }, masks }: ShownProcess): string {
+/** Formats the `Uid`, `Gid` and `Groups` lines of `status`. */
+function credentialLines({ credentials: { user, group, groups }, masks }: ShownProcess): string {
   const line = (name: string, { real, effective, saved, files }: Ids) =>
     `${name}:\t${[real, effective, saved, files].join('\t')}\n`;
-  // Machines without users have no capabilities, either.
-  const others = masks.CapBnd === undefined ? '' : `Groups:\t${groups.join(' ')} \n`;
-  return `${line('Uid', user)}${line('Gid', group)}FDSize:\t64\n${others}`;
+  // Only a multi-user machine lists groups, and only such a machine has capability masks.
+  const groupsLine = masks.CapBnd === undefined ? '' : `Groups:\t${groups.join(' ')} \n`;
+  return `${line('Uid', user)}${line('Gid', group)}FDSize:\t64\n${groupsLine}`;
 }
 
 /** Synthetic files about a process or thread (proc(5)). Every process reports 16 MB and no CPU time, because the real figures differ between runs. */
@@ -52,7 +52,7 @@ const FILES: Readonly<Record<string, FileMaker>> = {
     `${thread} (${name}) ${state} ${parentId} ${group} ${group} 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1 0 ${id} 67108864 4096 18446744073709551615 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n`,
   statm: () => '16384 4096 1024 256 0 2048 0\n',
   status: (process, name, thread) =>
-    `Name:\t${name}\nState:\t${process.state} (${STATES[process.state]})\nTgid:\t${process.id}\nPid:\t${thread}\nPPid:\t${process.parentId}\nTracerPid:\t0\n${usersIn(process)}VmPeak:\t   65536 kB\nVmSize:\t   65536 kB\nVmHWM:\t   16384 kB\nVmRSS:\t   16384 kB\nVmSwap:\t       0 kB\nThreads:\t${process.threadIds.size}\n${Object.entries(
+    `Name:\t${name}\nState:\t${process.state} (${STATES[process.state]})\nTgid:\t${process.id}\nPid:\t${thread}\nPPid:\t${process.parentId}\nTracerPid:\t0\n${credentialLines(process)}VmPeak:\t   65536 kB\nVmSize:\t   65536 kB\nVmHWM:\t   16384 kB\nVmRSS:\t   16384 kB\nVmSwap:\t       0 kB\nThreads:\t${process.threadIds.size}\n${Object.entries(
       process.masks,
     )
       .map(([label, mask]) => `${label}:\t${mask.toString(16).padStart(16, '0')}\n`)
@@ -60,8 +60,8 @@ const FILES: Readonly<Record<string, FileMaker>> = {
         '',
       )}Cpus_allowed:\t1\nCpus_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n`,
   numa_maps: () => '',
-  smaps: () => MEMORY,
-  smaps_rollup: () => MEMORY,
+  smaps: () => SMAPS,
+  smaps_rollup: () => SMAPS,
   cgroup: () => '0::/\n',
   io: () =>
     ['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes']
@@ -81,7 +81,7 @@ const STABLE_ENTRIES = new RegExp(
 );
 
 /** A fake PID 1 for machines on which no program is PID 1. */
-export const MADE_UP_INIT: ShownProcess = {
+export const FAKE_INIT: ShownProcess = {
   id: INIT,
   realId: INIT,
   parentId: 0,
@@ -97,10 +97,10 @@ export const MADE_UP_INIT: ShownProcess = {
 export class ProcessFiles {
   private readonly folder: string;
   /** The fake init, or null if a program is PID 1. */
-  init: ShownProcess | null = MADE_UP_INIT;
+  init: ShownProcess | null = FAKE_INIT;
   private readonly all: () => Iterable<ShownProcess>;
   private readonly seen: (path: string) => string;
-  /** The last state written for each PID. It avoids slow rewrites for programs that poll their own files. */
+  /** The last state written for each PID. This avoids slow rewrites when a program polls its own files. */
   private readonly written = new Map<number, string>();
   mounts: MountTables = REAL_MOUNTS;
   private readonly files: Readonly<Record<string, FileMaker>> = {
@@ -133,15 +133,15 @@ export class ProcessFiles {
 
   /** The real path of a file in `/proc/PID`. `path` is the part after the PID. */
   real(id: number, path: string): string {
-    const process = [...this.all()].find((one) => one.id === id);
-    const shown = `${join(this.folder, String(id))}${path}`;
+    const process = [...this.all()].find((candidate) => candidate.id === id);
+    const emulatedPath = `${join(this.folder, String(id))}${path}`;
     if (process === undefined) this.remove(id);
     else if (process === this.init) this.write(process);
     else if (/^\/task(\/|$)/.test(path)) return this.threads(process, path);
-    else if (this.writeEdited(process, path, shown)) return shown;
+    else if (this.writeEdited(process, path, emulatedPath)) return emulatedPath;
     else if (path !== '' && STABLE_ENTRIES.test(path)) return `/proc/${process.realId}${path}`;
     else this.write(process);
-    return shown;
+    return emulatedPath;
   }
 
   /** The real path of `/proc/PID/task` or of a file below it. */
@@ -151,33 +151,33 @@ export class ProcessFiles {
     const real = threadIds.get(Number(thread));
     const file = rest.join('/');
     const all = join(this.folder, String(id), 'task');
-    const shown = join(all, thread, file);
+    const emulatedPath = join(all, thread, file);
     if (real === undefined) {
       removeTree(all);
-      for (const known of threadIds.keys()) mkdirSync(join(all, String(known)), { recursive: true });
+      for (const threadId of threadIds.keys()) mkdirSync(join(all, String(threadId)), { recursive: true });
     } else if (STABLE_ENTRIES.test(`/${file}`) && !file.startsWith('fdinfo/'))
       return join(`/proc/${realId}/task/${real}`, file);
     else if (Object.hasOwn(this.files, file)) {
       const name = readFileSync(`/proc/${realId}/task/${real}/comm`, 'latin1').trimEnd();
-      mkdirSync(dirname(shown), { recursive: true });
-      writeFileSync(shown, this.files[file]!(process, name, Number(thread)));
-    } else this.writeEdited(process, `/${file}`, shown);
-    return shown;
+      mkdirSync(dirname(emulatedPath), { recursive: true });
+      writeFileSync(emulatedPath, this.files[file]!(process, name, Number(thread)));
+    } else this.writeEdited(process, `/${file}`, emulatedPath);
+    return emulatedPath;
   }
 
   /** Updates the directories of all processes before a program lists /proc. */
   showAll(): void {
     const all = [...this.all()];
-    const living = new Set(all.map(({ id }) => String(id)));
+    const livePids = new Set(all.map(({ id }) => String(id)));
     for (const name of readdirSync(this.folder))
-      if (/^\d+$/.test(name) && !living.has(name)) this.remove(Number(name));
+      if (/^\d+$/.test(name) && !livePids.has(name)) this.remove(Number(name));
     for (const process of all) this.write(process);
   }
 
   private write(process: ShownProcess): void {
     const name = process.executable ?? readFileSync(`/proc/${process.realId}/comm`, 'latin1').trimEnd();
     const masks = Object.values(process.masks).join(' ');
-    const state = `${usersIn(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
+    const state = `${credentialLines(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
     if (this.written.get(process.id) === state) return;
     this.written.set(process.id, state);
     const folder = join(this.folder, String(process.id));
@@ -187,14 +187,14 @@ export class ProcessFiles {
   }
 
   /** Writes a copy of a real /proc file with real paths and IDs removed. Returns false if the file needs no edits or does not exist. */
-  private writeEdited(process: ShownProcess, path: string, shown: string): boolean {
+  private writeEdited(process: ShownProcess, path: string, emulatedPath: string): boolean {
     const { realId } = process;
     const edit = path.startsWith('/fdinfo/') ? withoutInode : this.edits[path];
     if (edit === undefined) return false;
     try {
       const content = edit(readFileSync(`/proc/${realId}${path}`, 'latin1'), process);
-      mkdirSync(dirname(shown), { recursive: true });
-      writeFileSync(shown, content, 'latin1');
+      mkdirSync(dirname(emulatedPath), { recursive: true });
+      writeFileSync(emulatedPath, content, 'latin1');
       return true;
     } catch {
       return false;

@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeTree } from '../../../../core/runtime/remove.ts';
-import { type ChangeOfFile, Copies } from '../../disk/copies.ts';
-import { lookAt } from '../../disk/look-at.ts';
+import { Copies, type FileChangeKind } from '../../disk/copies.ts';
+import { tryLstat } from '../../disk/look-at.ts';
 import { CallError } from '../call-error.ts';
 import { ERRNO } from '../errno.ts';
 import { type FileOwners, ownedByRoot, ownersOfShared } from '../users/file-owners.ts';
@@ -34,12 +34,12 @@ const LINKS_IN_DEV = {
 } as const;
 
 /** Directories and synthetic files that every container has, even if its image lacks them. */
-const FOLDERS = ['/proc', '/sys', '/dev', '/tmp', '/etc'] as const;
-const FILES = ['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'] as const;
+const STANDARD_DIRECTORIES = ['/proc', '/sys', '/dev', '/tmp', '/etc'] as const;
+const STANDARD_FILES = ['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'] as const;
 
 /** Virtual device numbers of the root file system and of the first mount. */
-const DISK = 1;
-const FIRST_MOUNT = 2;
+const ROOT_DEVICE = 1;
+const FIRST_MOUNT_DEVICE = 2;
 
 /** The mode of temporary directories: world-writable, with the sticky bit. */
 const OPEN_TO_ALL = 0o1777;
@@ -74,7 +74,7 @@ export class RootFiles {
   /** Ordered so that outer mounts precede inner mounts. */
   private readonly mounts: Mounted[] = [];
   /** Functions that recreate the mount points inside tmpfs mounts after a power loss. */
-  private readonly namesInMemory: (() => void)[] = [];
+  private readonly tmpfsMountPoints: (() => void)[] = [];
   private readonly follow: (path: string) => string;
   private readonly owners: FileOwners;
 
@@ -88,19 +88,19 @@ export class RootFiles {
     this.copies = new Copies(disk, {
       of: (path) => this.originalOf(path),
       onCopy: (path, original, copy) => {
-        owners.keep(original, this.isBrought(path))(copy);
+        owners.keep(original, this.isOnBindMount(path))(copy);
         onCopy(original, copy);
       },
     });
   }
 
-  /** Creates the standard directories and the mounts. Call it once, as soon as `follow` works. */
+  /** Creates the standard directories and the mounts. Call this once, as soon as the `follow` option can resolve paths. */
   begin(): void {
     const shared = { source: null, readOnly: false } as const;
-    const hadTemporary = lookAt(this.place('/tmp')) !== null;
-    for (const path of FOLDERS) this.make(path, true);
-    if (!hadTemporary) this.noteNew(this.place('/tmp'), OPEN_TO_ALL);
-    for (const path of FILES) this.make(path, false);
+    const hadTmp = tryLstat(this.place('/tmp')) !== null;
+    for (const path of STANDARD_DIRECTORIES) this.make(path, true);
+    if (!hadTmp) this.recordRootOwned(this.place('/tmp'), OPEN_TO_ALL);
+    for (const path of STANDARD_FILES) this.make(path, false);
     this.mount({ target: '/dev', kind: 'memory', ...shared });
     this.fillDevices();
     this.mount({ target: '/dev/shm', kind: 'memory', ...shared });
@@ -110,9 +110,9 @@ export class RootFiles {
   /** Recreates the tmpfs mounts after a power loss. */
   lostPower(): void {
     for (const { folder, kind, target, ownership } of this.mounts)
-      if (kind === 'memory') this.makeInMemory(folder!, target, ownership);
+      if (kind === 'memory') this.createTmpfs(folder!, target, ownership);
     this.fillDevices();
-    for (const make of this.namesInMemory) make();
+    for (const make of this.tmpfsMountPoints) make();
   }
 
   place(path: string): string {
@@ -122,10 +122,10 @@ export class RootFiles {
   }
 
   /** Copies a file on write, or fails the call with EROFS on a read-only mount. */
-  change(path: string, how: ChangeOfFile): void {
+  change(path: string, how: FileChangeKind): void {
     if (DEVICES.includes(path)) return;
     const mount = this.mountAt(path);
-    if ((mount ?? this.root).readOnly && (how !== 'made' || lookAt(this.place(path)) === null))
+    if ((mount ?? this.root).readOnly && (how !== 'made' || tryLstat(this.place(path)) === null))
       throw new CallError(ERRNO.EROFS);
     if (!mount?.folder) this.copies.change(path, how);
   }
@@ -145,21 +145,21 @@ export class RootFiles {
   /** The virtual device number of a file. */
   deviceOf(path: string): number {
     const mount = this.mountAt(path);
-    return mount === undefined ? DISK : FIRST_MOUNT + this.mounts.indexOf(mount);
+    return mount === undefined ? ROOT_DEVICE : FIRST_MOUNT_DEVICE + this.mounts.indexOf(mount);
   }
 
   /** The ownership table that covers a path. Machines that share a volume also share its table. */
   ownersAt(path: string): FileOwners {
-    return this.isCommon(path) ? ownersOfShared(this.mountAt(path)!.original) : this.owners;
+    return this.isOnSharedVolume(path) ? ownersOfShared(this.mountAt(path)!.original) : this.owners;
   }
 
   /** Whether a path is on a volume that is shared with other machines. */
-  isCommon(path: string): boolean {
+  isOnSharedVolume(path: string): boolean {
     return this.mountAt(path)?.kind === 'shared';
   }
 
   /** Whether a path is on a bind mount of the real machine's files. */
-  isBrought(path: string): boolean {
+  isOnBindMount(path: string): boolean {
     const { source = null, kind } = this.mountAt(path) ?? {};
     return source !== null && kind !== 'shared';
   }
@@ -172,8 +172,8 @@ export class RootFiles {
   /** All mounts, including the root, with their device numbers. */
   get table(): readonly (Pick<RootMount, 'target' | 'kind' | 'readOnly'> & { readonly device: number })[] {
     return [
-      { target: '/', kind: 'disk', readOnly: this.root.readOnly, device: DISK },
-      ...this.mounts.map((mount, i) => ({ ...mount, device: FIRST_MOUNT + i })),
+      { target: '/', kind: 'disk', readOnly: this.root.readOnly, device: ROOT_DEVICE },
+      ...this.mounts.map((mount, i) => ({ ...mount, device: FIRST_MOUNT_DEVICE + i })),
     ];
   }
 
@@ -195,36 +195,36 @@ export class RootFiles {
       this.link(target, source!);
       return;
     }
-    const original = source === null ? this.contentOf(mount, target) : realpathSync(source);
+    const original = source === null ? this.initialContentOf(mount, target) : realpathSync(source);
     const isCovering = source !== null || original !== this.originalOf(target);
-    const isFolder = source === null || lstatSync(original).isDirectory();
+    const isDirectory = source === null || lstatSync(original).isDirectory();
     let folder: string | null = null;
     if (kind === 'shared') {
       folder = original;
-      this.giveShared(mount, target, original);
+      this.initSharedVolume(mount, target, original);
     }
     if (kind === 'memory') {
       folder = join(this.memory, String(this.mounts.length));
-      this.makeInMemory(folder, target, mount.ownership);
+      this.createTmpfs(folder, target, mount.ownership);
     }
     if (mount.owners !== undefined) this.owners.mount(original, mount.owners);
-    this.make(target, isFolder);
+    this.make(target, isDirectory);
     this.mounts.push({ ...mount, target, original, folder });
     if (isCovering && kind === 'disk') this.copies.redirectToOriginal(target);
   }
 
-  /** The real directory with the initial content of a mount that has no source. */
-  private contentOf({ content, ownership, target: inImage }: RootMount, target: string): string {
+  /** Returns the real directory with the initial content of a mount that has no source. */
+  private initialContentOf({ content, ownership, target: inImage }: RootMount, target: string): string {
     if (content === undefined) return this.originalOf(target);
     const original = join(this.image, inImage);
-    const stats = lookAt(original);
+    const stats = tryLstat(original);
     if (content === 'image' && stats?.isDirectory()) return original;
     const empty = join(dirname(this.memory), 'empty', String(this.mounts.length));
     mkdirSync(empty, { recursive: true });
-    const made = lstatSync(empty);
+    const emptyStats = lstatSync(empty);
     this.owners.created(
-      made,
-      stats?.isDirectory() ? this.owners.of(stats) : (ownership ?? ownedByRoot(made)),
+      emptyStats,
+      stats?.isDirectory() ? this.owners.of(stats) : (ownership ?? ownedByRoot(emptyStats)),
     );
     return empty;
   }
@@ -237,20 +237,20 @@ export class RootFiles {
     const real = this.place(path);
     const make = () => {
       symlinkSync(to, real);
-      this.noteNew(real);
+      this.recordRootOwned(real);
     };
     make();
-    if (this.mountAt(path)?.kind === 'memory') this.namesInMemory.push(make);
+    if (this.mountAt(path)?.kind === 'memory') this.tmpfsMountPoints.push(make);
   }
 
   /** Initializes a shared volume. A new volume takes its owner, and possibly its content, from the image's directory at the mount point. */
-  private giveShared(
+  private initSharedVolume(
     { content, ownership, target: inImage }: RootMount,
     target: string,
     folder: string,
   ): void {
     const original = content === undefined ? this.place(target) : join(this.image, inImage);
-    const stats = lookAt(original);
+    const stats = tryLstat(original);
     const owners = ownersOfShared(folder);
     const volume = lstatSync(folder);
     const owner = stats === null ? ownership : this.owners.of(stats);
@@ -281,19 +281,19 @@ export class RootFiles {
   }
 
   /** Creates a file or directory, and its parents, unless it exists. */
-  private make(path: string, isFolder: boolean): void {
-    if (path === '/' || lookAt(this.place(path)) !== null) return;
+  private make(path: string, isDirectory: boolean): void {
+    if (path === '/' || tryLstat(this.place(path)) !== null) return;
     this.make(dirname(path), true);
     const mount = this.mountAt(path);
     if (!mount?.folder) this.copies.change(path, 'made');
     const real = this.place(path);
     const make = () => {
-      if (isFolder) mkdirSync(real);
+      if (isDirectory) mkdirSync(real);
       else writeFileSync(real, '');
-      this.noteNew(real);
+      this.recordRootOwned(real);
     };
     make();
-    if (mount?.kind === 'memory') this.namesInMemory.push(make);
+    if (mount?.kind === 'memory') this.tmpfsMountPoints.push(make);
   }
 
   private fillDevices(): void {
@@ -301,20 +301,20 @@ export class RootFiles {
     for (const path of DEVICES) writeFileSync(join(folder, path.slice('/dev/'.length)), '');
     for (const [name, target] of Object.entries(LINKS_IN_DEV)) symlinkSync(target, join(folder, name));
     for (const name of ['shm', 'pts', 'mqueue']) mkdirSync(join(folder, name));
-    for (const name of readdirSync(folder)) this.noteNew(join(folder, name));
+    for (const name of readdirSync(folder)) this.recordRootOwned(join(folder, name));
   }
 
   /** Creates the directory of a tmpfs mount. As in a container, it is world-writable by default, except for /dev. */
-  private makeInMemory(folder: string, target: string, ownership?: Ownership): void {
+  private createTmpfs(folder: string, target: string, ownership?: Ownership): void {
     mkdirSync(folder, { recursive: true });
-    if (ownership === undefined) this.noteNew(folder, target === '/dev' ? undefined : OPEN_TO_ALL);
+    if (ownership === undefined) this.recordRootOwned(folder, target === '/dev' ? undefined : OPEN_TO_ALL);
     else this.owners.created(lstatSync(folder), ownership);
   }
 
   /** Records a new file as owned by root. It may have reused the inode of a file that a power loss removed. */
-  private noteNew(path: string, mode?: number): void {
+  private recordRootOwned(path: string, mode?: number): void {
     const stats = lstatSync(path);
-    const usual = ownedByRoot(stats);
-    this.owners.created(stats, { ...usual, mode: mode ?? usual.mode });
+    const defaults = ownedByRoot(stats);
+    this.owners.created(stats, { ...defaults, mode: mode ?? defaults.mode });
   }
 }

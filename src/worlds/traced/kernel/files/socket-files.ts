@@ -1,17 +1,17 @@
 import { unlinkSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { SocketFiles } from '../../../sim/sockets/unix-sockets.ts';
-import { lookAt } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/look-at.ts';
 import type { MachineFiles } from './machine-files.ts';
 
 /** Gives the simulated network access to the files of Unix sockets. The bind(2) handler has already created the real file when `create` is called. */
 export function socketFiles(files: MachineFiles): SocketFiles {
-  const known = new Map<number, object>();
+  const identities = new Map<number, object>();
   const find = (path: string) => {
-    const stats = outside(() => lookAt(files.realTarget(path)));
+    const stats = outside(() => tryLstat(files.realTarget(path)));
     if (stats === null) return 'ENOENT';
-    const file = known.get(stats.ino) ?? {};
-    known.set(stats.ino, file);
+    const file = identities.get(stats.ino) ?? {};
+    identities.set(stats.ino, file);
     return file;
   };
   return {

@@ -47,14 +47,14 @@ export function socketTable(
       if (state === null || real === undefined) continue;
       const id = inode(BigInt(real));
       const { local, remote } = description;
-      const ends = `${address(local)} ${address(remote ?? Buffer.alloc(local.length))} ${hex(state, 2)}`;
+      const endpoints = `${address(local)} ${address(remote ?? Buffer.alloc(local.length))} ${hex(state, 2)}`;
       lines.set(
         id,
-        `${ends} 00000000:00000000 00:00000000 00000000 ${String(description.ownership?.user ?? USER).padStart(5)}        0 ${id} 1 0000000000000000 100 0 0 10 0\n`,
+        `${endpoints} 00000000:00000000 00:00000000 00000000 ${String(description.ownership?.user ?? USER).padStart(5)}        0 ${id} 1 0000000000000000 100 0 0 10 0\n`,
       );
     }
-  const lists = [...lines.values()].map((line, i) => `${String(i).padStart(4)}: ${line}`).join('');
-  return header(family === AF_INET ? 'rem_address' : 'remote_address') + lists;
+  const rows = [...lines.values()].map((line, i) => `${String(i).padStart(4)}: ${line}`).join('');
+  return header(family === AF_INET ? 'rem_address' : 'remote_address') + rows;
 }
 
 /** Returns null for a closed or unused TCP socket, which Linux does not list. */

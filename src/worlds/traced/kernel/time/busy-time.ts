@@ -27,24 +27,26 @@ const STEP: Nanos = 1_000;
 const YIELD: Nanos = 250_000;
 const MAX_YIELD_DOUBLINGS = 4;
 
-/** A thread yields after so many trapped instructions such as `rdtsc` without a system call, and then after every `TRAPS_PER_YIELD` more. */
+/** A thread yields after this many trapped instructions, such as `rdtsc`, without a system call, and then every `TRAPS_PER_YIELD` traps. */
 const FIRST_TRAPS = 4_000;
 /** A trap costs about 10 µs of real time, so such a loop advances virtual time about as fast as real time. */
 const TRAPS_PER_YIELD = 400;
 
 /**
- * Fast-forwards a thread that never blocks. Such a thread often works until a deadline, and each of its calls costs far more real time than virtual
- * time. The added time is capped at about the real cost of a call. Receiving events resets it: otherwise a saturated server would respond ever
- * more slowly, and its clients would time out.
+ * Fast-forwards a thread that never blocks, by adding virtual time to its calls. Such a thread often works until a deadline, and
+ * each call costs far more real time than virtual time. The added time is capped at about the real cost of a call. It is reset when
+ * the thread receives I/O events, because otherwise a saturated server would respond ever more slowly, and its clients would time
+ * out.
  */
 export class BusyTime {
-  private made = 0;
+  private callsWithoutBlocking = 0;
   private yields = 0;
   private traps = 0;
 
   /** Counts a completed or blocked system call. */
   count(call: number, outcome: Outcome): void {
-    this.made = outcome === WAITS || hasEvents(call, outcome) ? 0 : this.made + 1;
+    this.callsWithoutBlocking =
+      outcome === WAITS || hasEvents(call, outcome) ? 0 : this.callsWithoutBlocking + 1;
   }
 
   /** The extra time for the current call. `isClockLoop` means that the vDSO forced this yield after many clock reads. */
@@ -61,7 +63,9 @@ export class BusyTime {
   }
 
   get perCall(): Nanos {
-    const { made } = this;
-    return made < CALLS ? 0 : STEP << Math.min(MAX_DOUBLINGS, Math.floor(made / CALLS) - 1);
+    const { callsWithoutBlocking } = this;
+    return callsWithoutBlocking < CALLS
+      ? 0
+      : STEP << Math.min(MAX_DOUBLINGS, Math.floor(callsWithoutBlocking / CALLS) - 1);
   }
 }

@@ -6,10 +6,10 @@ import { grouped } from '../../../../core/text/counts.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { BusyProcess } from './stall-notice.ts';
 
-/** System calls per second of virtual time that cost no budget. At this rate a run is already several times slower than real time. */
+/** This many system calls per second of virtual time use no budget. At this rate a run is already several times slower than real time. */
 const FREE_RATE = 50_000;
 
-/** The budget for calls beyond that rate. It takes one to three CPU minutes to use, and quieter periods refill it. */
+/** The budget for calls beyond `FREE_RATE`. Using it up takes one to three CPU minutes, and quieter periods refill it. */
 const MAX_CALLS = 1_000_000;
 
 /** The budget is this many times larger while servers boot. RabbitMQ makes about 450,000 calls per node. */
@@ -19,9 +19,9 @@ const BOOT_FACTOR = 4;
 const NOTICE_AT = 1 / 3;
 
 /** The sampling interval, in calls. It is prime so that the samples do not line up with a loop. */
-const SAMPLE = 997;
+const SAMPLE_INTERVAL = 997;
 
-/** The budget for a value of `MOMUS_MAX_CALLS`. Throws a `UsageError` unless that is empty or a positive number. */
+/** Parses the value of `MOMUS_MAX_CALLS`. Throws a `UsageError` unless it is empty or a positive number. */
 export function maxCalls(given: string | undefined): number {
   if (given === undefined || given === '') return MAX_CALLS;
   if (Number(given) > 0) return Number(given);
@@ -35,15 +35,15 @@ export class CallBudget {
   private readonly base: number;
   private isBooting = false;
   private readonly isUnlimited: boolean;
-  private untilSample = SAMPLE;
+  private untilSample = SAMPLE_INTERVAL;
   /** The time at which the budget was last full, and the calls since. */
   private since: Nanos = 0;
   private calls = 0;
-  /** These calls by program and host. */
+  /** The calls since the budget was last full, by program and host. */
   private readonly callers = new Map<string, number>();
   private hasNotified = false;
 
-  /** `MOMUS_MAX_CALLS` replaces the budget. `isUnlimited`: the run is never ended. */
+  /** `MOMUS_MAX_CALLS` overrides the budget. With `isUnlimited`, exceeding it does not end the run. */
   constructor(isUnlimited: boolean) {
     this.base = maxCalls(outside(() => process.env.MOMUS_MAX_CALLS));
     this.isUnlimited = isUnlimited;
@@ -57,7 +57,7 @@ export class CallBudget {
   }
 
   private sample({ program, machine: { id, now } }: BusyProcess, isBooting: boolean): void {
-    this.untilSample = SAMPLE;
+    this.untilSample = SAMPLE_INTERVAL;
     if (this.excessAt(now) < 0 || isBooting !== this.isBooting) {
       this.isBooting = isBooting;
       this.since = now;
@@ -65,8 +65,8 @@ export class CallBudget {
       this.callers.clear();
     }
     const name = `${program} on host ${id}`;
-    this.callers.set(name, (this.callers.get(name) ?? 0) + SAMPLE);
-    this.calls += SAMPLE;
+    this.callers.set(name, (this.callers.get(name) ?? 0) + SAMPLE_INTERVAL);
+    this.calls += SAMPLE_INTERVAL;
     if (this.excessAt(now) > this.max && !this.isUnlimited)
       throw new StartError(
         `${this.describe(now)}. That exceeds the budget of ${this.budget}. Let a busy loop sleep, or set MOMUS_MAX_CALLS to a higher number`,

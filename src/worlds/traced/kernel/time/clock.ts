@@ -80,11 +80,11 @@ export function timespecOf(time: Nanos, unit: 1 | 1_000 = 1): Buffer {
   return timespec(Math.floor(time / SECOND), Math.floor((time % SECOND) / unit));
 }
 
-/** Whether a `struct timespec` or `timeval` is valid. `parts` is the number of fractional units per second. */
-export function isTime(time: Buffer, parts = 1e9): boolean {
+/** Whether a `struct timespec` or `timeval` is valid. `unitsPerSecond` is the number of fractional units per second. */
+export function isTime(time: Buffer, unitsPerSecond = 1e9): boolean {
   if (time.length < 16) return false;
-  const [seconds, rest] = [time.readBigInt64LE(0), time.readBigInt64LE(8)];
-  return seconds >= 0n && rest >= 0n && rest < BigInt(parts);
+  const [seconds, fraction] = [time.readBigInt64LE(0), time.readBigInt64LE(8)];
+  return seconds >= 0n && fraction >= 0n && fraction < BigInt(unitsPerSecond);
 }
 
 /** Decodes a `struct timespec`, or a `struct timeval` if `unit` is 1,000, to nanoseconds. */

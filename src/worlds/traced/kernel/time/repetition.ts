@@ -56,7 +56,7 @@ const ADVANCES_OFFSET = numbersOf('read', 'readv', 'write', 'writev');
 
 /** The first calls of a streak are only counted, so that ordinary programs do not pay for signatures. */
 const LEARNING_STARTS = 1_000;
-/** Up to this length of a streak, new signatures are taken to be part of the loop. */
+/** Until a streak has this many calls, new signatures count as part of the loop. */
 const LEARNING_ENDS = 2_000;
 /** The maximum number of distinct signatures in a loop. */
 const MAX_SIGNATURES = 64;
@@ -65,7 +65,10 @@ const MAX_SIGNATURES = 64;
 const FIRST_DELAY: Nanos = 1_000;
 const CALLS_PER_DOUBLING = 1_000;
 const MAX_DOUBLINGS = 11;
-/** Threads that use futexes may be making progress in memory, which no call shows. This cap keeps their virtual time from outrunning real time. */
+/**
+ * Threads that use futexes may be making progress in memory, which no call shows. This lower cap keeps their virtual time from
+ * outrunning real time.
+ */
 const MAX_DOUBLINGS_WITH_FUTEXES = 4;
 
 /** A gap between two calls that exceeds this, plus twice the current delay, means that the machine was idle. */
@@ -166,7 +169,7 @@ function fileOffsetOf(thread: Thread): number {
   }
 }
 
-/** Fowler, Noll and Vo 1991 (FNV-1a). */
+/** One step of the FNV-1a hash (Fowler, Noll and Vo 1991). */
 function mix(hash: number, value: number): number {
   return Math.imul(hash ^ value, 0x0100_0193);
 }

@@ -5,36 +5,42 @@ import type { Deadline } from './clock.ts';
 /** A sleep takes this much longer than requested, as on a busy machine. */
 const OVERSLEEP: Nanos = 500_000;
 
-/** Shorter sleeps oversleep by `LONG_OVERSLEEP`. Go's monitor thread sleeps for 20 µs in a loop, and each sleep costs a stop. */
-const SHORT: Nanos = 50_000;
+/**
+ * Sleeps shorter than this are extended by `LONG_OVERSLEEP`, because Go's sysmon thread sleeps 20 µs in a loop and each sleep costs
+ * a ptrace stop.
+ */
+const SHORT_SLEEP: Nanos = 50_000;
 const LONG_OVERSLEEP: Nanos = 10_000_000;
 
-/** The monitor thread must see a goroutine in the same system call twice before it lets other goroutines run. */
+/**
+ * The number of sleeps that end on time during a sync. Go's sysmon must see a goroutine in the same system call twice before it lets
+ * other goroutines run.
+ */
 const PUNCTUAL_SLEEPS = 2;
 
 /** The deadline of a relative sleep. */
-export function sleepDeadline(thread: Thread, span: Nanos): Deadline {
+export function sleepDeadline(thread: Thread, duration: Nanos): Deadline {
   const { process } = thread;
   const { machine } = process;
-  if (span === 0 || span >= SHORT) return machine.after(span + OVERSLEEP);
+  if (duration === 0 || duration >= SHORT_SLEEP) return machine.after(duration + OVERSLEEP);
   if (process.punctualSleeps > 0) {
     process.punctualSleeps--;
-    return machine.after(span);
+    return machine.after(duration);
   }
-  thread.requested = machine.after(span);
-  return machine.after(span + LONG_OVERSLEEP);
+  thread.requested = machine.after(duration);
+  return machine.after(duration + LONG_OVERSLEEP);
 }
 
 /**
- * Call this when a thread starts waiting for the disk, or stalls. If Go's monitor thread overslept now, no other goroutine would run during the sync,
- * which would hide every bug where a response overtakes its sync.
+ * Makes short sleeps end on time. Call this when a thread starts waiting for the disk, or stalls. If Go's sysmon thread overslept
+ * now, no other goroutine would run during the sync, which would hide every bug in which a response overtakes its sync.
  */
 export function endOversleeping(process: Process): void {
   if (process.machine.semantics.serialGo) return;
   process.punctualSleeps = PUNCTUAL_SLEEPS;
   for (const thread of process.threads) {
     if (thread.requested === null) continue;
-    thread.hasten();
+    thread.wakeOnTime();
     process.punctualSleeps = PUNCTUAL_SLEEPS - 1;
   }
 }

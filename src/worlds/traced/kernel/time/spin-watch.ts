@@ -10,18 +10,20 @@ const SPINS_AFTER = 2;
 /** A thread that reads the clock this often per CPU second does little else. */
 const TIGHT_LOOP = 1_000_000;
 
-/** Clock reads after which such a loop counts as spinning, too. MySQL and MariaDB make up to 40 million to calibrate their timers. */
+/** After this many clock reads, a tight loop counts as spinning too. MySQL and MariaDB make up to 40 million to calibrate their timers. */
 const MAX_READS = 50_000_000;
 
 /**
- * Decides when a thread that makes no system call is preempted. CPU time is real, so that point is not reproducible. Under `Semantics.unbrokenClockLoops`,
- * a tight loop of clock reads advances virtual time and usually ends by itself: it is measured in reads, so that the speed of the real machine does not decide.
+ * Decides when to preempt a thread that makes no system call. CPU time is real, so the preemption point is not reproducible.
+ *
+ * Under `Semantics.unbrokenClockLoops`, a tight loop of clock reads advances virtual time and usually ends by itself. Its limit is a
+ * number of reads instead of CPU time, so that the result does not depend on the speed of the real machine.
  */
 export class SpinWatch {
   private seconds = 0;
   private reads = 0;
 
-  /** Counts a second of CPU time, and returns whether the thread spins. `reads`: its clock reads since its last system call. */
+  /** Counts a second of CPU time, and returns whether the thread spins. `reads` counts its clock reads since its last system call. */
   onSecond(reads: number): boolean {
     const readsClock = reads - this.reads >= TIGHT_LOOP && reads < MAX_READS;
     this.reads = reads;

@@ -17,7 +17,10 @@ export interface BusyProcess {
   readonly machine: { readonly id: string; readonly now: Nanos };
 }
 
-/** Names the busiest program, once, when a run has made no progress for ten seconds. It uses real time, so it must never influence the run. */
+/**
+ * Prints one notice that names the busiest program when a run has made no progress for ten seconds. It uses real time, so it must
+ * never influence the run.
+ */
 export class StallNotice {
   private readonly realTime: () => number;
   private readonly print: (text: string) => void;
@@ -32,7 +35,10 @@ export class StallNotice {
     this.print = print;
   }
 
-  /** Charges the time since the last sample to a process. `isSpinning`: virtual time passes only because it is preempted, which is no progress. */
+  /**
+   * Charges the time since the last sample to a process. `isSpinning` means that virtual time passes only because the process is
+   * preempted, which does not count as progress.
+   */
   sample({ program, machine: { id, now } }: BusyProcess, isSpinning = false): void {
     if (this.hasNotified) return;
     const real = outside(this.realTime);

@@ -13,14 +13,14 @@ export interface Notice {
 }
 
 /** CLOCK_PROCESS_CPUTIME_ID and CLOCK_THREAD_CPUTIME_ID. Negative clock IDs also measure CPU time. */
-const PROCESSOR_CLOCKS: readonly number[] = [2, 3];
+const CPU_CLOCKS: readonly number[] = [2, 3];
 
 const DELAYTIMER_MAX = 0x7fff_ffff;
 
 /** A timer whose signal has no effect expires no more often than this, to save work. */
 const MIN_IGNORED_INTERVAL = MILLISECOND;
 
-export const isProcessorClock = (clock: number): boolean => clock < 0 || PROCESSOR_CLOCKS.includes(clock);
+export const isCpuClock = (clock: number): boolean => clock < 0 || CPU_CLOCKS.includes(clock);
 
 /** A POSIX timer. It is rearmed only after its last signal is delivered, and counts the expirations missed meanwhile (timer_getoverrun(2)). */
 export class SignalTimer implements ProcessTimer {
@@ -34,7 +34,7 @@ export class SignalTimer implements ProcessTimer {
   private alarm: Alarm | null = null;
   private expires: Nanos = 0;
   /** Whether the timer's last signal is still pending. */
-  private isSent = false;
+  private isSignalPending = false;
 
   constructor(process: Process, id: number, clock: number, notice: Notice | null) {
     this.process = process;
@@ -44,9 +44,9 @@ export class SignalTimer implements ProcessTimer {
   }
 
   get left(): Nanos {
-    if (this.alarm === null && !this.isSent) return 0;
-    const late = this.now - this.expires;
-    return late < 0 ? -late : Math.max(1, this.interval - (late % (this.interval || 1)));
+    if (this.alarm === null && !this.isSignalPending) return 0;
+    const overdue = this.now - this.expires;
+    return overdue < 0 ? -overdue : Math.max(1, this.interval - (overdue % (this.interval || 1)));
   }
 
   start(delay: Nanos, interval: Nanos): void {
@@ -58,7 +58,7 @@ export class SignalTimer implements ProcessTimer {
   stop(): void {
     if (this.alarm !== null) this.alarm.wake = null;
     this.alarm = null;
-    this.isSent = false;
+    this.isSignalPending = false;
     this.interval = 0;
   }
 
@@ -70,13 +70,13 @@ export class SignalTimer implements ProcessTimer {
 
   private get now(): Nanos {
     const { processor, machine } = this.process;
-    return isProcessorClock(this.clock) ? processor.used : machine.now;
+    return isCpuClock(this.clock) ? processor.used : machine.now;
   }
 
   private expireAt(time: Nanos): void {
     const { processor, machine } = this.process;
     this.expires = time;
-    const alarm = (isProcessorClock(this.clock) ? processor : machine).at(Math.max(time, this.now), () => {
+    const alarm = (isCpuClock(this.clock) ? processor : machine).at(Math.max(time, this.now), () => {
       if (this.alarm !== alarm) return;
       this.alarm = null;
       this.expire();
@@ -89,18 +89,18 @@ export class SignalTimer implements ProcessTimer {
     const signal = this.signal();
     if (signal !== null && !notice?.to?.hasEnded) {
       const taken = () => this.deliver(signal);
-      this.isSent = process.signals.receive({ ...signal, taken }, notice?.to);
+      this.isSignalPending = process.signals.receive({ ...signal, taken }, notice?.to);
     }
-    if (!process.hasEnded && !this.isSent && this.interval > 0) this.rearm(MIN_IGNORED_INTERVAL);
+    if (!process.hasEnded && !this.isSignalPending && this.interval > 0) this.rearm(MIN_IGNORED_INTERVAL);
   }
 
   private deliver({ info }: Signal): void {
-    if (!this.isSent) return;
-    const OVERRUNS = 20;
-    this.isSent = false;
+    if (!this.isSignalPending) return;
+    const SI_OVERRUN_OFFSET = 20;
+    this.isSignalPending = false;
     this.overruns = 0;
     if (this.interval > 0) this.rearm(0);
-    if (this.notice !== null) info.writeInt32LE(this.overruns, OVERRUNS);
+    if (this.notice !== null) info.writeInt32LE(this.overruns, SI_OVERRUN_OFFSET);
   }
 
   /** Rearms the timer for the next multiple of its interval that is more than `minDelay` away. */
@@ -125,10 +125,7 @@ export class IntervalTimer extends SignalTimer {
     this.stop();
     const { machine } = this.process;
     if (delay > 0)
-      this.start(
-        isProcessorClock(this.clock) ? delay : machine.trueTimeUntil(machine.after(delay)),
-        interval,
-      );
+      this.start(isCpuClock(this.clock) ? delay : machine.trueTimeUntil(machine.after(delay)), interval);
   }
 
   protected override signal(): Signal {

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { type Account, accountBy } from '../../../local/accounts.ts';
-import { lookAt } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/look-at.ts';
 import type { MachineFiles } from '../files/machine-files.ts';
 
 /** Looks up a user in the machine's current account files, which may differ from its image's. Returns an error message if there is no such user. */
-export function accountOn(files: MachineFiles, given = ''): Account | string {
-  return accountBy(given, (path) => {
+export function accountOn(files: MachineFiles, user = ''): Account | string {
+  return accountBy(user, (path) => {
     const file = files.realTarget(path);
-    return outside(() => (lookAt(file)?.isFile() ? readFileSync(file, 'utf8') : ''));
+    return outside(() => (tryLstat(file)?.isFile() ? readFileSync(file, 'utf8') : ''));
   });
 }

@@ -36,7 +36,7 @@ export const SECBIT_KEEP_CAPS_LOCKED = 0x20;
 export const SECBIT_NO_CAP_AMBIENT_RAISE = 0x40;
 
 const ROOT = 0;
-const same = (id: number): Ids => ({ real: id, effective: id, saved: id, files: id });
+const uniformIds = (id: number): Ids => ({ real: id, effective: id, saved: id, files: id });
 
 /** The PID, UID and GID of a process, as reported to other processes. */
 export interface Identity {
@@ -45,7 +45,7 @@ export interface Identity {
   readonly group: number;
 }
 
-/** Signals report the real IDs, whereas sockets report the effective IDs (SO_PEERCRED). */
+/** Returns a process's identity. Signals report the real IDs, whereas sockets report the effective IDs (SO_PEERCRED). */
 export function identityOf(
   { id, credentials }: { readonly id: number; readonly credentials: Credentials },
   which: 'real' | 'effective' = 'real',
@@ -55,8 +55,8 @@ export function identityOf(
 
 /** The credentials of all programs on a single-user machine. */
 export const SINGLE_USER: Credentials = {
-  user: same(USER),
-  group: same(USER),
+  user: uniformIds(USER),
+  group: uniformIds(USER),
   groups: [],
   capabilities: NO_CAPABILITIES,
   securebits: 0,
@@ -64,12 +64,17 @@ export const SINGLE_USER: Credentials = {
 
 /** The initial credentials of a container's process. */
 export function credentialsOf(user: number, group: number, groups: readonly number[] = []): Credentials {
-  const own = user === ROOT ? CONTAINER_CAPABILITIES : 0n;
+  const granted = user === ROOT ? CONTAINER_CAPABILITIES : 0n;
   return {
-    user: same(user),
-    group: same(group),
+    user: uniformIds(user),
+    group: uniformIds(group),
     groups: [...new Set([group, ...groups])].sort((a, b) => a - b),
-    capabilities: { ...NO_CAPABILITIES, permitted: own, effective: own, bounding: CONTAINER_CAPABILITIES },
+    capabilities: {
+      ...NO_CAPABILITIES,
+      permitted: granted,
+      effective: granted,
+      bounding: CONTAINER_CAPABILITIES,
+    },
     securebits: 0,
   };
 }
@@ -94,7 +99,7 @@ export type Changed = Credentials | null;
 /** setuid(2) and setgid(2). */
 export function setId(current: Credentials, kind: Kind, id: number): Changed {
   const ids = current[kind];
-  if (maySetAnyId(current, kind)) return withIds(current, kind, same(id));
+  if (maySetAnyId(current, kind)) return withIds(current, kind, uniformIds(id));
   return id === ids.real || id === ids.saved
     ? withIds(current, kind, { ...ids, effective: id, files: id })
     : null;
@@ -112,12 +117,12 @@ export function setRealAndEffective(
   if (!isPrivileged && ![UNCHANGED, ids.real, ids.effective].includes(real)) return null;
   if (!isPrivileged && ![UNCHANGED, ids.real, ids.effective, ids.saved].includes(effective)) return null;
   const next = orUnchanged(effective, ids.effective);
-  const isSaved = real !== UNCHANGED || (effective !== UNCHANGED && effective !== ids.real);
+  const updatesSaved = real !== UNCHANGED || (effective !== UNCHANGED && effective !== ids.real);
   return withIds(current, kind, {
     real: orUnchanged(real, ids.real),
     effective: next,
     files: next,
-    saved: isSaved ? next : ids.saved,
+    saved: updatesSaved ? next : ids.saved,
   });
 }
 
@@ -128,8 +133,9 @@ export function setResIds(
   [real, effective, saved]: readonly [number, number, number],
 ): Changed {
   const ids = current[kind];
-  const own = [UNCHANGED, ids.real, ids.effective, ids.saved];
-  if (!maySetAnyId(current, kind) && ![real, effective, saved].every((id) => own.includes(id))) return null;
+  const allowed = [UNCHANGED, ids.real, ids.effective, ids.saved];
+  if (!maySetAnyId(current, kind) && ![real, effective, saved].every((id) => allowed.includes(id)))
+    return null;
   const next = orUnchanged(effective, ids.effective);
   return withIds(current, kind, {
     real: orUnchanged(real, ids.real),
@@ -193,16 +199,20 @@ function withIds(current: Credentials, kind: Kind, ids: Ids): Credentials {
 }
 
 /** The IDs that an executable's set-user-ID and set-group-ID bits grant, or null for an unset bit (inode(7)). */
-export interface GivenIds {
+export interface ExecutableIds {
   readonly user: number | null;
   readonly group: number | null;
 }
 
 /** The credentials after execve(2). With `noNewPrivileges` (PR_SET_NO_NEW_PRIVS), the program gains no privileges. */
-export function forProgram(current: Credentials, given: GivenIds, noNewPrivileges: boolean): Credentials {
+export function credentialsForExec(
+  current: Credentials,
+  setIds: ExecutableIds,
+  noNewPrivileges: boolean,
+): Credentials {
   const { user, group, capabilities: before } = current;
-  let effectiveUser = (noNewPrivileges ? null : given.user) ?? user.effective;
-  let effectiveGroup = (noNewPrivileges ? null : given.group) ?? group.effective;
+  let effectiveUser = (noNewPrivileges ? null : setIds.user) ?? user.effective;
+  let effectiveGroup = (noNewPrivileges ? null : setIds.group) ?? group.effective;
   const isPrivileged =
     (current.securebits & SECBIT_NOROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
   const isEffective = isPrivileged && effectiveUser === ROOT;

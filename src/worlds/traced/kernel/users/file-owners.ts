@@ -33,86 +33,86 @@ export function ownedByRoot(file: Pick<RealFile, 'mode'>): Ownership {
 type Entry = readonly [path: string, user: number, group: number, mode?: number];
 
 /** Cache of parsed ownership lists, by path. Images never change. */
-const LISTED = new Map<string, ReadonlyMap<string, Ownership>>();
+const LIST_CACHE = new Map<string, ReadonlyMap<string, Ownership>>();
 
 /**
  * The virtual owners and modes of a machine's files, keyed by real device and inode. On the real disk, all files belong to the user who runs
  * Momus and stay readable and writable, so that user's identity does not matter.
  */
 export class FileOwners {
-  private readonly known = new Map<string, { now: Ownership }>();
-  private readonly listed: ReadonlyMap<string, Ownership> | null;
+  private readonly assigned = new Map<string, { current: Ownership }>();
+  private readonly imageOwners: ReadonlyMap<string, Ownership> | null;
   /** The ownership lists of mounted directories. */
-  private readonly mounted: ReadonlyMap<string, Ownership>[] = [];
+  private readonly mountOwners: ReadonlyMap<string, Ownership>[] = [];
 
-  /** Set if the owners and the umask of the real machine are hidden. */
+  /** If set, files on bind mounts get a fixed owner and a standard mode, which hides the real machine's owners and umask. */
   private readonly view: PathView | undefined;
 
   constructor({ folder, owners }: Image, view?: PathView) {
     this.view = view;
-    this.listed = owners === null ? null : listIn(folder, owners);
+    this.imageOwners = owners === null ? null : readOwnershipList(folder, owners);
   }
 
   /** Adds the ownership list of a mounted directory. */
   mount(folder: string, list: string): void {
-    this.mounted.push(listIn(folder, list));
+    this.mountOwners.push(readOwnershipList(folder, list));
   }
 
   /** Returns a file's ownership. A file on a bind mount (`isBindMounted`) belongs to the first ordinary user by default, as on most machines. */
   of(file: RealFile, isBindMounted = false): Ownership {
     const key = keyOf(file);
-    const known = this.known.get(key)?.now ?? this.listed?.get(key);
-    if (known !== undefined) return known;
-    for (const list of this.mounted) {
+    const found = this.assigned.get(key)?.current ?? this.imageOwners?.get(key);
+    if (found !== undefined) return found;
+    for (const list of this.mountOwners) {
       const owner = list.get(key);
       if (owner !== undefined) return owner;
     }
     if (isBindMounted && this.view !== undefined)
       return { user: USER, group: USER, mode: this.view.usualMode(file.mode) & ALLPERMS };
     const owner = isBindMounted ? USER : 0;
-    const isKnown = isBindMounted || this.listed === null;
+    const usesRealIds = isBindMounted || this.imageOwners === null;
     return {
-      user: isKnown && file.uid !== process.getuid!() ? file.uid : owner,
-      group: isKnown && file.gid !== process.getgid!() ? file.gid : owner,
+      user: usesRealIds && file.uid !== process.getuid!() ? file.uid : owner,
+      group: usesRealIds && file.gid !== process.getgid!() ? file.gid : owner,
       mode: file.mode & ALLPERMS,
     };
   }
 
   /** Whether the run has assigned an owner to the file. */
   knows(file: RealFile): boolean {
-    return this.known.has(keyOf(file));
+    return this.assigned.has(keyOf(file));
   }
 
   /** Changes a file's owner or mode. Returns an undo function. */
   set(file: RealFile, before: Ownership, ownership: Ownership): () => void {
-    const entry = this.known.get(keyOf(file)) ?? { now: before };
-    this.known.set(keyOf(file), entry);
-    entry.now = ownership;
+    const entry = this.assigned.get(keyOf(file)) ?? { current: before };
+    this.assigned.set(keyOf(file), entry);
+    entry.current = ownership;
     return () => {
-      entry.now = before;
+      entry.current = before;
     };
   }
 
   /** Records a new file, which may have reused the inode of a removed file. */
   created(file: RealFile, ownership: Ownership): void {
-    this.known.set(keyOf(file), { now: ownership });
+    this.assigned.set(keyOf(file), { current: ownership });
   }
 
   /** Saves a file's ownership, since its inode may be reused. The returned function applies it to a copy or restored version of the file. */
   keep(file: RealFile, isBindMounted = false): (next: RealFile) => void {
-    const entry = this.known.get(keyOf(file)) ?? { now: this.of(file, isBindMounted) };
+    const entry = this.assigned.get(keyOf(file)) ?? { current: this.of(file, isBindMounted) };
     return (next) => {
-      this.known.set(keyOf(next), entry);
+      this.assigned.set(keyOf(next), entry);
     };
   }
 }
 
 /** The ownership tables of shared volumes, by real directory. */
-const SHARED = new Map<string, FileOwners>();
+const VOLUME_OWNERS = new Map<string, FileOwners>();
 
 export function ownersOfShared(folder: string): FileOwners {
-  const owners = SHARED.get(folder) ?? new FileOwners({ folder, owners: null });
-  SHARED.set(folder, owners);
+  const owners = VOLUME_OWNERS.get(folder) ?? new FileOwners({ folder, owners: null });
+  VOLUME_OWNERS.set(folder, owners);
   return owners;
 }
 
@@ -120,9 +120,9 @@ function keyOf({ dev, ino }: Pick<RealFile, 'dev' | 'ino'>): string {
   return `${dev} ${ino}`;
 }
 
-function listIn(folder: string, list: string): ReadonlyMap<string, Ownership> {
-  const known = LISTED.get(list);
-  if (known !== undefined) return known;
+function readOwnershipList(folder: string, list: string): ReadonlyMap<string, Ownership> {
+  const found = LIST_CACHE.get(list);
+  if (found !== undefined) return found;
   const owners = new Map<string, Ownership>();
   outside(() => {
     for (const line of readFileSync(list, 'utf8').split('\n')) {
@@ -133,6 +133,6 @@ function listIn(folder: string, list: string): ReadonlyMap<string, Ownership> {
         owners.set(keyOf(stats), { user, group, mode: (mode ?? stats.mode) & ALLPERMS });
     }
   });
-  LISTED.set(list, owners);
+  LIST_CACHE.set(list, owners);
   return owners;
 }

@@ -25,25 +25,30 @@ export function ownershipBy({ user, group }: Credentials): Ownership {
   return { user: user.files, group: group.files, mode: 0o600 };
 }
 
-/** The permission bits that apply to `who`, in the lowest three bits. Capabilities are ignored. */
-export function grantedTo(who: Credentials, { user, group, mode }: Ownership): number {
-  return who.user.files === user ? mode >> 6 : isMember(who, group) ? mode >> 3 : mode;
+/** The permission bits that apply to `creds`, in the lowest three bits. Capabilities are ignored. */
+export function grantedTo(creds: Credentials, { user, group, mode }: Ownership): number {
+  return creds.user.files === user ? mode >> 6 : isMember(creds, group) ? mode >> 3 : mode;
 }
 
-/** Whether `who` has the access modes `how` to a file (path_resolution(7)). */
-export function mayAccess(who: Credentials, file: Ownership, how: number, isFolder: boolean): boolean {
-  if ((how & ~grantedTo(who, file)) === 0) return true;
-  const isRunnable = isFolder || (file.mode & 0o111) !== 0;
-  if (has(who, CAP_DAC_OVERRIDE)) return isRunnable || (how & X_OK) === 0;
-  return has(who, CAP_DAC_READ_SEARCH) && (isFolder ? (how & W_OK) === 0 : how === R_OK);
+/** Whether `creds` has the access modes `access` to a file (path_resolution(7)). */
+export function mayAccess(
+  creds: Credentials,
+  file: Ownership,
+  access: number,
+  isDirectory: boolean,
+): boolean {
+  if ((access & ~grantedTo(creds, file)) === 0) return true;
+  const isRunnable = isDirectory || (file.mode & 0o111) !== 0;
+  if (has(creds, CAP_DAC_OVERRIDE)) return isRunnable || (access & X_OK) === 0;
+  return has(creds, CAP_DAC_READ_SEARCH) && (isDirectory ? (access & W_OK) === 0 : access === R_OK);
 }
 
-/** Whether `who` owns the file or has CAP_FOWNER. */
-export function owns(who: Credentials, { user }: Ownership): boolean {
-  return who.user.files === user || has(who, CAP_FOWNER);
+/** Whether `creds` owns the file or has CAP_FOWNER. */
+export function owns(creds: Credentials, { user }: Ownership): boolean {
+  return creds.user.files === user || has(creds, CAP_FOWNER);
 }
 
-/** Checks the sticky bit: whether `who` may remove a file from a writable directory. */
-export function mayRemove(who: Credentials, folder: Ownership, file: Ownership): boolean {
-  return (folder.mode & S_ISVTX) === 0 || who.user.files === folder.user || owns(who, file);
+/** Checks the sticky bit: whether `creds` may remove a file from a writable directory. */
+export function mayRemove(creds: Credentials, directory: Ownership, file: Ownership): boolean {
+  return (directory.mode & S_ISVTX) === 0 || creds.user.files === directory.user || owns(creds, file);
 }

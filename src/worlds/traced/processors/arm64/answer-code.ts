@@ -4,13 +4,13 @@ import { SHARED_AT } from '../../trace/shared-place.ts';
 import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import {
   FAST_CALL_NANOS,
+  FAST_PATH_AT,
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
   NONE,
   OUTGOING_AT,
   OUTGOING_BYTES,
-  OWN_CALLS_AT,
   WORDS,
   WRITABLE,
 } from '../../trace/syscall-fast-path.ts';
@@ -20,18 +20,21 @@ import { LAYOUT } from './layout.ts';
 const EAGAIN = 11;
 
 /** Memory operands in the shared page, whose address is in x16. */
-const word = (name: keyof typeof WORDS) => `[x16, #${OWN_CALLS_AT + 4 * WORDS[name]}]`;
+const word = (name: keyof typeof WORDS) => `[x16, #${FAST_PATH_AT + 4 * WORDS[name]}]`;
 const plain = (name: keyof typeof PLAIN_PARTS) => `[x16, #${PLAIN_AT + PLAIN_PARTS[name]}]`;
 
 /** A memory operand in the cached path query, whose address is in x13. */
-const asked = (name: keyof typeof PARTS) => `[x13, #${PARTS[name]}]`;
+const query = (name: keyof typeof PARTS) => `[x13, #${PARTS[name]}]`;
 
 /** The calls that the fast path handles, and the additional calls if it covers files. */
 export const ANSWERED = [CALL.read, CALL.write, CALL.epoll_pwait, CALL.recvfrom, CALL.sendto];
 export const ANSWERED_FOR_FILES = [CALL.close, CALL.dup, CALL.newfstatat];
 
-/** The fast path for files: `read`, `dup` and `close` pass without a stop (`plain-calls.ts`), and a repeated `newfstatat` is cached (`stat-cache.ts`). */
-const ABOUT_FILES = `
+/**
+ * The fast path for files: `read`, `dup` and `close` run without a ptrace stop (`plain-calls.ts`), and a repeated `newfstatat` is
+ * cached (`stat-cache.ts`).
+ */
+const FILE_FAST_PATH = `
   cmp w8, #${CALL.newfstatat}
   b.eq question
   cmp w8, #${CALL.read}
@@ -59,18 +62,18 @@ plain:
   b spend
 question:
   ${load('x13', SHARED_AT + QUERY_AT)}
-  ldr w9, ${asked('call')}
+  ldr w9, ${query('call')}
   cmp w8, w9
   b.ne stop
-  ldr w9, ${asked('flags')}
+  ldr w9, ${query('flags')}
   cmp w3, w9
   b.ne stop
   cmp x1, #1, lsl #12               // no address of a text
   b.lo stop
-  ldr w9, ${asked('times')}
+  ldr w9, ${query('times')}
   subs w9, w9, #1
   b.mi stop
-  str w9, ${asked('times')}
+  str w9, ${query('times')}
   add x10, x13, #${PARTS.path}
   movz x9, #0
 compare:
@@ -80,7 +83,7 @@ compare:
   b.ne stop
   add x9, x9, #1
   cbnz w11, compare
-  ldrsw x0, ${asked('result')}
+  ldrsw x0, ${query('result')}
   cbnz x0, spend
   movz x9, #${LAYOUT.stat.bytes}
   add x10, x13, #${PARTS.attributes}
@@ -151,7 +154,7 @@ write:
   ${load('x9', OUTGOING_BYTES - MAX_WRITTEN - HEADER)}
   cmp x13, x9
   b.hi stop
-  add x10, x16, #${OWN_CALLS_AT + 4 * WORDS.writable}
+  add x10, x16, #${FAST_PATH_AT + 4 * WORDS.writable}
   movz x9, #${4 * WRITABLE}
 allowed:
   subs x9, x9, #4
@@ -189,7 +192,7 @@ spend:                              // at once, since the thread may be switched
   cbnz w10, spend
   b end
 other:
-  ${coversFiles ? ABOUT_FILES : ''}
+  ${coversFiles ? FILE_FAST_PATH : ''}
 stop:
   movz x16, #0
 end:

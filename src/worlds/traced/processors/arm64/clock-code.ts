@@ -5,7 +5,7 @@ import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import {
   AHEAD_AT,
   type ClockRules,
-  FREE_LOOKS_AT,
+  FREE_READS_AT,
   READS_PER_YIELD,
   SHARED_AT,
 } from '../../trace/shared-place.ts';
@@ -13,7 +13,7 @@ import { CALL } from './calls.ts';
 
 const ENOSYS = 38;
 
-/** Continues at `advance`, or after too many reads yields and starts over. The stop refills the free reads. */
+/** Continues at `advance`. After too many clock reads, it calls sched_yield(2) and starts over, and the tracer refills the free reads. */
 const YIELDING = `
   movn x6, #${READS_PER_YIELD - 1}
   cmp x4, x6
@@ -35,9 +35,9 @@ clock_gettime:                      // int clock_gettime(clockid_t w0, struct ti
   movz x7, #1                       // x7: the unit of the fraction, ns
 look:
   ${load('x2', SHARED_AT)}
-  ldr x4, [x2, #${FREE_LOOKS_AT}]
+  ldr x4, [x2, #${FREE_READS_AT}]
   subs x4, x4, #1
-  str x4, [x2, #${FREE_LOOKS_AT}]
+  str x4, [x2, #${FREE_READS_AT}]
   movz x5, #0
   b.pl advance
   ${load('x5', look)}

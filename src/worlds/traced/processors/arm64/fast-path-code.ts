@@ -1,7 +1,7 @@
 import { assemble, verbatim } from '../../../local/clock/arm64/assemble.ts';
 import { INSTRUCTION_BYTES } from '../../../local/clock/arm64/encodings.ts';
 import { isControl, isMovable } from '../../../local/clock/arm64/moving.ts';
-import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
+import { type FastPathPatcher, STUB_AREA_BYTES } from '../processor.ts';
 import { ANSWERED, ANSWERED_FOR_FILES, answerListing } from './answer-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { REGISTERS } from './layout.ts';
@@ -17,10 +17,10 @@ interface CallSite {
 const MAX_LOOKBACK = 32;
 
 /** The maximum distance of a jump, in bytes. */
-const REACH = 2 ** 27 - OWN_CODE_ROOM;
+const MAX_JUMP = 2 ** 27 - STUB_AREA_BYTES;
 
 /** The call number at a site: a constant, 'any' for a generic wrapper such as syscall(2), or null if it cannot be determined. */
-function numberAt(code: Buffer, call: number): number | 'any' | null {
+function callNumberAt(code: Buffer, call: number): number | 'any' | null {
   const first = Math.max(0, call - MAX_LOOKBACK * INSTRUCTION_BYTES);
   for (let at = call - INSTRUCTION_BYTES; at >= first; at -= INSTRUCTION_BYTES) {
     const bits = code.readUInt32LE(at);
@@ -39,14 +39,17 @@ function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
   ]);
   const sites: CallSite[] = [];
   for (let at = code.indexOf(INSTRUCTIONS.call); at >= 0; at = code.indexOf(INSTRUCTIONS.call, at + 1)) {
-    if (at % INSTRUCTION_BYTES !== 0 || !answered.has(numberAt(code, at))) continue;
+    if (at % INSTRUCTION_BYTES !== 0 || !answered.has(callNumberAt(code, at))) continue;
     const before = code.readUInt32LE(at - INSTRUCTION_BYTES);
     sites.push({ at, before: isMovable(before) ? before : null });
   }
   return sites;
 }
 
-/** The stub for one site. An unanswered call returns to the original instruction if possible, because libc uses its address for thread cancellation and unwinding. */
+/**
+ * The stub for one site. If the fast path cannot answer, the stub returns to the original instruction when possible, because libc
+ * uses that address for thread cancellation and unwinding.
+ */
 export const siteListing = (before: number | null) => `
   ${before === null ? '' : verbatim(before)}
   stp x16, x30, [sp, #-32]!         // Go keeps a frame pointer just below the stack
@@ -59,22 +62,22 @@ unanswered:
   ${before === null ? 'svc #0\n b behind' : 'b call'}
 `;
 
-export function ownCalls(program: Buffer, coversFiles: boolean): OwnCallPatcher | null {
+export function fastPathPatcher(program: Buffer, coversFiles: boolean): FastPathPatcher | null {
   const sites = sitesIn(program, coversFiles);
   return sites.length === 0 ? null : patcherOf(sites, assemble(answerListing(coversFiles)).code);
 }
 
 const patcherOf =
-  (sites: readonly CallSite[], answer: Uint8Array): OwnCallPatcher =>
+  (sites: readonly CallSite[], answer: Uint8Array): FastPathPatcher =>
   (distance) => {
     const code = [...answer];
     const jumps = new Map<number, Uint8Array>();
-    for (const { at, before } of sites.filter((site) => Math.abs(site.at - distance) < REACH)) {
+    for (const { at, before } of sites.filter((site) => Math.abs(site.at - distance) < MAX_JUMP)) {
       const call = at - distance - code.length;
-      const places = { answer: -code.length, call, behind: call + INSTRUCTION_BYTES };
-      const own = assemble(siteListing(before), places).code;
-      if (code.length + own.length > OWN_CODE_ROOM) break;
-      code.push(...own);
+      const labels = { answer: -code.length, call, behind: call + INSTRUCTION_BYTES };
+      const stub = assemble(siteListing(before), labels).code;
+      if (code.length + stub.length > STUB_AREA_BYTES) break;
+      code.push(...stub);
       const back = before === null ? 0 : INSTRUCTION_BYTES;
       jumps.set(at - back, assemble('b own', { own: back - call }).code);
     }

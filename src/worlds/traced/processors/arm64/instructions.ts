@@ -5,10 +5,10 @@ import type { Instruction, Instructions } from '../processor.ts';
 import { PSTATE, ZERO } from './layout.ts';
 
 /** The destination register field of an instruction. */
-const TARGET = 0b11111;
+const RT_MASK = 0b11111;
 
 /** The condition flags. RNDR clears them all on success. */
-const FLAGS = 0xf0000000;
+const NZCV_MASK = 0xf0000000;
 
 const counter =
   (value: (time: number) => number) =>
@@ -25,12 +25,12 @@ const randomNumber = (target: number): Instruction => ({
   length,
   answer(registers, draw) {
     if (target !== ZERO) registers.setHalves(target, draw(), draw());
-    registers.set(PSTATE, registers.get(PSTATE) - ((registers.int(PSTATE) & FLAGS) >>> 0));
+    registers.set(PSTATE, registers.get(PSTATE) - ((registers.int(PSTATE) & NZCV_MASK) >>> 0));
   },
 });
 
 /** The emulated `mrs` instructions, keyed by encoding without the destination. The counter ticks once per nanosecond. */
-const READINGS: ReadonlyMap<number, (target: number) => Instruction> = new Map([
+const MRS_INSTRUCTIONS: ReadonlyMap<number, (target: number) => Instruction> = new Map([
   [0xd53be000, counter(() => SECOND)], // CNTFRQ_EL0, its frequency
   [0xd53be040, counter((time) => time)], // CNTVCT_EL0
   [0xd53be0c0, counter((time) => time)], // CNTVCTSS_EL0
@@ -39,14 +39,14 @@ const READINGS: ReadonlyMap<number, (target: number) => Instruction> = new Map([
 ]);
 
 /** The upper two bytes that all these encodings share. */
-const READS = Uint8Array.of(0x3b, 0xd5);
+const MRS_PREFIX = Uint8Array.of(0x3b, 0xd5);
 
 /** `yield`, `wfe`, and `isb`, which Rust, PostgreSQL and MySQL use as a spin-wait hint because it takes longer. */
 const PAUSES: readonly number[] = [0xd503203f, 0xd503205f, 0xd5033fdf];
 
-function readingAt(code: Buffer, at: number): Instruction | undefined {
+function mrsAt(code: Buffer, at: number): Instruction | undefined {
   const instruction = code.readUInt32LE(at);
-  return READINGS.get((instruction & ~TARGET) >>> 0)?.(instruction & TARGET);
+  return MRS_INSTRUCTIONS.get((instruction & ~RT_MASK) >>> 0)?.(instruction & RT_MASK);
 }
 
 export const INSTRUCTIONS: Instructions = {
@@ -57,18 +57,18 @@ export const INSTRUCTIONS: Instructions = {
   needSections: true,
   find(code) {
     const found = new Map<number, Instruction>();
-    for (let half = code.indexOf(READS); half >= 0; half = code.indexOf(READS, half + 1)) {
-      const at = half + READS.length - length;
-      const reading = at % length === 0 ? readingAt(code, at) : undefined;
-      if (reading !== undefined) found.set(at, reading);
+    for (let half = code.indexOf(MRS_PREFIX); half >= 0; half = code.indexOf(MRS_PREFIX, half + 1)) {
+      const at = half + MRS_PREFIX.length - length;
+      const mrs = at % length === 0 ? mrsAt(code, at) : undefined;
+      if (mrs !== undefined) found.set(at, mrs);
     }
     return found;
   },
   refused(bytes) {
-    const reading = bytes.length < length ? undefined : readingAt(bytes, 0);
-    return reading?.kind === 'ticks' ? reading : undefined;
+    const mrs = bytes.length < length ? undefined : mrsAt(bytes, 0);
+    return mrs?.kind === 'ticks' ? mrs : undefined;
   },
-  isRefusedEverywhere: false,
+  hasTscTrap: false,
   pause: { kind: 'pause', length },
   isPause: (bytes) => PAUSES.includes(bytes.readUInt32LE(0)),
   // udf #0

@@ -5,7 +5,7 @@ import type { Processor } from '../processor.ts';
 import { CALL } from './calls.ts';
 import { clockCode } from './clock-code.ts';
 import { EXCLUSIVES } from './exclusives.ts';
-import { ownCalls } from './fast-path-code.ts';
+import { fastPathPatcher } from './fast-path-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS } from './layout.ts';
 import { LISTING as VOIDSTAR } from './voidstar-code.ts';
@@ -26,8 +26,8 @@ const SI_USER = 0;
 
 export const ARM64: Processor = {
   name: 'arm64',
-  inPrograms: ELF_PROCESSORS.arm64,
-  inFilters: 0xc00000b7,
+  elfMachine: ELF_PROCESSORS.arm64,
+  auditArch: 0xc00000b7,
   description: DESCRIPTION,
   mapping: ALL_MEMORY,
   calls: CALL,
@@ -39,5 +39,5 @@ export const ARM64: Processor = {
   clockCode,
   voidstarCode: () => assemble(VOIDSTAR),
   jump,
-  ownCalls,
+  fastPathPatcher,
 };

@@ -1,6 +1,6 @@
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
 
-/** The C function `void run(int64_t (*entry)[6])` of `call-batch.ts`. A `syscall` preserves r8. */
+/** The assembly of `void run(int64_t (*entry)[6])` in `call-batch.ts`. It keeps the current entry in r8, which `syscall` preserves. */
 export const LISTING = `
   mov r8, rdi
 next:

@@ -13,20 +13,20 @@ export interface CallSite {
 
 const SYSCALL = Buffer.from([0x0f, 0x05]);
 
-/** Cache of the offsets of all byte pairs that match `syscall`, including false matches, by code buffer. */
-const known = new WeakMap<Buffer, readonly number[]>();
+/** Caches, per code buffer, the offsets of all byte pairs that look like `syscall`. Some of them are parts of other instructions. */
+const syscallOffsets = new WeakMap<Buffer, readonly number[]>();
 
 function syscallsIn(code: Buffer): readonly number[] {
-  const found = known.get(code);
-  if (found !== undefined) return found;
+  const cached = syscallOffsets.get(code);
+  if (cached !== undefined) return cached;
   const offsets: number[] = [];
   for (let at = code.indexOf(SYSCALL); at >= 0; at = code.indexOf(SYSCALL, at + 1)) offsets.push(at);
-  known.set(code, offsets);
+  syscallOffsets.set(code, offsets);
   return offsets;
 }
 
 /** The offsets at which `code` contains the instructions of `pattern`, which must include a `syscall`. */
-export function placesOf(pattern: string, code: Buffer): number[] {
+export function offsetsOf(pattern: string, code: Buffer): number[] {
   const bytes = Buffer.from(assemble(pattern).code);
   const before = bytes.indexOf(SYSCALL);
   return syscallsIn(code)
@@ -38,7 +38,10 @@ export function lengthOf(listing: string): number {
   return assemble(listing).code.length;
 }
 
-/** Whether any nearby bytes look like a jump to the offset `to`. Compilers let two call sites share the code that follows, which then cannot be patched. */
+/**
+ * Whether any nearby bytes look like a jump to the offset `to`. Compilers let two call sites share the code after `syscall`, and
+ * shared code cannot be patched.
+ */
 export function isJumpedTo(code: Buffer, to: number): boolean {
   const NEAR = 4_096;
   const [from, end] = [Math.max(0, to - NEAR), Math.min(code.length - 6, to + NEAR)];

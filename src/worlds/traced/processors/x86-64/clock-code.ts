@@ -1,12 +1,15 @@
 import type { MachineCode } from '../../../local/clock/machine-code.ts';
 import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
-import { type ClockRules, FREE_LOOKS_AT, READS_PER_YIELD, SHARED_AT } from '../../trace/shared-place.ts';
+import { type ClockRules, FREE_READS_AT, READS_PER_YIELD, SHARED_AT } from '../../trace/shared-place.ts';
 import { CALL } from './calls.ts';
 
-/** Continues at the label `read`, or after too many reads yields and jumps to `again`. The stop refills the free reads. */
+/**
+ * Continues at the label `read`. After too many clock reads, it calls sched_yield(2) and jumps to `again`, and the tracer refills
+ * the free reads.
+ */
 const yielding = (read: string, again: string) => `
-  cmp qword ptr [rax+${FREE_LOOKS_AT}], ${-READS_PER_YIELD}
+  cmp qword ptr [rax+${FREE_READS_AT}], ${-READS_PER_YIELD}
   jge ${read}
   mov eax, ${CALL.sched_yield}
   syscall
@@ -22,7 +25,7 @@ clock_gettime:                      # int clock_gettime(clockid_t edi, struct ti
   jnc ask
   movabs rax, ${SHARED_AT}
   xor ecx, ecx
-  dec qword ptr [rax+${FREE_LOOKS_AT}]
+  dec qword ptr [rax+${FREE_READS_AT}]
   jns readClock
   mov ecx, ${look}
   ${yields ? yielding('readClock', 'clock_gettime') : ''}
@@ -51,7 +54,7 @@ gettimeofday:                       # int gettimeofday(struct timeval *rdi, stru
   jz noTime
   movabs rax, ${SHARED_AT}
   xor ecx, ecx
-  dec qword ptr [rax+${FREE_LOOKS_AT}]
+  dec qword ptr [rax+${FREE_READS_AT}]
   jns readTime
   mov ecx, ${look}
   ${yields ? yielding('readTime', 'gettimeofday') : ''}
@@ -74,7 +77,7 @@ noTime:
 
 time:                               # time_t time(time_t *rdi)
   movabs rax, ${SHARED_AT}
-  ${countsTime ? `dec qword ptr [rax+${FREE_LOOKS_AT}]${yielding('readSeconds', 'time')}` : ''}
+  ${countsTime ? `dec qword ptr [rax+${FREE_READS_AT}]${yielding('readSeconds', 'time')}` : ''}
 readSeconds:
   mov rcx, [rax]
   add rcx, [rax+8]

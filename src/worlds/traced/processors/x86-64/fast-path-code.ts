@@ -2,18 +2,18 @@ import { assemble, JUMP_BYTES } from '../../../local/clock/x86-64/assemble.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import {
   FAST_CALL_NANOS,
+  FAST_PATH_AT,
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
   NONE,
   OUTGOING_AT,
   OUTGOING_BYTES,
-  OWN_CALLS_AT,
   WORDS,
   WRITABLE,
 } from '../../trace/syscall-fast-path.ts';
-import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
-import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
+import { type FastPathPatcher, STUB_AREA_BYTES } from '../processor.ts';
+import { type CallSite, isJumpedTo, lengthOf, offsetsOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 import { PLAIN_CALLS, plainSites } from './plain-call-code.ts';
 import { pathQuerySites } from './stat-cache-code.ts';
@@ -33,7 +33,7 @@ const listing =
   ({ before, behind }: CallSite) =>
     `
   ${before}
-  movabs r11, ${SHARED_AT + OWN_CALLS_AT}
+  movabs r11, ${SHARED_AT + FAST_PATH_AT}
   test eax, eax
   jz read
   cmp eax, ${CALL.write}
@@ -77,7 +77,7 @@ copy:
   mov [r11+${SAVED}], rsi
   mov [r11+${SAVED + 8}], rdi
   mov rdi, rsi
-  lea rsi, [r11+${INCOMING_AT - OWN_CALLS_AT}]
+  lea rsi, [r11+${INCOMING_AT - FAST_PATH_AT}]
   mov eax, ecx
   rep movsb
 restore:
@@ -104,14 +104,14 @@ write:
   repne scasd
   jne refused
   mov ecx, [r11+${word('written')}]
-  lea rdi, [r11+rcx+${OUTGOING_AT - OWN_CALLS_AT}]
+  lea rdi, [r11+rcx+${OUTGOING_AT - FAST_PATH_AT}]
   mov [rdi], eax
   mov [rdi+4], edx
   add rdi, ${HEADER}
   mov ecx, edx
   rep movsb
   sub rdi, r11
-  sub edi, ${OUTGOING_AT - OWN_CALLS_AT}
+  sub edi, ${OUTGOING_AT - FAST_PATH_AT}
   mov [r11+${word('written')}], edi
   mov eax, edx
   {disp32} jmp restore
@@ -127,7 +127,7 @@ poll:
   mov dword ptr [r11+${word('idlePoll')}], ${NONE}
   xor eax, eax
 spend:
-  add qword ptr [r11-${OWN_CALLS_AT}], ${FAST_CALL_NANOS} # the monotonic clock
+  add qword ptr [r11-${FAST_PATH_AT}], ${FAST_CALL_NANOS} # the monotonic clock
   jmp end
 call:
   ${beforeCall}
@@ -137,7 +137,7 @@ end:
   {disp32} jmp back
 `;
 
-/** The stub without and with the fast path for files. `STOPPING` stops at every unanswered call. */
+/** The stub without and with the fast path for files. `STOPPING` causes a ptrace stop at every call that it cannot answer. */
 export const STOPPING = listing('');
 export const PASSING = listing(PLAIN_CALLS);
 
@@ -149,19 +149,19 @@ const MOVES = [
   ),
 ];
 
-/** Finds the sites of these calls in Go's runtime or in a C library. */
-function ownCallSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
+/** Finds the call sites that the fast path supports, in Go's runtime or in a C library. */
+function fastPathSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
   const sites: CallSite[] = [];
-  // 0x89 begins the `mov` that stores the result.
+  // Go's epoll_pwait. The byte 0x89 begins the `mov` that stores the result.
   const poll = `mov eax, ${CALL.epoll_pwait}`;
-  for (const at of placesOf(`${poll}\nsyscall\n.byte 0x89`, code))
+  for (const at of offsetsOf(`${poll}\nsyscall\n.byte 0x89`, code))
     sites.push({ at, length: 7, before: poll, behind: '', listing });
   // A generic wrapper such as syscall(2). Skip sites that set a constant call number just before.
-  for (const at of placesOf('syscall\ncmp rax, -4095', code))
+  for (const at of offsetsOf('syscall\ncmp rax, -4095', code))
     if (code[at - 5] !== 0xb8 && code[at - 6] !== 0xc0)
       sites.push({ at, length: 8, before: '', behind: 'cmp rax, -4095', listing });
   for (const move of MOVES)
-    for (const found of placesOf(`${move}\nsyscall\ncmp rax, -4096`, code)) {
+    for (const found of offsetsOf(`${move}\nsyscall\ncmp rax, -4096`, code)) {
       const at = found + lengthOf(move);
       if (!isJumpedTo(code, at + 2))
         sites.push({ at, length: 8, before: '', behind: 'cmp rax, -4096', listing });
@@ -171,31 +171,31 @@ function ownCallSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
 
 /** Finds all sites to patch. With `coversFiles`, these include calls on real files and path queries. */
 function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
-  if (!coversFiles) return ownCallSites(code, STOPPING);
-  const calls = ownCallSites(code, PASSING);
-  const known = new Set(calls.map(({ at }) => at));
-  const more = [...pathQuerySites(code), ...plainSites(code)];
-  return [...calls, ...more.filter(({ at }) => !known.has(at))];
+  if (!coversFiles) return fastPathSites(code, STOPPING);
+  const calls = fastPathSites(code, PASSING);
+  const patched = new Set(calls.map(({ at }) => at));
+  const fileSites = [...pathQuerySites(code), ...plainSites(code)];
+  return [...calls, ...fileSites.filter(({ at }) => !patched.has(at))];
 }
 
 /** The maximum distance of a jump, in bytes. */
-const REACH = 2 ** 30;
+const MAX_JUMP = 2 ** 30;
 
-export function ownCalls(program: Buffer, coversFiles: boolean): OwnCallPatcher | null {
+export function fastPathPatcher(program: Buffer, coversFiles: boolean): FastPathPatcher | null {
   const sites = sitesIn(program, coversFiles);
   return sites.length === 0 ? null : patcherOf(sites);
 }
 
 const patcherOf =
-  (sites: readonly CallSite[]): OwnCallPatcher =>
+  (sites: readonly CallSite[]): FastPathPatcher =>
   (distance) => {
-    if (Math.abs(distance) > REACH) return null;
+    if (Math.abs(distance) > MAX_JUMP) return null;
     const code: number[] = [];
     const jumps = new Map<number, Uint8Array>();
     for (const site of sites) {
       const at = distance + code.length;
       const stubCode = assemble(site.listing(site), { back: site.at + site.length - at }).code;
-      if (code.length + stubCode.length > OWN_CODE_ROOM) break;
+      if (code.length + stubCode.length > STUB_AREA_BYTES) break;
       code.push(...stubCode);
       jumps.set(
         site.at,

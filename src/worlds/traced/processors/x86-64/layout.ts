@@ -1,4 +1,4 @@
-import type { Layout, RegisterPlaces } from '../processor.ts';
+import type { Layout, RegisterIndexes } from '../processor.ts';
 
 /** From asm/stat.h, linux/eventpoll.h and asm-generic/fcntl.h. */
 export const LAYOUT: Layout = {
@@ -16,7 +16,7 @@ export const [RAX, RCX, RDX, RSI, RDI, ORIG_RAX, RIP, RFLAGS, RSP] = [10, 11, 12
 /** Maps the register numbers in instruction encodings to these indexes. */
 export const BY_NUMBER = [RAX, RCX, RDX, RBX, RSP, RBP, RSI, RDI, R8, R9, R10, R11, R12, R13, R14, R15];
 
-export const REGISTERS: RegisterPlaces = {
+export const REGISTERS: RegisterIndexes = {
   // NT_PRSTATUS
   sets: [{ kind: 1, at: 0, bytes: 27 * 8 }],
   counter: RIP,

@@ -3,7 +3,7 @@ import { PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import { FAST_CALL_NANOS } from '../../trace/syscall-fast-path.ts';
-import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
+import { type CallSite, isJumpedTo, lengthOf, offsetsOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 import { LAYOUT } from './layout.ts';
 
@@ -92,7 +92,7 @@ export function pathQuerySites(code: Buffer): CallSite[] {
   return QUERIES.flatMap(([call, behind, listing]) => {
     const move = Buffer.from(assemble(`mov eax, ${call}`).code);
     const length = lengthOf(`syscall\n${behind}`);
-    return placesOf(`syscall\n${behind}`, code)
+    return offsetsOf(`syscall\n${behind}`, code)
       .filter(
         (at) => code.subarray(Math.max(0, at - MAX_LOOKBACK), at).includes(move) && !isJumpedTo(code, at + 2),
       )

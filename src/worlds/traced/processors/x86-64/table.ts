@@ -4,7 +4,7 @@ import type { Processor } from '../processor.ts';
 import { batchCode } from './batch-code.ts';
 import { CALL } from './calls.ts';
 import { clockCode } from './clock-code.ts';
-import { ownCalls } from './fast-path-code.ts';
+import { fastPathPatcher } from './fast-path-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS, RFLAGS } from './layout.ts';
 import { LISTING as VOIDSTAR } from './voidstar-code.ts';
@@ -21,8 +21,8 @@ const TRAP_BRKPT = 1;
 
 export const X86_64: Processor = {
   name: 'x86-64',
-  inPrograms: ELF_PROCESSORS.x64,
-  inFilters: 0xc000003e,
+  elfMachine: ELF_PROCESSORS.x64,
+  auditArch: 0xc000003e,
   description: DESCRIPTION,
   mapping: '00400000-01400000 rw-p 00000000 00:00 0\n',
   calls: CALL,
@@ -34,6 +34,6 @@ export const X86_64: Processor = {
   clockCode,
   voidstarCode: () => assemble(VOIDSTAR),
   jump: (_, distance) => jump(distance),
-  ownCalls,
+  fastPathPatcher,
   batchCode,
 };
