@@ -121,6 +121,8 @@ function columns(
 
 /** Returns the elements sorted by `putRet`, the time by which each was definitely inserted. */
 export function byPutReturn({ count, putRet }: ContainerValues): Int32Array {
+  if (count > SHIFT)
+    throw new RangeError(`a queue or stack has more than ${SHIFT} elements, which is the limit`);
   const keys = new Float64Array(count);
   for (let v = 0; v < count; v++) keys[v] = putRet[v]! * SHIFT + v;
   return int32Column(keys.sort(), (key) => key % SHIFT);

@@ -75,6 +75,8 @@ export class Zones {
 
   /** Returns the violations of the order, up to a limit. The tables are valid only if there are none. */
   check(ops: RegisterOperations, chains: Chains): ZoneViolation[] {
+    if (chains.count > SHIFT)
+      throw new RangeError(`a register has more than ${SHIFT} writes, which is the limit`);
     const violations: ZoneViolation[] = [];
     this.walked.fill(0, 0, chains.count);
     for (let c = 0; c < chains.count; c++) {
