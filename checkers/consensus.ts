@@ -90,7 +90,9 @@ function whyVacuous(
   const out: string[] = [];
   if (contested === 0) out.push('no two proposals for the same key differed, so agreement was not tested');
   if (undecided! > 0 && !termination)
-    out.push(`a node returned no decision after all faults had ended (${count(undecided!, 'time')})`);
+    out.push(
+      `after all faults had ended, ${count(undecided!, 'request')} for a decision got none; termination is not checked`,
+    );
   return out;
 }
 

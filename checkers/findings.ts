@@ -2,8 +2,8 @@ import type { History } from '../histories/history.ts';
 import type { Key } from '../histories/op.ts';
 import type { Anomaly, Edge, Verdict } from './checker.ts';
 import type { AnomalyName } from './glossary/anomalies.ts';
-import { counterexample } from './glossary/guarantees.ts';
-import { sentences, type Words } from './history/phrase.ts';
+import { GUARANTEES } from './glossary/guarantees.ts';
+import { joined, sentences, type Words } from './history/phrase.ts';
 import { inWhole } from './renumbered.ts';
 
 /**
@@ -12,6 +12,8 @@ import { inWhole } from './renumbered.ts';
  */
 export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries' | 'loss' | 'subtype'> & {
   readonly edges?: readonly Edge<Words>[] | undefined;
+  /** Replaces the usual first sentence for this kind of anomaly. */
+  readonly guarantee?: string | undefined;
 };
 
 /** Maximum number of anomalies kept per kind. The rest are only counted. */
@@ -42,10 +44,11 @@ export class Findings {
     this.totals.set(kind, total);
     if (total > KEPT_PER_KIND) return;
     const details = evidence?.();
+    // Reports put `loss` first, and it already says which guarantee broke.
+    const guarantee = details?.loss === undefined ? (details?.guarantee ?? GUARANTEES[kind]) : undefined;
     const anomaly = {
       kind,
-      // Reports put `loss` first, and it already says which guarantee broke.
-      ...(details?.loss === undefined ? counterexample(kind, message()) : sentences(message())),
+      ...sentences(guarantee === undefined ? message() : joined([guarantee, message()], ' ')),
       ops: [...new Set(ops)],
       ...(key === undefined ? {} : { key }),
       ...withWitnesses(ops, details),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Verdict } from '../../checkers/checker.ts';
-import { GUARANTEES } from '../../checkers/glossary/guarantees.ts';
+import { withoutGuarantee } from '../../checkers/glossary/guarantees.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import type { RunLine } from '../../src/run/campaign/chunk.ts';
@@ -132,8 +132,7 @@ function failureOf(store: string, run: string, seconds: number): Failure {
       const names = before.map(
         ({ f, value }) => (value as { readonly operation?: string } | null)?.operation ?? f,
       );
-      const guarantee = Object.values(GUARANTEES).find((sentence) => message.startsWith(`${sentence} `));
-      const evidence = guarantee === undefined ? message : message.slice(guarantee.length + 1);
+      const evidence = withoutGuarantee({ message }).message;
       return { text: `${kind}: ${evidence}`, faults: [...new Set(names)] };
     }),
   );

@@ -89,8 +89,9 @@ function excuses({ node, begin, end }: FaultSpan, op: Operation): boolean {
 }
 
 function unavailable(history: History, op: Operation, side: Side): Phrase {
-  const error = history.error(op.event) ?? (Number.isFinite(op.endTime) ? 'unknown' : 'no answer');
-  return phrase`${describeOp(history, op.event)} did not succeed (${error}), although its node was up. The request was sent ${WHERE[side]}.`;
+  const error = history.error(op.event);
+  const outcome = Number.isFinite(op.endTime) ? 'did not succeed' : 'got no response';
+  return phrase`${describeOp(history, op.event)} ${outcome}${error === undefined ? '' : ` (error: ${error})`}, although its node was up. The request was sent ${WHERE[side]}.`;
 }
 
 /** The name by which faults refer to all clients. */

@@ -83,7 +83,7 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
   if (healing.faulty) vacuous.push('faults were never healed, so recovery was not checked');
   else if (due.length === 0)
     vacuous.push(
-      `recovery was not checked: the system may take ${formatTime(within)} after the last fault, and no operation began later than that (--recovery, --settle)`,
+      `recovery was not checked: no operation began after the last fault plus the recovery period of ${formatTime(within)} (--recovery, --settle)`,
     );
   if (faults === 0 && faultsExpected === true)
     vacuous.push('no fault was injected, so recovery was not checked');
@@ -132,7 +132,8 @@ function eventsOf(history: History, begin: number): number[] {
 
 function unansweredText(history: History, begin: number, healedAt: Nanos): Phrase {
   const end = history.pair[begin]!;
-  const why = end < 0 ? 'got no response' : `did not succeed (${history.error(end) ?? 'unknown'})`;
+  const why =
+    end < 0 ? 'got no response' : `did not succeed (error: ${history.error(end) ?? 'none recorded'})`;
   return phrase`${describeOp(history, begin)} ${why}, although its node was up and the last fault had ended
     ${formatTime(history.time[begin]! - healedAt)} before the operation began.`;
 }

@@ -74,7 +74,7 @@ function discardedAssertions(history: History): BlindSpot[] {
   const spots: BlindSpot[] = [];
   for (let i = 0; i < history.length; i++)
     if (history.process[i] === NEMESIS && history.fName(i) === SDK_STUB) {
-      const text = `${history.node(i) ?? 'this machine'} has ${history.value(i)}, which discards the assertions of Antithesis's SDKs in real time`;
+      const text = `${history.node(i) ?? 'this machine'} has ${history.value(i)}, so assertions of the Antithesis SDKs are discarded in real-time worlds and were not checked`;
       spots.push(blindSpot('unsupported-feature:libvoidstar', text));
     }
   return spots;
@@ -138,7 +138,9 @@ function unexercisedFaults(history: History, { spans }: Faults): BlindSpot[] {
     exercised.set(span.kind, exercised.get(span.kind) === true || isExercised);
   }
   return [...exercised].flatMap(([kind, was]) =>
-    was ? [] : [blindSpot(`ineffective-fault:${kind}`, `no operation was in progress during any ${kind}`)],
+    was
+      ? []
+      : [blindSpot(`ineffective-fault:${kind}`, `no operation was in progress during any ${kind} fault`)],
   );
 }
 
@@ -159,7 +161,7 @@ function hitNothing(history: History, { spans }: Faults): BlindSpot[] {
   // A restart after a power loss begins with a kill, which finds nothing.
   if (hasHit.has('disk/lose-unsynced')) hasHit.delete('process/kill');
   return [...hasHit].flatMap(([kind, has]) =>
-    has ? [] : [blindSpot(`ineffective-fault:${kind}`, `no ${kind} hit a running process`)],
+    has ? [] : [blindSpot(`ineffective-fault:${kind}`, `no ${kind} fault hit a running process`)],
   );
 }
 

@@ -228,7 +228,7 @@ function whyNoYes(
 ): string | undefined {
   if (part?.vote === 'no') return 'had voted no';
   if (!participates) return undefined;
-  if (part?.hasty) return 'had not voted yet';
+  if (part?.hasty) return 'had not first voted yes';
   // A missing vote proves something only in a log that was read after the commit.
   if (part?.vote === undefined && log.read.begin > commit.op.end) return 'never voted on it';
   return undefined;

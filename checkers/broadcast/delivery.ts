@@ -14,8 +14,7 @@ export function checkSelfDelivery(run: Run, report: Report): void {
       [request, log.read],
       [message],
       () =>
-        phrase`${describeOp(history, request.event)} was acknowledged, but the sender, ${log.node}, never delivered
-        ${formatValue(request.argument)}: ${seeLogs(history, log)}.`,
+        phrase`${describeOp(history, request.event)} was acknowledged, but the sender, ${log.node}, never delivered message ${formatValue(request.argument)}: ${seeLogs(history, log)}.`,
     );
   }
 }
@@ -37,7 +36,7 @@ export function checkDelivery(run: Run, report: Report): void {
       [message],
       () =>
         phrase`${describeOp(history, request.event)} was acknowledged and its sender, ${log.node}, stayed up, but
-          ${list(without.map(({ node }) => node))} never delivered ${formatValue(request.argument)}:
+          ${list(without.map(({ node }) => node))} never delivered message ${formatValue(request.argument)}:
           ${seeLogs(history, lacking)}.`,
     );
   }
@@ -58,7 +57,7 @@ export function checkDuplication({ history, logs, earlier }: Run, report: Report
     for (const [message, times] of log.repeated)
       report('duplication', [log.read], [message], () => {
         const often = times === 2 ? 'twice' : `${times} times`;
-        return `${log.node} delivered ${formatValue(message.value)} ${often}: ${seeLogs(history, log)}.`;
+        return `${log.node} delivered message ${formatValue(message.value)} ${often}: ${seeLogs(history, log)}.`;
       });
 }
 
@@ -76,7 +75,7 @@ export function checkCreation({ history, logs, earlier }: Run, report: Report): 
         [log.read],
         [message],
         () =>
-          `${log.node} delivered ${formatValue(message.value)} before it broadcast that message itself: ` +
+          `${log.node} delivered message ${formatValue(message.value)} before it broadcast that message itself: ` +
           `${seeLogs(history, log)}.`,
       );
   }
@@ -90,7 +89,7 @@ function reportCreated(
 ): void {
   const { value, request, failed } = message;
   const attempt = request ?? failed;
-  const observation = () => `${log.node} delivered ${formatValue(value)}, but`;
+  const observation = () => `${log.node} delivered message ${formatValue(value)}, but`;
   const where = () => seeLogs(history, log);
   if (attempt === undefined) {
     report('creation', [log.read], [message], () => `${observation()} no node broadcast it: ${where()}.`);
@@ -121,7 +120,7 @@ export function checkDeliveryAgreement({ history, logs }: Run, report: Report): 
         [log.read, lacking.read],
         [message],
         () =>
-          `${log.node} delivered ${formatValue(message.value)}, but ${list(without.map(({ node }) => node))} never did: ` +
+          `${log.node} delivered message ${formatValue(message.value)}, but ${list(without.map(({ node }) => node))} never did: ` +
           `${seeLogs(history, log, lacking)}.`,
       );
     }

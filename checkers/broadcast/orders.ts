@@ -40,7 +40,7 @@ export function checkCausal(run: Run, report: Report): void {
       for (const first of delivered) {
         if (first === message) continue;
         const explain = () =>
-          `${log.node} delivered ${formatValue(first.value)} and then broadcast ${formatValue(message.value)}`;
+          `${log.node} broadcast message ${formatValue(message.value)} after it had delivered message ${formatValue(first.value)}`;
         checkPrecedence(run, 'causal-order', { first, second: message, proof: log, explain }, report);
       }
     }
@@ -71,7 +71,7 @@ function checkPrecedence(
     if (at === undefined || (deliveredAt.get(first) ?? Number.POSITIVE_INFINITY) < at) continue;
     report(kind, [...events, read], [first, second], () => {
       const [a, b] = [first, second].map(({ value }) => formatValue(value));
-      const fault = `delivered ${b} ${deliveredAt.has(first) ? 'before' : 'without'} ${a}`;
+      const fault = `delivered message ${b} ${deliveredAt.has(first) ? 'before' : 'without'} message ${a}`;
       const where = seeLogs(history, ...(source === undefined ? [log] : [source, log]));
       return phrase`${explain()}, but ${node} ${fault}: ${where}.`;
     });

@@ -1,6 +1,6 @@
-import { OK } from '../../histories/op.ts';
+import { INVOKE, OK } from '../../histories/op.ts';
 import { firstIndex } from '../../src/core/binary-search.ts';
-import { describeOp } from '../history/describe.ts';
+import { describeOp, formatValue } from '../history/describe.ts';
 import { joined, type Phrase, phrase } from '../history/phrase.ts';
 import type { CausalOrder } from './causal-order.ts';
 import type { Sessions } from './sessions.ts';
@@ -24,19 +24,17 @@ export function causalPath(order: CausalOrder, a: number, b: number): number[] {
   return path;
 }
 
-/** The path as a clause: `A was read by B, which was followed in its process by C`. */
+/** Describes a causal path in one sentence per operation, without the final period. */
 export function describePath(sessions: Sessions, path: readonly number[]): Phrase {
   const clauses = path.map((op, i) => {
     const text = describe(sessions, op);
-    if (i === 0) return text;
-    const subject = i === 1 ? '' : ', which';
+    if (i === 0) return phrase`The chain starts with ${text}`;
+
     const before = path[i - 1]!;
     const followed = sessions.session[before] === sessions.session[op] && sessions.writer[op] !== before;
-    return followed
-      ? phrase`${subject} was followed in its process by ${text}`
-      : phrase`${subject} was read by ${text}`;
+    return followed ? phrase`Later in that process came ${text}` : phrase`That write was seen by ${text}`;
   });
-  return joined(clauses);
+  return joined(clauses, '. ');
 }
 
 export function describe(sessions: Sessions, op: number): Phrase {
@@ -55,4 +53,11 @@ export function eventsOf(sessions: Sessions, ops: readonly number[]): number[] {
     shown.add(writer.findIndex((write, reader) => write === op + 1 && reader !== write && reader !== op));
   }
   return [...shown].map((op) => event[op]!);
+}
+
+/** Names a write that the message has already described in full: `the write of 2`. */
+export function writeName({ history, event }: Sessions, op: number): string {
+  const i = event[op]!;
+  const argument = history.value(history.type[i] === INVOKE || history.pair[i]! < 0 ? i : history.pair[i]!);
+  return `the write of ${formatValue(history.fName(i) === 'cas' ? (argument as unknown[])[1] : argument)}`;
 }

@@ -1,11 +1,12 @@
 import type { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
+import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
 import { describeOp } from '../history/describe.ts';
 import { joined, type Phrase, phrase, type Words } from '../history/phrase.ts';
 import type { OrderStep } from './arbitration.ts';
 import type { CausalOrder } from './causal-order.ts';
 import { cycleText, edgesOf, pathSteps, type Step } from './edges.ts';
-import { causalPath, describe, describePath, eventsOf } from './explain.ts';
+import { causalPath, describe, describePath, eventsOf, writeName } from './explain.ts';
 import { INITIAL, type Sessions, type ThinAirRead } from './sessions.ts';
 import type { StaleRead } from './stale-reads.ts';
 import type { Viewless } from './view-orders.ts';
@@ -16,8 +17,10 @@ const key = (sessions: Sessions, op: number) => sessions.history.key(sessions.ev
 export function reportThinAir(findings: Findings, { history }: Sessions, read: ThinAirRead): void {
   const explain = () => {
     const evidenceText =
-      read.shownBy < 0 ? '' : phrase`, whose effect was read by ${describeOp(history, read.shownBy)},`;
-    const verb = history.fName(read.event) === 'cas' ? 'found' : 'returned';
+      read.shownBy < 0
+        ? ''
+        : phrase` must have succeeded, because ${describeOp(history, read.shownBy)} depends on its new value. But it`;
+    const verb = history.fName(read.event) === 'cas' ? 'expected' : 'returned';
     const observation = phrase`${describeOp(history, read.event)}${evidenceText} ${verb} a value`;
     return read.failedWrite < 0
       ? phrase`${observation} that no client wrote.`
@@ -50,13 +53,13 @@ export function reportStaleRead(
   const evidence = () => ({ edges: edgesOf(sessions, [...pathSteps(sessions, toRead), back]) });
   if (write === INITIAL) {
     const explain = () =>
-      phrase`${describe(sessions, read)} returned the initial value, although a write to its key causally precedes it: ${describePath(sessions, toRead)}.`;
+      phrase`${describe(sessions, read)} returned the initial value, although a write to its key causally precedes it. ${describePath(sessions, toRead)}.`;
     findings.add('WriteCOInitRead', eventsOf(sessions, toRead), explain, key(sessions, read), evidence);
     return;
   }
   const path = [...causalPath(order, write, newer), ...toRead.slice(1)];
   const explain = () =>
-    phrase`${describe(sessions, read)} returned the value of ${describe(sessions, write)}, but a later write to its key causally precedes the read:
+    phrase`${describe(sessions, read)} returned the value of ${describe(sessions, write)}, but a later write to its key causally precedes the read.
       ${describePath(sessions, path)}.`;
   findings.add('WriteCORead', eventsOf(sessions, path), explain, key(sessions, read), evidence);
 }
@@ -73,12 +76,12 @@ export function reportArbitrationCycle(
   findings.add('CyclicCF', eventsOf(sessions, ops), explain, undefined, evidence);
 }
 
-function whyBefore(sessions: Sessions, { why, witness }: OrderStep): Pick<Step, 'kind' | 'why'> {
+function whyBefore(sessions: Sessions, { why, witness, to }: OrderStep): Pick<Step, 'kind' | 'why'> {
   if (why === 'session') return { kind: 'process', why: ', by process order' };
   if (why === 'read') return { kind: 'wr', why: ', which read its value' };
   return {
     kind: 'ww',
-    why: phrase`, because both causally precede ${describe(sessions, witness)}, which returned the latter's value`,
+    why: phrase`, because ${describe(sessions, witness)} had seen both writes and chose ${writeName(sessions, to)}`,
   };
 }
 
@@ -109,14 +112,16 @@ export function reportViewless(
   if (violation.kind === 'future') {
     const explain = () =>
       phrase`${describe(sessions, read)} returned a value that its own process wrote only later: ${describe(sessions, write)}.`;
-    findings.add(kind, eventsOf(sessions, [write, read]), explain, key(sessions, read));
+    findings.add(kind, eventsOf(sessions, [write, read]), explain, key(sessions, read), () => ({
+      guarantee: NO_FUTURE_READS,
+    }));
     return;
   }
   const { applied } = violation;
   const explain = () => {
     const why = applied.because.length === 0 ? '' : phrase`${stepsText(sessions, applied.because)} `;
-    return phrase`${why}${describe(sessions, read)} returned the initial value, although ${who} must already have seen
-      ${describe(sessions, write)}${evidenceText(sessions, applied)}.`;
+    return phrase`${why}${describe(sessions, read)} returned the initial value, although ${describe(sessions, write)} precedes
+      that read in every order that ${who} can have seen${evidenceText(sessions, applied)}.`;
   };
   const others = [...shownOps(applied), ...opsOfSteps(applied.because)];
   const evidence = () => {
@@ -133,7 +138,7 @@ export function reportViewless(
 function viewCycle(sessions: Sessions, steps: readonly ViewStep[]): Step[] {
   return steps.flatMap(({ from, to, read }, i) => {
     const next = steps[(i + 1) % steps.length]!;
-    const why = phrase`, because ${describe(sessions, read)} returned the latter's value when the former was already visible`;
+    const why = phrase`, because ${describe(sessions, read)} saw ${writeName(sessions, to)} after ${writeName(sessions, from)}`;
     const leads = { from: to, to: next.from, kind: 'causal', why: ', which was issued after it' } as const;
     return [{ from, to, kind: 'ww', why }, ...(to === next.from ? [] : [leads])];
   });
@@ -143,8 +148,8 @@ function stepsText(sessions: Sessions, steps: readonly ViewStep[]): Phrase {
   const stepText = (step: ViewStep): Phrase => {
     const why = step.because.length === 0 ? '' : phrase`${stepsText(sessions, step.because)} `;
     const [earlier, later] = [step.from, step.to].map((write) => describe(sessions, write));
-    return phrase`${why}${earlier} must precede ${later}, because ${describe(sessions, step.read)} returned the latter's value
-      when the former was already visible${evidenceText(sessions, step)}.`;
+    return phrase`${why}${earlier} was already visible${evidenceText(sessions, step)} when ${describe(sessions, step.read)} returned
+      the value of ${later}. So ${writeName(sessions, step.from)} precedes ${writeName(sessions, step.to)}.`;
   };
   return joined(steps.map(stepText), ' ');
 }

@@ -1,10 +1,11 @@
 import type { Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
+import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
 import { joined, phrase, type Words } from '../history/phrase.ts';
 import { Rechecking } from '../online.ts';
 import { judge } from './causal.ts';
 import { edgesOf, type Step } from './edges.ts';
-import { describe, eventsOf } from './explain.ts';
+import { describe, eventsOf, writeName } from './explain.ts';
 import {
   type GuaranteeViolation,
   guaranteeViolations,
@@ -73,6 +74,8 @@ function reportCycle(
   cycle: readonly number[],
 ): void {
   const explain = () => {
+    if (cycle.length === 1)
+      return phrase`The value of ${describe(sessions, cycle[0]!)} had been read earlier by the same process.`;
     const steps = cycle.map((write, i) => {
       const next = cycle[(i + 1) % cycle.length]!;
       return phrase`${describe(sessions, write)} must precede ${describe(sessions, next)}`;
@@ -87,6 +90,7 @@ function reportCycle(
   const key = sessions.history.key(sessions.event[cycle[0]!]!);
   findings.add(guarantee, eventsOf(sessions, cycle), explain, key, () => ({
     edges: edgesOf(sessions, steps),
+    guarantee: cycle.length === 1 ? NO_FUTURE_READS : undefined,
   }));
 }
 
@@ -111,6 +115,7 @@ function report(
       eventsOf(sessions, [futureRead, write]),
       explain,
       history.key(event[futureRead]!),
+      () => ({ guarantee: NO_FUTURE_READS }),
     );
     return;
   }
@@ -118,13 +123,13 @@ function report(
   const write = writer[read]!;
   const why = (of: number, because: Reason): Words => whyVisible(sessions, guarantee, of, because);
   const explain = () => {
-    const now = phrase`${describe(sessions, read)} ${write === INITIAL ? 'returned the initial value' : phrase`returned the value of ${describe(sessions, write)}`}`;
-    const fault = phrase`${now}. But ${why(missed, reason)}`;
+    const value = write === INITIAL ? 'the initial value' : phrase`the value of ${describe(sessions, write)}`;
+    const fault = phrase`${why(missed, reason)}. But ${describe(sessions, read)} then returned ${value}`;
     if (write === INITIAL) return phrase`${fault}.`;
-    if (earlier === undefined)
-      return phrase`${fault}. That write is newer than the value that the read returned.`;
-    const before = phrase`${describe(sessions, earlier.read)} returned the value of ${describe(sessions, missed)}, when ${why(write, earlier.reason)}`;
-    return phrase`${fault}. Earlier, ${before}. So each of the two writes would have to be newer than the other.`;
+    if (earlier === undefined) return phrase`${fault}, which is older.`;
+    const before = phrase`${why(write, earlier.reason)}. ${describe(sessions, earlier.read)} then returned a different value, so
+      ${writeName(sessions, missed)} is newer than ${writeName(sessions, write)}`;
+    return phrase`${before}. ${fault}, which is older.`;
   };
   const core = [missed, write, read, ...(earlier === undefined ? [] : [earlier.read])];
   const reasons = [reason, ...(earlier === undefined ? [] : [earlier.reason])];
@@ -140,7 +145,7 @@ function report(
   }));
 }
 
-/** Explains why `write` had to be visible, as a clause: `... had to be visible since ...`. */
+/** Explains in time order why the reading process must see `write`, without the final period. */
 function whyVisible(
   sessions: Sessions,
   guarantee: SessionGuarantee,
@@ -148,13 +153,12 @@ function whyVisible(
   { above, because }: Reason,
 ): Words {
   const [a, b] = because;
-  const had =
-    write === above
-      ? phrase`${describe(sessions, above)} had to be visible to that read`
-      : phrase`${describe(sessions, above)}, which is newer than ${describe(sessions, write)}, had to be visible to that read`;
-  if (a === undefined) return phrase`${had}, because the same process issued it`;
-  if (b === undefined) return phrase`${had}, because ${describe(sessions, a)} had already seen it`;
+  const [written, name] = [describe(sessions, above), writeName(sessions, above)];
+  const older = write === above ? '' : phrase`, which is newer than ${describe(sessions, write)}`;
+  const conclusion = phrase`so that process must keep seeing ${name}${older}`;
+  if (a === undefined) return phrase`The reading process had issued ${written}, ${conclusion}`;
+  if (b === undefined) return phrase`${describe(sessions, a)} saw ${written}, ${conclusion}`;
   return guarantee === 'monotonic-writes'
-    ? phrase`${had}: its process issued it before ${describe(sessions, b)}, which ${describe(sessions, a)} had already seen`
-    : phrase`${had}: ${describe(sessions, b)} had seen a write whose process had first read it, in ${describe(sessions, a)}`;
+    ? phrase`${written} was followed by ${describe(sessions, b)}. ${describe(sessions, a)} saw the later write, so that process must also see ${name}${older}`
+    : phrase`${describe(sessions, a)} saw ${written}, and that process then wrote a value. ${describe(sessions, b)} saw that value, so its process must also see ${name}${older}`;
 }

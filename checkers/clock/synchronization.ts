@@ -38,7 +38,7 @@ function checkClocks(history: History, { within }: Deadline): Verdict {
     due.length > 0
       ? []
       : [
-          `synchronization was not checked: clocks may take ${formatTime(within)} after the last fault, and none was read later than that (--settle)`,
+          `synchronization was not checked: no clock was read after the last fault plus the ${formatTime(within)} allowed for synchronizing (--settle)`,
         ];
   return findings.verdict('synchronization', {
     compared: { count: due.length, unit: 'reading' },

@@ -88,7 +88,7 @@ function reportDisagreement(
   const other = decided.find((log) => decisionOf(log, id) !== decisionOf(first!, id));
   if (first === undefined || other === undefined) return;
   const explain = () =>
-    `In council ${formatValue(council)}, ${decisionText(first, id)} and ${decisionText(other, id)}, ` +
+    `In council ${formatValue(council)} (one instance of the protocol), ${decisionText(first, id)} and ${decisionText(other, id)}, ` +
     'although both nodes are honest.';
   findings.add('agreement', [first.read.event, other.read.event], explain, undefined, () => ({
     entries: decisionsAbout(id, first, other),

@@ -1,5 +1,9 @@
+import type { Anomaly } from '../checker.ts';
 import { joined, type Part, sentences, type Words } from '../history/phrase.ts';
 import type { AnomalyName } from './anomalies.ts';
+
+/** For a read of a later write, which contradicts every consistency model. */
+export const NO_FUTURE_READS = 'A value cannot be read before it is written.';
 
 const ONLY_WRITTEN = 'A read may return only values that were written.';
 const NO_DUPLICATES = 'Duplicates are not allowed.';
@@ -24,7 +28,7 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'dirty-update': 'Read committed is violated by a dirty update.',
   G1a: 'Read committed is violated by an aborted read.',
   G1b: 'Read committed is violated by an intermediate read.',
-  'future-read': 'A value cannot be read before it is written.',
+  'future-read': NO_FUTURE_READS,
   'incompatible-order': 'All reads of a list must agree on the order of its elements.',
   G1c: 'Read committed is violated by circular information flow.',
   'observed-transaction-vanishes':
@@ -34,7 +38,7 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'causality-violation': 'Causal consistency is violated: a reader that sees an effect must see its cause.',
   'lost-update': 'An update must not be lost.',
   'update-atomic-violation':
-    'Update atomic is violated: of two transactions that write the same key, one must see the other.',
+    'Update atomic is violated: transactions must be visible atomically, and writers of the same key must see each other.',
   'G-single-item': 'Snapshot isolation is violated by read skew.',
   'prefix-violation':
     'Prefix consistency is violated: every transaction must see a prefix of one commit order.',
@@ -52,7 +56,8 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
     'Strong session monotonic atomic view is violated: a transaction must see the earlier transactions of its process.',
   'fractured-read-process':
     'Strong session read atomic is violated: a transaction must see the earlier transactions of its process.',
-  'PRAM-violation': "PRAM is violated: every process must see each process's writes in order.",
+  'PRAM-violation':
+    "PRAM is violated: each process must see all writes in one order that respects every writer's order.",
   'causality-violation-process':
     'Causal consistency is violated: a reader that sees an effect must see its cause.',
   'G-single-item-process': 'Strong session snapshot isolation is violated.',
@@ -80,7 +85,8 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   CyclicCF: 'Causal convergence is violated: all processes must agree on one order of the writes.',
   WriteHBInitRead: 'Causal memory is violated: each process must see the writes in one causal order.',
   CyclicHB: 'Causal memory is violated: each process must see the writes in one causal order.',
-  NoView: "PRAM is violated: every process must see each process's writes in order.",
+  NoView:
+    "PRAM is violated: each process must see all writes in one order that respects every writer's order.",
   'read-your-writes': READ_YOUR_WRITES,
   'monotonic-reads': MONOTONIC_READS,
   'monotonic-writes': MONOTONIC_WRITES,
@@ -93,7 +99,8 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   duplicated: NO_DUPLICATES,
   duplicate: NO_DUPLICATES,
   altered: 'An echo must return the value that was sent.',
-  'out-of-bounds': 'A counter must reflect all acknowledged adds, and only attempted ones.',
+  'out-of-bounds':
+    'A counter must include every acknowledged add, and no add that failed or was never issued.',
   'wrong-sum': 'A counter must equal the sum of its adds.',
   'no-balance': 'Every account must have a numeric balance.',
   'negative-balance': 'An account must not be overdrawn.',
@@ -165,11 +172,11 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'watch-split': 'A watch must deliver all changes of a revision in one message.',
   'watch-stalled': 'An open watch must keep delivering changes.',
   'wrong-previous': 'A watch event must report the previous state of its key.',
-  'wrong-compaction': 'A revision must be available if and only if it has not been compacted.',
-  'future-revision':
-    'A revision must be rejected as a future revision if and only if the store has not reached it.',
+  'wrong-compaction': 'The store must reject compacted revisions, and only those.',
+  'future-revision': 'The store must reject reads of future revisions, and only those.',
   'revision-gap': 'Only writes may increase the revision.',
-  'revision-order': 'Revisions must follow real-time order.',
+  'revision-order':
+    'An operation must not report an older revision than an earlier operation, and a write must get a newer one.',
   'revision-conflict': 'Each write must have exactly one revision of its own.',
   'wrong-version': "A result must match the store's state at its revision.",
   // Replicas.
@@ -194,4 +201,14 @@ export function counterexample(
 ): { readonly message: string; readonly parts?: readonly Part[] } {
   const guarantee = GUARANTEES[kind];
   return sentences(joined(guarantee === undefined ? evidence : [guarantee, ...evidence], ' '));
+}
+
+/** An anomaly without its first sentence, for a report that states the guarantee in another way. */
+export function withoutGuarantee<A extends Pick<Anomaly, 'message' | 'parts'>>(anomaly: A): A {
+  const { message, parts } = anomaly;
+  const guarantee = Object.values(GUARANTEES).find((sentence) => message.startsWith(`${sentence} `));
+  if (guarantee === undefined) return anomaly;
+  const rest = (text: Part) => (typeof text === 'string' ? text.slice(guarantee.length + 1) : text);
+  const shorter = parts?.map((part, i) => (i === 0 ? rest(part) : part)).filter((part) => part !== '');
+  return { ...anomaly, message: rest(message), ...(shorter && { parts: shorter }) };
 }

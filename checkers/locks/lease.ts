@@ -120,7 +120,7 @@ function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, i
     'lease-revived',
     [end.event, revived.event],
     () =>
-      phrase`Lease ${grant.key} had ended according to ${describeOp(history, end.event)}, but was valid again in ${describeOp(history, revived.event)}.${hint}`,
+      phrase`Lease ${grant.key} had ended according to ${describeOp(history, end.event)}, but the later ${describeOp(history, revived.event)} succeeded, so the lease was valid again.${hint}`,
     grant.key,
   );
 }
@@ -153,7 +153,7 @@ function checkEarlyExpiry(
   const due = last.startTime + ttlOf(grant);
   const gain = faults.clockGain(last.startTime, end.endTime);
   if (end.endTime + gain >= due) return;
-  const clocks = gain === 0 ? '' : ` Clock faults explain at most ${formatTime(gain)} of the difference.`;
+  const clocks = gain === 0 ? '' : ` Clock faults explain at most ${formatTime(gain)} of this early expiry.`;
   findings.add(
     'early-expiry',
     [last.event, end.event],

@@ -117,7 +117,7 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
     const before = writes.findLast((other) => other.token === after && other.op.begin < op.end)?.op;
     const explain = () => {
       const where = before === undefined ? '' : phrase`, ${describeOp(history, before.event)}`;
-      return phrase`The resource accepted ${describeOp(history, op.event)} with token ${token} directly after a write with
+      return phrase`The resource accepted ${describeOp(history, op.event)} with token ${token}, and reported that the previous write had
         token ${after}${where}. So a former holder of the lock wrote after its successor.`;
     };
     findings.add(

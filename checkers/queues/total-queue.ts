@@ -105,7 +105,7 @@ function reportLost(
       const excuse =
         unknown.length === 0
           ? ''
-          : `. ${count(unknown.length, 'indeterminate dequeue')} cannot account for all ${lost.length} missing elements`;
+          : `. In all, ${lost.length} elements are missing, more than ${count(unknown.length, 'indeterminate dequeue')} can explain`;
       return phrase`${describeOp(history, enqueue.event)} was acknowledged, but ${formatValue(enqueue.argument)} was never dequeued, and
       the queue was empty after ${describeOp(history, empty.event)}${excuse}.`;
     };

@@ -107,8 +107,8 @@ function reportLink(history: History, findings: Findings, before: Operation, op:
   const position = history.marks(before.event)?.position;
   const link = history.marks(op.event)?.link;
   const explain = () =>
-    phrase`${describeOp(history, op.event)} links to position ${formatValue(link)}, but the previous operation,
-      ${describeOp(history, before.event)}, has position ${formatValue(position)}.`;
+    phrase`${describeOp(history, op.event)} names causal position ${formatValue(link)} as its predecessor. But the server gave the previous operation,
+      ${describeOp(history, before.event)}, position ${formatValue(position)}.`;
   findings.add('broken-link', [before.event, op.event], explain, op.key);
 }
 
@@ -136,5 +136,8 @@ function checkRead(history: History, findings: Findings, { read, write, isWritte
       : phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, but the latest write in its session was
           ${describeOp(history, write.event)}.`;
   const ops = write === undefined ? [read.event] : [write.event, read.event];
-  findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, explain, read.key);
+  findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, explain, read.key, () => ({
+    guarantee:
+      'All operations on a key form one causal session, in which a read must return the latest write.',
+  }));
 }

@@ -73,7 +73,9 @@ function checkLongForks(history: History, initial: InitialValues): Verdict {
   }
   counts.writes = writes.size;
   const vacuous =
-    counts.split === 0 ? ['no read saw only some of its keys written, so no long fork could show'] : [];
+    counts.split === 0
+      ? ['every read saw all of its keys written or none, so no long fork could be detected']
+      : [];
   return findings.verdict('long-fork', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 

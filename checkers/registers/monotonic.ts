@@ -86,7 +86,8 @@ function checkRows({ history, findings, addOf }: Subject, read: Operation, rows:
     if (before === undefined) return;
     const [[a, from], [b, to]] = [before, row];
     if (a === b) {
-      const explain = () => phrase`${describeOp(history, read.event)} contains ${a} more than once.`;
+      const explain = () =>
+        phrase`${describeOp(history, read.event)} contains the value ${a} in several [value, timestamp] rows.`;
       findings.add('duplicate', [read.event], explain, read.key);
     } else if (from > to) {
       const writers = [a, b].flatMap((number) => addOf.get(number) ?? []);
@@ -122,7 +123,7 @@ function reportLost({ history, findings, adds }: Subject, last: Operation, rows:
     if (op.end > last.begin || held.has(row[0])) continue;
     const explain = () =>
       phrase`${describeOp(history, op.event)} was acknowledged, yet the last read, ${describeOp(history, last.event)},
-        lacks ${row[0]}.`;
+        has no [value, timestamp] row with the value ${row[0]}.`;
     findings.add('lost', [op.event, last.event], explain, op.key);
   }
 }

@@ -109,10 +109,9 @@ function reportStale(
 ): void {
   const events = [...(write === null ? [] : [write.event]), latest.event, read.event];
   const explain = () => {
-    const ended = phrase`${describeOp(history, latest.event)} completed before the read began`;
-    const after =
-      write === null ? '' : phrase`, and began after ${describeOp(history, write.event)} completed`;
-    return phrase`${describeOp(history, read.event)} is stale: ${ended}${after}.`;
+    const old = write === null ? 'the initial value' : describeOp(history, write.event);
+    const overwritten = phrase`${describeOp(history, latest.event)} overwrote ${old}, and completed before the read began`;
+    return phrase`${describeOp(history, read.event)} is stale. ${overwritten}.`;
   };
   findings.add('stale-read', events, explain, read.key);
 }
@@ -129,7 +128,7 @@ function reportThinAir(
   const explain = () => {
     const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}`;
     return later === undefined
-      ? phrase`${observation}, but no write of that value can have taken effect.`
+      ? phrase`${observation}, but every write of that value failed or none was issued.`
       : phrase`${observation}, but completed before ${describeOp(history, later.event)} began.`;
   };
   findings.add('thin-air', events, explain, read.key);

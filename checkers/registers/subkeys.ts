@@ -74,8 +74,8 @@ interface Gap {
 function reportGap(history: History, findings: Findings, { read, write, later, missing }: Gap): void {
   const explain = () => {
     const by = write === undefined ? '' : phrase` by ${describeOp(history, write.event)}`;
-    return phrase`${describeOp(history, read.event)} found subkey ${formatValue(later)} and then missed subkey number ${missing},
-      which had been written earlier${by}.`;
+    return phrase`${describeOp(history, read.event)} found subkey ${formatValue(later)} and then got null for a subkey
+      that had been written before it${by} (number ${missing} in write order, counting from 1).`;
   };
   const ops = write === undefined ? [read.event] : [write.event, read.event];
   findings.add('monotonic-writes', ops, explain, read.key);

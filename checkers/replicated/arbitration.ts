@@ -81,7 +81,7 @@ function report({ history, findings, key }: Case, { updates }: Knowledge, cycle:
       const [from, to] = [updates[step.before]!.op, updates[step.after]!.op];
       const order = phrase`${describeOp(history, from.event)} must precede ${describeOp(history, to.event)}`;
       return step.win === undefined
-        ? edge(from, to, 'causal', phrase`${order}, whose replica had already delivered it.`)
+        ? edge(from, to, 'causal', phrase`${order}, whose replica had already applied it.`)
         : edge(
             from,
             to,
@@ -106,8 +106,8 @@ function cycleText(history: History, updates: readonly Update[], cycle: readonly
   }
   const steps = cycle.map(({ before, after, win }) =>
     win === undefined
-      ? `${value(before)} must precede ${value(after)}, because the replica that wrote ${value(after)} had already delivered ${value(before)}`
-      : phrase`${value(before)} must precede ${value(after)}, because ${describeOp(history, win.observation.op.event)} had seen both`,
+      ? `${value(before)} must precede ${value(after)}, because the replica that wrote ${value(after)} had already applied ${value(before)}`
+      : phrase`${value(before)} must precede ${value(after)}, because ${describeOp(history, win.observation.op.event)} had seen both and returned ${value(after)}`,
   );
   return phrase`${joined(steps, '. ')}. These constraints form a cycle, so no order of the writes satisfies them.`;
 }

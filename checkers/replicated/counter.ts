@@ -43,8 +43,8 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
   const explain = () => {
     const some =
       unsure.length === 0 ? '' : `, plus any subset of ${count(unsure.length, 'indeterminate update')}`;
-    return phrase`${describeOp(history, observation.op.event)} should have returned ${sum}, the sum of the
-      ${count(total(seen), 'update')} that its replica had delivered${some}.`;
+    return phrase`${describeOp(history, observation.op.event)} should have returned ${sum}${some}, because its replica had applied
+      ${count(total(seen), 'update')}${total(seen) === 0 ? '' : ' with that sum'}.`;
   };
   // List the updates only if there are few enough to add up by hand.
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];

@@ -56,14 +56,14 @@ function reportUnwritten(
   if (maybe(observation).some((unsure) => identity(unsure.argument) === id)) return;
   const shows = () => describeOp(history, op.event);
   if (id !== null) {
-    const why = 'returned a value for which its replica had delivered no write';
+    const why = `returned ${formatValue(state)}, but its replica had not applied any write of that value`;
     findings.add('thin-air', [op.event], () => phrase`${shows()} ${why}.`, key);
     return;
   }
   const last = knowledge.updates.findLast((_, u) => knowledge.includes(counts, u));
   if (last === undefined) return;
   const explain = () =>
-    phrase`${shows()} returned no value, although its replica had delivered ${describeOp(history, last.op.event)}.`;
+    phrase`${shows()} returned no value, although its replica had applied ${describeOp(history, last.op.event)}.`;
   findings.add('lost', [last.op.event, op.event], explain, key);
 }
 
@@ -77,7 +77,7 @@ function reportReplaced(
 ): void {
   const later = knowledge.updates.find((_, u) => knowledge.includes(counts, u) && knowledge.knew(u, write))!;
   const explain = () =>
-    phrase`${describeOp(history, op.event)} returned ${formatValue(state)}, although its replica had delivered
+    phrase`${describeOp(history, op.event)} returned ${formatValue(state)}, although its replica had applied
       ${describeOp(history, later.op.event)}, which had seen ${formatValue(state)} and overwritten it.`;
   const events = [knowledge.updates[write]!.op.event, later.op.event, op.event];
   findings.add('resurrected', events, explain, key);

@@ -117,9 +117,9 @@ function reportLost(
   const explain = () => {
     const why =
       rival === undefined
-        ? 'The replica had delivered no removal of it'
-        : phrase`No removal had seen that update, including ${describeOp(history, rival.op.event)}, so the update must win`;
-    return phrase`${describeOp(history, op.event)} lacks ${formatValue(element)}${ofKey(key)}, though its replica had delivered
+        ? 'That replica had not applied any removal of it'
+        : phrase`Only an update that has seen a value may remove or overwrite it, and ${describeOp(history, rival.op.event)} had not seen it`;
+    return phrase`${describeOp(history, op.event)} lacks the value ${formatValue(element)}, although its replica had applied
         ${describeOp(history, add.op.event)}. ${why}.`;
   };
   const events = rival === undefined ? [add.op.event] : [add.op.event, rival.op.event];
@@ -143,7 +143,7 @@ function reportUnexpected(
     findings.add(
       'thin-air',
       [op.event],
-      () => phrase`${shows()}, but its replica had delivered no update that added it.`,
+      () => phrase`${shows()}, but its replica had not applied any update that added it.`,
       key,
     );
     return;
@@ -151,7 +151,7 @@ function reportUnexpected(
   const remover = clearing.find((update) => knewOf(update, add))!;
   const explain = () => {
     const others = adds.length === 1 ? '' : '. Every other add of that element had been removed too';
-    return phrase`${shows()}, though its replica had delivered ${describeOp(history, remover.op.event)}, which had seen and removed
+    return phrase`${shows()}, although its replica had applied ${describeOp(history, remover.op.event)}, which had seen and removed
         ${describeOp(history, add.op.event)}${others}.`;
   };
   findings.add('resurrected', [add.op.event, remover.op.event, op.event], explain, key);

@@ -70,7 +70,9 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
 function whyVacuous({ reads, updates, comparable }: Readonly<Record<string, number>>): string[] {
   if (reads === 0) return ['no read succeeded'];
   if (updates === 0) return ['no update succeeded'];
-  return comparable === 0 ? ['no two replicas were ever read with the same updates'] : [];
+  return comparable === 0
+    ? ['no two replicas had applied the same updates when they were read, so no states were compared']
+    : [];
 }
 
 function observationOf(history: History, read: Operation): Observation {
@@ -109,7 +111,7 @@ function reportDivergence(
     const explain = () => {
       const n = observation.updates.size;
       const same = n === 0 ? 'no updates' : n === 1 ? 'the same update' : `the same ${n} updates`;
-      return phrase`${nodesOf(other, observation)} delivered ${same}${ofKey(observation.read.key)}, but returned the different states
+      return phrase`${nodesOf(other, observation)} applied ${same}${ofKey(observation.read.key)}, but returned the different states
       ${formatValue(other.state)} and ${formatValue(observation.state)}. See ${describeOp(history, other.read.event)} and
           ${describeOp(history, observation.read.event)}.`;
     };
@@ -120,7 +122,7 @@ function reportDivergence(
 
 function nodesOf(a: Observation, b: Observation): string {
   const [one, two] = [placeOf(a.read), placeOf(b.read)];
-  return one === two ? `In two reads, ${one} had` : `${one} and ${two} had both`;
+  return one === two ? `At the time of two reads, ${one} had` : `${one} and ${two} had each`;
 }
 
 /** Serializes a value as JSON with sorted fields. */

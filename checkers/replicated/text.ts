@@ -79,19 +79,19 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
     const deleted = deletes.find(delivered);
     if (isShown && deleted !== undefined) {
       const explain = () =>
-        phrase`${shows()} contains ${formatValue(element)}, though its replica had delivered ${describeOp(history, deleted.op.event)}.`;
+        phrase`${shows()} contains ${formatValue(element)}, although its replica had applied ${describeOp(history, deleted.op.event)}.`;
       findings.add('resurrected', [insert.op.event, deleted.op.event, op.event], explain);
     } else if (!isShown && deleted === undefined && mayBeDeleted-- <= 0) {
       const explain = () =>
-        phrase`${shows()} lacks ${formatValue(element)}, though its replica had delivered
-          ${describeOp(history, insert.op.event)} and no deletion of it.`;
+        phrase`${shows()} lacks ${formatValue(element)}, although its replica had applied
+        ${describeOp(history, insert.op.event)}. That replica had not applied any deletion of it.`;
       findings.add('lost', [insert.op.event, op.event], explain);
     }
   }
   for (const id of shown) {
     if (maybe.some(({ f, argument }) => f === 'insert' && identity(elementOf(argument)) === id)) continue;
     const explain = () =>
-      phrase`${shows()} contains ${formatValue(id)}, but its replica had delivered no insert of it.`;
+      phrase`${shows()} contains ${formatValue(id)}, but its replica had not applied any insert of it.`;
     findings.add('thin-air', [op.event], explain);
   }
 }

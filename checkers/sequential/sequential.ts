@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { judge } from '../causal/causal.ts';
 import { cycleText, edgesOf, type Step } from '../causal/edges.ts';
-import { describe, eventsOf } from '../causal/explain.ts';
+import { describe, eventsOf, writeName } from '../causal/explain.ts';
 import { REGISTER_FUNCTIONS, readSessions, type Sessions } from '../causal/sessions.ts';
 import { writesByKey } from '../causal/writes-by-key.ts';
 import type { Budget, Checker } from '../checker.ts';
@@ -156,22 +156,22 @@ function stepsOf(sessions: Sessions, cycle: readonly Must[]): Step[] {
   return cycle.map((must) => ({ from: must.from, to: must.to, ...whyBefore(sessions, must) }));
 }
 
-function whyBefore(sessions: Sessions, { why, read }: Must): Pick<Step, 'kind' | 'why'> {
+function whyBefore(sessions: Sessions, { why, read, to }: Must): Pick<Step, 'kind' | 'why'> {
   switch (why) {
     case 'session':
       return { kind: 'process', why: ', by process order' };
     case 'read':
       return { kind: 'wr', why: ', which read its value' };
     case 'initial':
-      return { kind: 'rw', why: ', because the former saw the initial value' };
+      return { kind: 'rw', why: ', which overwrote the initial value that it saw' };
     case 'overwritten': {
       const reader = describe(sessions, read);
       return {
         kind: 'ww',
-        why: phrase`, because ${reader} comes after both and returned the latter's value`,
+        why: phrase`, because ${reader} must follow both writes and saw ${writeName(sessions, to)}`,
       };
     }
     case 'read-first':
-      return { kind: 'rw', why: ', which overwrote the value that the former read' };
+      return { kind: 'rw', why: ', which overwrote the value that it saw' };
   }
 }

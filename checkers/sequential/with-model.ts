@@ -145,8 +145,7 @@ function interleave(
 
 function anomalyOf(history: History, { longest, stuckAt }: Found, operations: number): Anomaly {
   const named = stuckAt.slice(0, MAX_NAMED).map(({ call }) => describeOp(history, call));
-  const text = phrase`No order of the operations both respects process order and satisfies the model. The longest valid prefix has ${longest} of
-    ${operations} operations, and cannot be extended by any of these: ${listed(named)}.`;
+  const text = phrase`No order of the operations both respects process order and satisfies the model. ${longest === 0 ? 'The model rejects every operation that could come first' : `After the longest valid sequence (${longest} of ${operations} operations), the model rejects every operation that could come next`}: ${listed(named)}.`;
   return {
     kind: 'nonsequential',
     ...counterexample('nonsequential', text),

@@ -135,7 +135,10 @@ function reportLost(history: History, findings: Findings, key: Key | undefined, 
   const explain = () =>
     phrase`${known.sentence()}, but ${describeOp(history, missed.event)}, which began after that,
       does not contain ${formatValue(element.value)}, and neither does any later read.`;
-  findings.add('lost', [...known.ops, missed.event], explain, key);
+  findings.add('lost', [...known.ops, missed.event], explain, key, () => ({
+    guarantee:
+      knownBy(element) === element.ack ? undefined : 'An element that has been read must not disappear.',
+  }));
 }
 
 function reportStale(

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
-import { counterexample } from '../glossary/guarantees.ts';
+import { counterexample, withoutGuarantee } from '../glossary/guarantees.ts';
 import { describeOp } from '../history/describe.ts';
 import { Phrase, phrase } from '../history/phrase.ts';
 import { type Ambiguity, type Assumptions, listOf } from './member-lists.ts';
@@ -57,8 +57,8 @@ function eitherWay(history: History, { event, member }: Ambiguity, early: Anomal
   const { key, writes } = member;
   const change = writes[1]!;
   const words = phrase`A select in ${describeOp(history, event)} did not return member ${key}, so it either missed the insert of that row or saw its
-    ${change.f}. Both cases lead to a violation. Case 1: the select missed the insert of member ${key}. ${wordsOf(early)} Case 2: the select saw the
-    ${change.f} of member ${key}. ${wordsOf(late)}`;
+    ${change.f}. Both cases lead to a violation. Case 1: the select missed the insert of member ${key}. ${wordsOf(withoutGuarantee(early))} Case 2: the select saw the
+    ${change.f} of member ${key}. ${wordsOf(withoutGuarantee(late))}`;
   return {
     kind: 'phantom',
     ...counterexample('phantom', words),

@@ -4,7 +4,7 @@ import type { ListStep, MemberStep, TransactionEvent } from './steps.ts';
 
 /** The sentence that explains the lists of members in a counterexample. */
 export const MEMBER_LISTS =
-  ' (Each row is modelled as the list of writes to it, and a select as a read of the writes that explain its result. "Updates of member" is that list without the insert.)';
+  ' In this proof, "member N" is row N, shown as the list of statements that changed it. A select "reads" the statements whose effects it saw.';
 
 /** A row that a select did not return, either because it missed the row's insert or because it saw the row's change. */
 export interface Ambiguity {

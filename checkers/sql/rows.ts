@@ -73,7 +73,7 @@ function checkDurability(
     if (writer > began || present.has(element)) continue;
     const explain = () =>
       phrase`${describeOp(history, writer)} appended ${formatValue(element)} to key ${key} and committed, but
-        ${describeOp(history, event)} later read the latest state of that key and got ${formatValue(elements)}.`;
+        ${describeOp(history, event)} later read the latest state of that key and got ${formatValue(elements)} from a read or a scan.`;
     findings.add('lost-append', [writer, event], explain, key);
     return false;
   }

@@ -24,8 +24,8 @@ export function checkSelections(checks: SelectionChecks, { event, steps }: Trans
     const keys = new Set<number>();
     for (const key of returned ?? []) {
       const explain = (suffix: string) => () =>
-        phrase`${describeOp(history, event)} selected group ${predicate[2]} among members ${predicate[0]} to
-          ${predicate[1]} and got member ${key}${suffix}.`;
+        phrase`${describeOp(history, event)} selected the rows with IDs ${predicate[0]} to
+          ${predicate[1]} and group = ${predicate[2]}, and got row ${key}${suffix}.`;
       if (!possible.has(key))
         findings.add('unexpected', [event], explain(', which never matched that predicate'));
       else if (keys.has(key)) findings.add('duplicated', [event], explain(' twice'));
@@ -48,7 +48,7 @@ function checkDurability({ history, findings }: SelectionChecks, selection: Sele
     'lost-commit',
     [missed.event, event],
     () =>
-      phrase`${describeOp(history, missed.event)} ${PAST_TENSE[missed.f]} member ${member.key} and committed, but
-        ${describeOp(history, event)} later selected the latest state of group ${predicate[2]} and ${result} that member.`,
+      phrase`${describeOp(history, missed.event)} ${PAST_TENSE[missed.f]} row ${member.key} and committed, but
+        ${describeOp(history, event)} later selected the latest state of the rows with group = ${predicate[2]}, and ${result} that row.`,
   );
 }

@@ -42,7 +42,8 @@ const WITH_PREDICATES: Readonly<Record<string, AnomalyName>> = {
 const UNDECIDED =
   'too many selects may have either missed the insert of a row or seen its change, so not all cases were checked';
 
-const ABSENT_ROWS = ' A scan that did not return a key in its range counts as a read of an empty list.';
+const ABSENT_ROWS =
+  ' In this proof, a read of [] can also be a scan whose range covered that key but did not return it.';
 
 /**
  * Transactions on rows that hold lists, with predicate reads and savepoints. Operation: `txn`, an array of
@@ -108,7 +109,7 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
     vacuous: [
       ...isolation.vacuous,
       ...(scansAreVacuous ? ['no scan returned a row'] : []),
-      ...(selectsAreVacuous ? ['no select returned a member'] : []),
+      ...(selectsAreVacuous ? ['no select returned a row'] : []),
     ],
   };
   if (!findings.any) return reason === undefined ? verdict : { ...verdict, reason };

@@ -57,7 +57,9 @@ function checkDirtyReads(history: History): Verdict {
   if (counts.reads === 0) vacuous.push('no read succeeded');
   const { inconsistent } = counts;
   if (inconsistent > 0)
-    vacuous.push(`${count(inconsistent, 'read')} saw rows with different values, which this checker permits`);
+    vacuous.push(
+      `${count(inconsistent, 'read')} saw a mix of values from different writes; this checker reports only reads of failed writes`,
+    );
   return findings.verdict('dirty-reads', {
     compared: { count: counts.reads, unit: 'read' },
     counts,

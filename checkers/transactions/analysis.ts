@@ -177,7 +177,7 @@ class Analysis {
       const kind = `${guarantee}-violation` as const;
       const steps = this.steps();
       const violations = search(guarantee, sessions, steps);
-      for (const violation of violations) this.add(kind, explainSessionViolation(txns, guarantee, violation));
+      for (const violation of violations) this.add(kind, explainSessionViolation(txns, violation));
       if (violations.length === 0 && steps.exhausted) this.markUndecided([kind], OUT_OF_STEPS);
     }
   }

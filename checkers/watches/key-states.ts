@@ -126,8 +126,8 @@ export function describeClaim({
     ];
     return `${at} had the value ${formatValue(value)}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
   }
-  if (modified !== undefined) return `${at} had last been modified at revision ${modified}`;
-  return notModified ? `${at} had not last been modified at revision ${notModified}` : `${at} existed`;
+  if (modified !== undefined) return `${at} had the modification revision ${modified}`;
+  return notModified ? `${at} had a modification revision other than ${notModified}` : `${at} existed`;
 }
 
 function fits(claim: Claim, value: unknown): boolean {

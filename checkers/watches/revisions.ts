@@ -119,7 +119,7 @@ class RevisionCheck {
       const wanted = requestedRevision(op) ?? 0;
       if (wanted > revisionOf(op)) {
         const message = () =>
-          phrase`${describeOp(history, op.event)} read revision ${wanted}, but the store had only reached revision ${revisionOf(op)}.`;
+          phrase`${describeOp(history, op.event)} requested revision ${wanted} and succeeded, although its response shows that the store had only reached revision ${revisionOf(op)}.`;
         findings.add('future-revision', [op.event], message, op.key);
         continue;
       }
@@ -173,8 +173,8 @@ class RevisionCheck {
         'revision-gap',
         [first.witness.event, op.event],
         () =>
-          phrase`${describeOp(history, op.event)} returned revision ${revisionOf(op)}. No known write accounts for ${count(unknown, 'revision')}
-            since ${describeChange(history, first)}, and ${count(begun, 'indeterminate write')} had begun by then.`,
+          phrase`${describeOp(history, op.event)} returned revision ${revisionOf(op)}. Since ${describeChange(history, first)}, the revision
+          increased ${count(unknown, 'time')} more than the known writes explain. Indeterminate writes can explain at most ${begun} of these increases.`,
       );
       return;
     }

@@ -102,7 +102,7 @@ class WatchCheck {
     const vacuous: string[] = [];
     if (counts.events === 0) vacuous.push('no watch ever delivered an event');
     else if (this.log.after(delivered, null) !== undefined)
-      vacuous.push('no watch caught up with the last acknowledged change');
+      vacuous.push('no watch delivered the last acknowledged change, so missing events could go unnoticed');
     return this.findings.verdict('watch', {
       counts,
       compared: { count: counts.events, unit: 'event' },
@@ -184,7 +184,7 @@ class WatchCheck {
     const { start, reached, opened } = position;
     const reject = (kind: Kind, ops: readonly Operation[], why: () => Phrase, about?: string): void =>
       this.reject(kind, position, revision, [...ops, op], why, about);
-    const change = () => `the event sets ${formatValue(key)} to ${formatValue(value)}`;
+
     const skipped = this.log.after(position.covered, position.key);
     if (reached !== undefined && reached.revision > start.revision && revision <= reached.revision)
       reject(
@@ -207,9 +207,13 @@ class WatchCheck {
         () => phrase`that message contains the change of ${formatValue(key)} twice`,
       );
     else if (!watches(position, key))
-      reject('unexpected', [], () => phrase`${change()}, and the watch does not cover that key`);
+      reject('unexpected', [], () => phrase`the watch does not cover the event's key, ${formatValue(key)}`);
     else if ((this.log.writersOf(key, value)[0]?.begin ?? op.end) >= op.end)
-      reject('unexpected', [], () => phrase`${change()}, and no client had made that change`);
+      reject(
+        'unexpected',
+        [],
+        () => phrase`no client had set ${formatValue(key)} to ${formatValue(value)}, as the event claims`,
+      );
     else if (skipped !== undefined && skipped.revision < revision)
       reject(
         ['watch-gap', skipped.value === null ? 'deletion' : 'write'],
@@ -283,7 +287,7 @@ class WatchCheck {
       phrase`${position.name} was cancelled in ${describeOp(history, op.event)} because the revisions before ${oldest} were compacted`;
     if (oldest <= revision + 1) {
       const message = () =>
-        phrase`${cancelled()}, but the watch needed only revisions from ${revision + 1} on. See ${describeOp(history, by.event)}.`;
+        phrase`${cancelled()}, but it had already reached revision ${revision}${by === op ? '' : phrase` in ${describeOp(history, by.event)}`}, so it needed none of those.`;
       this.findings.add('wrong-compaction', [by.event, op.event], message);
     } else if (!this.compactions.mayHaveKeptFrom(oldest, op)) {
       const message = () => phrase`${cancelled()}, but no such compaction had begun. ${UNRECORDED}`;

@@ -72,7 +72,7 @@ test('a node that never answers once the faults are over breaks termination wher
   ] satisfies StoryOp[];
   expect(judge(story)).toMatchObject({
     valid: true,
-    vacuous: ['a node returned no decision after all faults had ended (1 time)'],
+    vacuous: ['after all faults had ended, 1 request for a decision got none; termination is not checked'],
   });
   expect(judge(story, { termination: { within: 0 } }).blamed).toEqual(['termination: 2 propose']);
   expect(judge([...story, propose('n2', 6, 1)], { termination: { within: 0 } }).valid).toBe(true);

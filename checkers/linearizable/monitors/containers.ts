@@ -144,7 +144,7 @@ function crossingMany(
   const names = elements.map((v) => narrator.element(values.put[v]!)).join(', ');
   return [
     `The elements ${names} overlapped on the stack, so one of them must have been pushed first and popped last.`,
-    'But each was either pushed after another of them or popped before another. See',
+    "None qualifies: for each, either its push began after another element's push had completed, or its pop completed before another element's pop began. See",
     phrase`${narrator.list(rows)}.`,
   ];
 }

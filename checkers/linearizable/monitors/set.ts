@@ -137,7 +137,7 @@ function checkElement(intervals: Intervals, element: Element, narrator: Narrator
     [insert, first, missed, ...(end === NEVER ? [] : [last])],
     [
       phrase`${narrator.say(missed)} did not find the element that ${narrator.say(insert)} added.`,
-      phrase`But the element was already in the set when ${narrator.say(first)} completed, and ${until}.`,
+      phrase`But ${first === insert ? 'that add' : phrase`${narrator.say(first)}, which found the element,`} completed before the lookup began, and ${until}.`,
     ],
   );
 }

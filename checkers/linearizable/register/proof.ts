@@ -168,14 +168,16 @@ function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): 
   const links = linksBetween(evidence, to, from);
   const old = value(evidence, chains.value[to]!);
   const replaced = phrase`The value ${old} was overwritten by ${listed(links.map((op) => describe(evidence, op)))}`;
-  const seen = links.includes(early) ? ', which' : phrase`. ${describe(evidence, early)} saw the result, and`;
+  const seen = links.includes(early)
+    ? ', which'
+    : phrase`. ${describe(evidence, early)} saw the newer value, and`;
   return anomaly(
     evidence,
     evidence.ops.kind[late] === READ ? 'stale-read' : 'nonlinearizable',
     [...links, early, late],
     [
       phrase`${replaced}${seen} completed before ${describe(evidence, late)} began.`,
-      `That last operation still saw ${old}, although no client wrote ${old} again.`,
+      `Yet that ${evidence.history.fName(evidence.ops.call[late]!)} still saw ${old}, although no client wrote ${old} again.`,
     ],
   );
 }
@@ -233,7 +235,7 @@ function overlapAnomaly(evidence: Evidence, old: Zone, young: Zone): Anomaly {
     phrase`${then} completed before ${describe(evidence, old.last)} began,`,
     stale && links.length === 0
       ? `yet that read returned ${before}, which no client had written again.`
-      : `so the register held ${after} before ${before}.`,
+      : `so the value ${before} is newer than ${after}.`,
     ...(links.length === 0 ? [] : [linkSentence(evidence, links)]),
     ...writers(evidence, [old, young], proof),
     ...(stale && links.length === 0
@@ -251,7 +253,7 @@ function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
   if (old.first < 0) {
     return phrase`The register${ofKey(evidence.ops.key)} initially held ${early}, and later ${late}, as shown by ${describe(evidence, young.last)}.`;
   }
-  return phrase`${describe(evidence, old.first)} completed before ${describe(evidence, young.last)} began, so the register held ${early} before ${late}.`;
+  return phrase`${describe(evidence, old.first)} completed before ${describe(evidence, young.last)} began, so the value ${late} is newer than ${early}.`;
 }
 
 function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): number[] {
@@ -263,7 +265,7 @@ function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): nu
 }
 
 function linkSentence(evidence: Evidence, links: readonly number[]): Phrase {
-  return phrase`But no other value can come between the old and the new value of ${listed(links.map((op) => describe(evidence, op)))}.`;
+  return phrase`But a successful cas directly follows the value that it expected, so no other write can come just before ${listed(links.map((op) => describe(evidence, op)))}.`;
 }
 
 /** Describes the writers of values that the counterexample only reads, and adds them to `proof`. */
@@ -285,12 +287,13 @@ function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): P
 function coveredCas(evidence: Evidence, { failed, before, after }: Covered): Anomaly {
   const [blamed, ...earlier] = failed as [number, ...number[]];
   const expected = value(evidence, evidence.ops.value[blamed]!);
-  const since = before < 0 ? 'from the start' : phrase`from ${describe(evidence, before)} on`;
+  const since =
+    before < 0 ? 'it initially held' : phrase`${describe(evidence, before)} shows that it already held`;
   const text = [
     phrase`${describe(evidence, blamed)} reported a mismatch, so the register must have held a value other than ${expected} at some point during that operation.`,
     after < 0
-      ? phrase`But it held ${expected} ${since}, and no write could have replaced that value in time.`
-      : phrase`But it held ${expected} ${since}, and still did in ${describe(evidence, after)}.`,
+      ? phrase`But ${since} ${expected}, and no other write can have taken effect before the cas completed.`
+      : phrase`But ${since} ${expected} before the cas, and ${describe(evidence, after)} shows that it still did afterwards.`,
     ...(earlier.length === 0
       ? []
       : [

@@ -45,10 +45,10 @@ export function explainSearch(
       ...(source === undefined
         ? []
         : [phrase`Only ${describeOp(history, source)} wrote the value that it saw.`]),
-      `While it ran, the state could only be ${possible(states, describe)}.`,
+      `At any point at which that ${history.fName(problem.call[stuck]!)} could take effect, the state can only be ${possible(states, describe)}.`,
       named.length === 0
-        ? 'No other operation changes that, whether or not it took effect.'
-        : phrase`This follows from ${listed([...(omitted > 0 ? [count(omitted, 'earlier operation')] : []), ...named])}, whether or not any other operation took effect.`,
+        ? 'No other operation can have produced a different state.'
+        : phrase`This follows from ${listed([...(omitted > 0 ? [count(omitted, 'earlier operation')] : []), ...named])}.`,
     ],
     ' ',
   );

@@ -110,7 +110,8 @@ export function reasonOf(txns: Transactions, edge: CycleEdge, reasons: Reasons):
   return { text: phrase`${from} precedes ${to}, because ${why}.`, shownBy: [] };
 }
 
-function processOf(txns: Transactions, t: number): number {
+/** The process that ran transaction `t`. */
+export function processOf(txns: Transactions, t: number): number {
   return txns.history.process[eventOf(txns, t)]!;
 }
 
@@ -133,7 +134,7 @@ export function staleRead(
   const begun = txns.invoke[missed.from]! < 0 ? 'later' : `at ${beginText(txns, missed.from)}`;
   const who =
     order.kind === SESSION
-      ? `, which the same process ${processOf(txns, missed.from)} began ${begun},`
+      ? `, which the same process began ${begun},`
       : `, which began at ${beginText(txns, missed.from)},`;
   return phrase`${did} was acknowledged at ${done}, but ${reader}${who} ${saw}.`;
 }

@@ -73,7 +73,7 @@ export function listDependencies(
       events(txns, members),
       () =>
         phrase`${txnName(txns, members[1]!)} ${readText(txns, o)} and then appended ${valueText(txns, own)} to
-          ${keyText(txns, o)}, but in between ${txnName(txns, members[0]!)} appended ${valueText(txns, wrote)} to it.
+          ${keyText(txns, o)}, but in the list's order, ${txnName(txns, members[0]!)}'s append of ${valueText(txns, wrote)} comes between the two.
           So ${txnName(txns, members[1]!)} updated a version that was no longer current.`,
       keyOf(txns, o),
     );

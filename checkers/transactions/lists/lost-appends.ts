@@ -1,5 +1,6 @@
 import { OK } from '../../../histories/op.ts';
 import type { Anomaly, Verdict } from '../../checker.ts';
+import { withoutGuarantee } from '../../glossary/guarantees.ts';
 import { healingOf } from '../../history/final-reads.ts';
 import { eventOf, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { keyOf, keyText, txnName, valueText } from '../wording.ts';
@@ -19,7 +20,10 @@ export function withLostAppends(verdict: Verdict, txns: Transactions): Verdict {
       .find((append) => keys === undefined || keys.some((involved) => involved === keyOf(txns, append)));
     if (o === undefined) return anomaly;
     const append = `${txnName(txns, txns.opTxn[o]!)} appended ${valueText(txns, o)} to ${keyText(txns, o)}`;
-    return { ...anomaly, loss: `An acknowledged write is lost: ${append}, and the list ends without it.` };
+    return {
+      ...withoutGuarantee(anomaly),
+      loss: `An acknowledged write is lost: ${append}, and the list ends without it.`,
+    };
   };
   return { ...verdict, anomalies: verdict.anomalies.map(withLoss) };
 }

@@ -156,9 +156,9 @@ function dirtyUpdates(
         'dirty-update',
         events(txns, members),
         () =>
-          phrase`${txnName(txns, t)} appended ${valueText(txns, write)} to ${keyText(txns, o)} on top of
-            ${valueText(txns, under)}, because ${txnName(txns, members[2]!)} ${readText(txns, o)}. But ${valueText(txns, under)} was
-          appended by ${txnName(txns, members[0]!)}, which aborted.`,
+          phrase`${txnName(txns, members[0]!)} appended ${valueText(txns, under)} to ${keyText(txns, o)} and aborted.
+          ${txnName(txns, members[2]!)} ${readText(txns, o)}, which shows that ${txnName(txns, t)} appended ${valueText(txns, write)}
+          on top of the aborted value.`,
         keyOf(txns, o),
       );
       dirty = -1;
@@ -187,8 +187,8 @@ function checkIntermediate(
     events(txns, [writer, reader]),
     () =>
       phrase`${txnName(txns, writer)} appended ${valueText(txns, write)} and then ${valueText(txns, later)} to
-        ${keyText(txns, o)}, but ${txnName(txns, reader)} ${readText(txns, o)}, an intermediate state of
-        ${txnName(txns, writer)}.`,
+        ${keyText(txns, o)}, but ${txnName(txns, reader)} ${readText(txns, o)}, which ends with ${valueText(txns, write)} although that was not
+          ${txnName(txns, writer)}'s last append.`,
     keyOf(txns, o),
   );
 }

@@ -20,8 +20,8 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     const [early, late] = neighbours(edge, shownBy);
     if (isUnseen(late, shownBy)) return missing(edge, early, late, shownBy);
     return {
-      text: phrase`${name(edge.from)} precedes ${name(edge.to)}, because they appended ${valueText(txns, early)} and ${valueText(txns, late)} to ${keyText(txns, late)},
-        and ${name(txns.opTxn[shownBy]!)} ${readText(txns, shownBy)}.`,
+      text: phrase`${name(edge.from)} precedes ${name(edge.to)}, because ${name(txns.opTxn[shownBy]!)} ${readText(txns, shownBy)}, in which
+        ${name(edge.from)}'s ${valueText(txns, early)} comes before ${name(edge.to)}'s ${valueText(txns, late)}.`,
       shownBy: [txns.opTxn[shownBy]!],
     };
   }
@@ -35,8 +35,8 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     const acknowledged = txns.status[to] === OK ? 'acknowledged ' : '';
     return {
       text: phrase`${name(to)}'s ${acknowledged}append of ${valueText(txns, late)} to ${keyText(txns, late)} is missing:
-          ${name(reader)} ${readText(txns, read)}. Unless that append was lost, it happened after ${name(from)} appended ${valueText(txns, early)},
-        so ${name(from)} precedes ${name(to)}.`,
+          ${name(reader)} ${readText(txns, read)}. A valid order could only put that append after ${name(from)}'s append of
+        ${valueText(txns, early)}, so ${name(from)} precedes ${name(to)}.`,
       shownBy: [reader],
     };
   }

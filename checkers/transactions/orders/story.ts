@@ -92,6 +92,9 @@ function cycleArgument(state: OrderState, kind: OrderClass, reasons: Reasons): A
   return {
     sentences: [
       ...[...lemmas.values()].flatMap(({ sentences }) => sentences),
+      ...([...lemmas.values()].some(({ sentences }) => sentences.length > 0)
+        ? ['This version order leads to a contradiction.']
+        : []),
       ...(stale === undefined ? [...steps.map(({ text }) => text), close] : [stale]),
     ],
     members: [
@@ -181,7 +184,9 @@ function lemmaFor(
   const sentences = path.map((edge) => reasonOf(problem.txns, whole(edge), reasons).text);
   if (read !== undefined && !path.includes(read))
     sentences.push(reasonOf(problem.txns, whole(read), reasons).text);
-  sentences.push(phrase`So ${olderText(problem, decision, reasons)}.`);
+  sentences.push(
+    phrase`It follows that ${olderText(problem, decision, reasons)}: the opposite order would form a cycle.`,
+  );
   return {
     sentences,
     members: [...cycle.map(({ from }) => from), ...(read === undefined ? [] : [read.from])],

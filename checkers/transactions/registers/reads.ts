@@ -123,8 +123,8 @@ export function registerLostUpdates(
         'lost-update',
         events(txns, members),
         () =>
-          phrase`${txnName(txns, members[0]!)} and ${txnName(txns, members[1]!)} both ${readText(txns, o)} and then wrote
-            ${valueText(txns, firstWrite(txns, members[0]!, opKey[o]!))} and ${valueText(txns, own)} to it. Neither saw
+          phrase`${txnName(txns, members[0]!)} and ${txnName(txns, members[1]!)} both ${readText(txns, o)} and then overwrote it, with
+          ${valueText(txns, firstWrite(txns, members[0]!, opKey[o]!))} and ${valueText(txns, own)} respectively. Neither saw
           the other's write, so one update is lost.`,
         keyOf(txns, o),
       );

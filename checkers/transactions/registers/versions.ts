@@ -149,7 +149,7 @@ function reportClash(
   const { ended: endedA, began: beganA } = extremes(txns, readsFrom, a);
   const { ended: endedB, began: beganB } = extremes(txns, readsFrom, b);
   const shows = (end: number, begin: number) =>
-    phrase`${describeAccess(txns, end)}, completed before ${describeAccess(txns, begin)}, began`;
+    phrase`${describeAccess(txns, end)}, completed before the start of ${describeAccess(txns, begin)}`;
   const proofs = [shows(endedA, beganB), ...(isOlder(b, a) ? [shows(endedB, beganA)] : [])];
   const ops = [endedA, beganB, ...(isOlder(b, a) ? [endedB, beganA] : [])];
   findings.add(
@@ -230,8 +230,8 @@ function processOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findin
         shown.map((o) => txns.opTxn[o]!),
       ),
       () =>
-        phrase`No sequentially consistent order of the versions of ${keyText(txns, shown[0]!)} exists, because processes saw them in
-        contradictory orders. See ${joined(
+        phrase`No sequentially consistent order of the versions of ${keyText(txns, shown[0]!)} exists, because these accesses order them in
+        a cycle: ${joined(
           shown.map((o) => describeAccess(txns, o)),
           ', and ',
         )}.`,

@@ -1,27 +1,15 @@
-import type { SessionGuarantee } from '../../causal/guarantee-violations.ts';
-import { listed, type Phrase, phrase, type Words } from '../../history/phrase.ts';
+import { NO_FUTURE_READS } from '../../glossary/guarantees.ts';
+import { joined, listed, type Phrase, phrase, type Words } from '../../history/phrase.ts';
 import type { Story } from '../cycles/cycle-story.ts';
-import { storyOf } from '../cycles/cycle-story.ts';
-import { events, READ, type Transactions } from '../input/micro-operations.ts';
+import { processOf, storyOf } from '../cycles/cycle-story.ts';
+import { eventOf, events, READ, type Transactions } from '../input/micro-operations.ts';
 import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 import type { SessionViolation } from './session-violation.ts';
 
-const WHY: Readonly<Record<SessionGuarantee, string>> = {
-  'read-your-writes': 'the reading process had made that write itself',
-  'monotonic-reads': 'the reading process had already seen that write or a newer one',
-  'monotonic-writes': 'the reading process had seen a later write by the same writer',
-  'writes-follow-reads':
-    'the reading process had seen a later write by a process that had read the missed write',
-};
-
 /** Explains a violation: what a session read, what it should have seen, and why. */
-export function explainSessionViolation(
-  txns: Transactions,
-  guarantee: SessionGuarantee,
-  violation: SessionViolation,
-): Story {
+export function explainSessionViolation(txns: Transactions, violation: SessionViolation): Story {
   const access = (o: number): Phrase => {
-    const name = txnName(txns, txns.opTxn[o]!);
+    const name = phrase`${txnName(txns, txns.opTxn[o]!)} (process ${processOf(txns, txns.opTxn[o]!)})`;
     return txns.opKind[o] === READ ? phrase`${name} ${readText(txns, o)}` : phrase`${name} ${wrote(txns, o)}`;
   };
   const story = (text: Words, core: readonly number[], because: readonly number[] = []): Story => {
@@ -36,21 +24,29 @@ export function explainSessionViolation(
   };
   if ('cycle' in violation) {
     const { cycle } = violation;
-    const text = phrase`${listed(cycle.map(access))}. Each of these writes must follow the previous one, which its process had already read or made.
-      The first must likewise follow the last, so no valid order exists`;
+    if (cycle.length === 1) {
+      const text = phrase`${access(cycle[0]!)}, but its process had read that value earlier`;
+      return { ...story(text, cycle), guarantee: NO_FUTURE_READS };
+    }
+    const text = phrase`${listed(cycle.map(access))}. Each write must follow the previous one in this list, which its process had
+      already read or made. The first must likewise follow the last, so no valid order exists`;
     return story(text, cycle);
   }
   const { read } = violation;
   if ('future' in violation) {
     const { future } = violation;
-    return story(phrase`${access(read)}, which its own process wrote only later: ${access(future)}`, [
-      read,
-      future,
-    ]);
+    const text = phrase`${access(read)}, and only afterwards ${access(future)}`;
+    return { ...story(text, [read, future]), guarantee: NO_FUTURE_READS };
   }
   const { missed, because } = violation;
-  const shown = because.length === 0 ? '' : phrase`: ${listed(because.map(access))}`;
-  const text = phrase`${access(missed)}. ${access(read)}, which misses that write or has it out of order. But ${WHY[guarantee]}${shown}`;
+  const steps = [
+    missed,
+    ...because.toSorted((a, b) => eventOf(txns, txns.opTxn[a]!) - eventOf(txns, txns.opTxn[b]!) || a - b),
+  ].map(access);
+  const isPresent = txns.lists[read]?.some((element) => txns.values.id(element) === txns.opValue[missed]);
+  const writer = txnName(txns, txns.opTxn[missed]!);
+  const text = phrase`${joined(steps, '. ')}. So process ${processOf(txns, txns.opTxn[read]!)} must see ${writer}'s write. But
+    ${access(read)}, which ${isPresent ? 'has that write out of order' : 'misses that write'}`;
   return story(text, [read, missed], because);
 }
 

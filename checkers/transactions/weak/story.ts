@@ -58,7 +58,10 @@ export class WeakStories {
     const [from, to] = [txnName(this.txns, edge.from), txnName(this.txns, edge.to)];
     const { text, path } = this.missed(model, edge.from, edge.witness);
     const shownBy = [...path.map((step) => step.from), this.txns.opTxn[edge.witness]!];
-    return { text: phrase`${text}, so ${from} precedes ${to}.`, shownBy };
+    return {
+      text: phrase`${text}. That version must therefore be the newer one, so ${from} precedes ${to}.`,
+      shownBy,
+    };
   }
 
   /** Explains how `visible` became visible to the transaction of `read`, which still read another version. */

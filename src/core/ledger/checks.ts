@@ -81,7 +81,7 @@ export class Checks {
     return [...this.replaced].map((name) =>
       blindSpot(
         `caught-violation:${name}`,
-        `${name} found a violation, but the test caught the error and a later check(...) passed`,
+        `the checker ${name} found a violation, but the test caught the error and a later check(...) passed`,
       ),
     );
   }

@@ -44,7 +44,7 @@ test('what begins later than the bound after the last fault must be answered', (
 test('before the bound nobody is accused, and a pass that tried nothing later says so', () => {
   const early = judge(cut(0), heal(50), read(140, { outcome: 'info' }));
   expect(early.valid).toBe(true);
-  expect(early.vacuous[0]).toContain('may take 100 ms after the last fault');
+  expect(early.vacuous[0]).toContain('recovery period of 100 ms');
   expect(early.notes?.at(-1)).toContain('1 of 1 operation got no answer although all faults had ended');
 });
 

@@ -35,7 +35,7 @@ test("a host with Antithesis's stub library in real time is a blind spot", () =>
     value: '/usr/lib/libvoidstar.so',
   } as const;
   expect(warnings(historyOf([stub]))).toContainEqual(
-    expect.stringMatching(/^api has .*libvoidstar.*discards/),
+    expect.stringMatching(/^api has .*libvoidstar.*discarded/),
   );
 });
 
@@ -79,7 +79,7 @@ describe('reads that never saw a value', () => {
 });
 
 describe('a fault that nothing felt', () => {
-  const unfelt = 'no operation was in progress during any network/cut';
+  const unfelt = 'no operation was in progress during any network/cut fault';
 
   test('is named when operations ended before and began after', () => {
     expect(warningsOf(write, read, cut, heal, finalRead)).toEqual([unfelt]);
@@ -99,7 +99,7 @@ describe('a fault that nothing felt', () => {
   test('is named though another kind was felt, and not when one of its kind was', () => {
     const kill: StoryOp = { process: 'nemesis', f: 'process/kill', argument: { node: 'n1' }, from: 70 };
     expect(warningsOf(write, read, cut, during, heal, finalRead, kill)).toEqual([
-      'no operation was in progress during any process/kill',
+      'no operation was in progress during any process/kill fault',
       expect.stringContaining('no read succeeded after the last fault'),
     ]);
     expect(warningsOf(write, read, cut, during, heal, finalRead, { ...cut, from: 70 })).toEqual([

@@ -128,7 +128,7 @@ test('with values that come again, few operations are blamed, and the states tha
   const { kind, ops, message } = explain(history);
   expect(kind).toBe('nonlinearizable');
   expect(ops).toEqual([83, 85]);
-  expect(message).toContain('the state could only be 2');
+  expect(message).toContain('can only be 2');
 });
 
 test('an element that overtakes another in a queue is blamed with it', () => {
@@ -187,7 +187,7 @@ test('two holders of a mutex are both blamed', () => {
   );
   const { ops, message } = explain(history, { model: 'mutex' });
   expect(ops).toEqual([5, 7]);
-  expect(message).toContain('the state could only be held');
+  expect(message).toContain('can only be held');
 });
 
 test('of several violations the one that shows first is told', () => {

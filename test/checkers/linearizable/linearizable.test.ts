@@ -148,7 +148,7 @@ test('a queue leaves open in which order equal elements went in until they come 
   );
   expect(valid).toBe(false);
   expect(anomalies[0]!.message).toContain("explains process 99's dequeue() = 1");
-  expect(anomalies[0]!.message).toContain('the state could only be {2}');
+  expect(anomalies[0]!.message).toContain('can only be {2}');
 });
 
 test('a violation of an easy key is found though a hard key exhausts the budget', () => {

@@ -105,7 +105,7 @@ test('a pass in which no two replicas can be compared is vacuous', () => {
   expect(judge().vacuous).toEqual(['no read succeeded']);
   expect(judge(read('n1', [], 0)).vacuous).toEqual(['no update succeeded']);
   expect(judge(update('n1', 1), read('n1', [1], 0)).vacuous).toEqual([
-    'no two replicas were ever read with the same updates',
+    'no two replicas had applied the same updates when they were read, so no states were compared',
   ]);
 });
 

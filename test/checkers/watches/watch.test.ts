@@ -285,7 +285,7 @@ test('histories of a correct store pass, also when responses are lost', () => {
 
 test('a last change that no watch delivered is a blind spot', () => {
   expect(check(watch(), historyWith(...PUTS, open(2), poll(events(2)))).vacuous).toEqual([
-    'no watch caught up with the last acknowledged change',
+    'no watch delivered the last acknowledged change, so missing events could go unnoticed',
   ]);
 });
 
