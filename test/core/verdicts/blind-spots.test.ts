@@ -90,7 +90,7 @@ test('the sentences of these blind spots', async () => {
   for (const [body, name] of WEAK_PASSES) {
     const { blindSpots, blindSpotNames } = await weakVerdict(body);
     for (const [i, text] of blindSpots.entries())
-      if (blindSpotNames[i] === name) lines.add(`- ${text} \`[${name}]\`\n`);
+      if (blindSpotNames?.[i] === name) lines.add(`- ${text} \`[${name}]\`\n`);
   }
   await expect(`# Blind spots of function tests\n\n${[...lines].join('')}`).toMatchFileSnapshot(
     '../../sentences/blind-spots-of-tests.md',
