@@ -15,7 +15,7 @@ export interface Frame {
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Matches Momus's own code under `ROOT`. The bundled systems under test count as user code. */
-const MOMUS_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
+const OWN_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
 
 /** `ROOT` as simulated programs see it. */
 const FIXED_ROOT = /^\/_momus\/_\/_\/momus\/(dist\/)?/;
@@ -54,6 +54,6 @@ function nameOf(called: string): string {
 
 function ownerOf(file: string): Frame['of'] {
   const root = file.startsWith(ROOT) ? ROOT : FIXED_ROOT.exec(file)?.[0];
-  if (root !== undefined && MOMUS_CODE.test(file.slice(root.length))) return 'momus';
+  if (root !== undefined && OWN_CODE.test(file.slice(root.length))) return 'momus';
   return /[\\/]node_modules[\\/]/.test(file) ? 'package' : 'user';
 }

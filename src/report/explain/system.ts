@@ -64,7 +64,10 @@ function commandsFor({ name, serves, bugs, parameters, tries = [] }: System): (r
   const [, ...otherWorkloads] = Object.keys(serves);
   const [bug] = Object.keys(bugs);
   return [
-    [`momus test ${name} --runs 20`, 'the correct algorithm under random faults'],
+    [
+      `momus test ${name} --runs 20`,
+      `${bug === undefined ? 'the system' : 'the correct algorithm'} under random faults`,
+    ],
     ...otherWorkloads.map(
       (workload) => [`momus test ${name} --workload ${workload}`, `with workload ${workload}`] as const,
     ),

@@ -40,10 +40,7 @@ export function unusable(
     }
     const isCallable = (name: string) => typeof real[name] === 'function';
     return Object.fromEntries(
-      Object.getOwnPropertyNames(real).map((name) => [
-        name,
-        isCallable(name) ? refuse : real[name],
-      ]),
+      Object.getOwnPropertyNames(real).map((name) => [name, isCallable(name) ? refuse : real[name]]),
     );
   };
 }
